@@ -24,8 +24,8 @@ package struct VolumeRestores {
     }
 
     /// A claim gets no volume until a pod uses it.
-    private static let schedulingPatience: Duration = .seconds(30)
-    private static let progressPatience: Duration = .seconds(600)
+    private static let schedulingTimeout: Duration = .seconds(30)
+    private static let progressTimeout: Duration = .seconds(600)
 
     private let store: any KeyValueClient
     private let seconds: Int64?
@@ -208,10 +208,10 @@ package struct VolumeRestores {
                 if text != item.shown, !text.isEmpty { show("\(item.label): \(text)") }
                 if text != item.shown || item.changedAt == nil { item.changedAt = .now }
                 item.shown = text
-                let patience: Duration =
-                    text.isEmpty ? Self.schedulingPatience : Self.progressPatience
+                let timeout: Duration =
+                    text.isEmpty ? Self.schedulingTimeout : Self.progressTimeout
                 if isOver { continue }
-                if let since = item.changedAt, since.duration(to: .now) > patience {
+                if let since = item.changedAt, since.duration(to: .now) > timeout {
                     show(
                         "\(item.label): will be restored before its pod starts; see keelson volume list"
                     )

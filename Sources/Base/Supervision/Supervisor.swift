@@ -8,7 +8,7 @@ package protocol SupervisedProcess: Sendable {
     /// As in "the DNS server".
     var name: String { get }
     /// How long it may leave its probes unanswered before it is killed.
-    var patience: Duration { get }
+    var probeTimeout: Duration { get }
     /// Has it probed at once, rather than at the next interval.
     var probeRequests: Wakeups { get }
 
@@ -99,8 +99,8 @@ package struct Supervisor {
             if answering >= Self.recovery { starts = 0 }
         case .unneeded: starts = 0
         case .silent:
-            guard silence >= process.patience else { break }
-            note(failure: "it gave no answer for \(process.patience.components.seconds) s")
+            guard silence >= process.probeTimeout else { break }
+            note(failure: "it gave no answer for \(process.probeTimeout.components.seconds) s")
             await process.kill()
             silence = .zero
         case .absent(let reason):

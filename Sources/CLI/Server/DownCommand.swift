@@ -28,7 +28,7 @@ struct DownCommand: ParsableCommand {
     var purge: Bool = false
 
     /// After this time a server that ignores SIGTERM gets SIGKILL, which loses no data.
-    private static let patience: Duration = .seconds(120)
+    private static let timeout: Duration = .seconds(120)
 
     func run() throws {
         let path: String = DataDirectory(dataDir).path
@@ -59,7 +59,7 @@ struct DownCommand: ParsableCommand {
         guard kill(server, SIGTERM) == 0 || errno == ESRCH else {
             throw LifecycleError("cannot stop process \(server): \(HostCalls.words(errno))")
         }
-        let deadline: ContinuousClock.Instant = .now + patience
+        let deadline: ContinuousClock.Instant = .now + timeout
         while try ServerLock.holder(of: directory)?.process == server {
             if .now > deadline { kill(server, SIGKILL) }
             usleep(20_000)

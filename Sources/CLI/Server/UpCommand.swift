@@ -19,7 +19,7 @@ struct UpCommand: ParsableCommand {
     @Argument(parsing: .captureForPassthrough)
     var arguments: [String] = []
 
-    private static let patience: Duration = .seconds(300)
+    private static let timeout: Duration = .seconds(300)
 
     private enum Start {
         case ready(url: String)
@@ -121,7 +121,7 @@ struct UpCommand: ParsableCommand {
         let server: pid_t = try Spawn(
             path: program, arguments: [program, "server"] + flags, standard: [nothing, log, log]
         ).start()
-        let deadline: ContinuousClock.Instant = .now + Self.patience
+        let deadline: ContinuousClock.Instant = .now + Self.timeout
         while .now < deadline {
             var status: Int32 = 0
             if unsafe waitpid(server, &status, WNOHANG) == server {

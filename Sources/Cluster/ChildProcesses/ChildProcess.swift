@@ -44,7 +44,7 @@ package final class ChildProcess: SupervisedProcess {
 
     private static let suspectsMax: Int = 1_000
 
-    package let patience: Duration = .seconds(20)
+    package let probeTimeout: Duration = .seconds(20)
     package let probeRequests: Wakeups = Wakeups()
     private let definition: Definition
     private let log: Logger

@@ -14,7 +14,7 @@ internal import Runtimes
 /// Downloads one model into a directory of a pod, through a cache that lasts as long as that takes.
 package struct PodDownload: Sendable {
     /// How long the pod that has an upload may take to start.
-    private static let uploadPatience: Duration = .seconds(60)
+    private static let uploadTimeout: Duration = .seconds(60)
 
     private let volume: ModelVolume
     private let directory: String
@@ -81,7 +81,7 @@ package struct PodDownload: Sendable {
             switch await cache.look(at: [volume], for: "", wake: {})[0] {
             case .present(let model): return model
             case .failed(let failure, _):
-                guard uploads != nil, start.duration(to: .now) < Self.uploadPatience else {
+                guard uploads != nil, start.duration(to: .now) < Self.uploadTimeout else {
                     throw failure
                 }
             case .fetching: break

@@ -11,7 +11,7 @@ final class FirstBytes: ChannelInboundHandler, RemovableChannelHandler {
         case other
     }
 
-    private static let patience: TimeAmount = .minutes(10)
+    private static let timeout: TimeAmount = .minutes(10)
 
     /// Adds the handlers, or returns false to wait for more bytes.
     private let decide: (ByteBuffer, ChannelPipeline.SynchronousOperations) throws -> Bool
@@ -23,7 +23,7 @@ final class FirstBytes: ChannelInboundHandler, RemovableChannelHandler {
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
-        timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) {
+        timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.timeout) {
             context.close(promise: nil)
         }
     }

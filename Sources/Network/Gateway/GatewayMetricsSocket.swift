@@ -30,11 +30,11 @@ package enum GatewayMetricsSocket {
                 }
             }
         }
-        let patience: Scheduled<Void> = loop.scheduleTask(in: .seconds(channel == nil ? 0 : 2)) {
+        let timeout: Scheduled<Void> = loop.scheduleTask(in: .seconds(channel == nil ? 0 : 2)) {
             text.succeed("")
         }
         defer {
-            patience.cancel()
+            timeout.cancel()
             channel?.close(promise: nil)
         }
         // The promise never fails.

@@ -11,7 +11,7 @@ enum ListenerHandover {
 
     /// The kernel takes 253 in one message.
     private static let descriptorsMax: Int = 250
-    private static let patienceSeconds: Int = 5
+    private static let timeoutSeconds: Int = 5
     private static var headerBytes: Int { MemoryLayout<cmsghdr>.size }
 
     /// - Returns: false if not all were sent.
@@ -34,9 +34,9 @@ enum ListenerHandover {
         let kind: Int32 = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
         let link: Int32 = socket(AF_UNIX, kind, 0)
         defer { close(link) }
-        var patience: timeval = timeval(tv_sec: patienceSeconds, tv_usec: 0)
+        var timeout: timeval = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
         _ = unsafe setsockopt(
-            link, SOL_SOCKET, SO_RCVTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
+            link, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
         guard let address = try? SocketAddress(unixDomainSocketPath: socketName),
             unsafe address.withSockAddr({ unsafe connect(link, $0, socklen_t($1)) }) == 0
         else { return [:] }

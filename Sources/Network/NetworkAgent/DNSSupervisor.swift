@@ -14,7 +14,7 @@ actor DNSSupervisor: SupervisedProcess {
     static let port: UInt16 = NodeNetwork.dnsPort
 
     nonisolated let name: String = "the DNS server"
-    nonisolated let patience: Duration = .seconds(20)
+    nonisolated let probeTimeout: Duration = .seconds(20)
     nonisolated let probeRequests: Wakeups = Wakeups()
     /// The latest ones, since a busy server answers late.
     private var queries: [Probe] = []

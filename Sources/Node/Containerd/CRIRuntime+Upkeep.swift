@@ -103,7 +103,7 @@ extension CRIRuntime {
         let runtime: CRIRuntime
         let name: String = "containerd"
         /// It answers only once it has found all its containers again, which takes long on a slow disk.
-        let patience: Duration = .seconds(180)
+        let probeTimeout: Duration = .seconds(180)
 
         var probeRequests: Wakeups { runtime.daemonProbes }
 

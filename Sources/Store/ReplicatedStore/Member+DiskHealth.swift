@@ -36,7 +36,7 @@ extension Member {
     /// So many slow syncs in a row make a leader hand over.
     private static let slowSyncsMax: Int = 5
     /// Election timeouts without a commit after which a member that stepped aside is needed.
-    private static let patience: UInt64 = 4
+    private static let stallElectionTimeouts: UInt64 = 4
     /// Election timeouts before it tries to step aside, or to hand over, again.
     private static let pause: UInt64 = 60
 
@@ -90,7 +90,9 @@ extension Member {
         case .following where !mayStepAside: beNeeded()
         case .following: if isExhausted { stepAside() }
         case .aside(let progressTick):
-            if tick >= progressTick + Self.patience * electionTimeout, raft.membership.isVoter(id) {
+            if tick >= progressTick + Self.stallElectionTimeouts * electionTimeout,
+                raft.membership.isVoter(id)
+            {
                 beNeeded()
             } else if tick % max(1, electionTimeout / 2) == 0 {
                 probe()

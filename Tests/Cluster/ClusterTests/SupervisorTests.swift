@@ -6,7 +6,7 @@ import Testing
 @Suite struct SupervisorTests {
     private actor Fake: SupervisedProcess {
         nonisolated let name: String
-        nonisolated let patience = Duration.milliseconds(50)
+        nonisolated let probeTimeout = Duration.milliseconds(50)
         nonisolated let probeRequests = Wakeups()
         /// How it is after each start; then it is fine.
         var lives: [ProcessHealth]

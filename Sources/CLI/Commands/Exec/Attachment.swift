@@ -57,9 +57,9 @@ struct AttachOptions: ParsableArguments {
                 return holds()
             }
         }
-        let patience: Duration? = try ShortDuration.parse(
+        let waitTimeout: Duration? = try ShortDuration.parse(
             podRunningTimeout, flag: "pod-running-timeout")
-        guard try wait(patience, until: { status()["state"]["running"] != nil || end() != nil })
+        guard try wait(waitTimeout, until: { status()["state"]["running"] != nil || end() != nil })
         else {
             let cause: JSON? =
                 status()["state"]["waiting"]

@@ -50,7 +50,7 @@ struct NodeRemoveCommand: ClusterCommand {
         guard NameRule.dns1123Subdomain.allows(name) else {
             throw CommandFailure("\(GoText.quoted(name)) is not the name of a node")
         }
-        let patience: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
+        let waitTimeout: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
         let client: ClusterClient = try otherServer(given).client
         var removal: ClusterClient.Request = ClusterClient.Request(
             "DELETE", "/keelson/v1/nodes/" + name)
@@ -58,7 +58,7 @@ struct NodeRemoveCommand: ClusterCommand {
         let planned: JSON = try client.json(removal)
         Standard.say(try ClaimVolume.advice(onLosing: name, client))
         if try send(ClusterClient.Request("GET", nodePath), client) != nil {
-            try drain(client, until: .now + patience)
+            try drain(client, until: .now + waitTimeout)
         } else if planned == .emptyObject {
             throw APIFailure.notFound(GroupName("nodes", group: ""), name)
         }

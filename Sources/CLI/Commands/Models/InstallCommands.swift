@@ -40,7 +40,7 @@ struct InstallModelsCommand: ClusterCommand {
     }
 
     func run(_ session: Session) throws {
-        let patience: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
+        let waitTimeout: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
         guard change.dryRun != .server else {
             throw CommandFailure(
                 "--dry-run=server would fail on the namespace, which does not exist yet: use --dry-run"
@@ -62,9 +62,11 @@ struct InstallModelsCommand: ClusterCommand {
         try session.remove(
             (before?.objects ?? []).filter { !kept.contains(Resource($0).reference) },
             isSaid: change.output == nil)
-        guard change.dryRun == .none, patience > .zero, let controller = places.last else { return }
+        guard change.dryRun == .none, waitTimeout > .zero, let controller = places.last else {
+            return
+        }
         try wait(
-            for: controller, in: installation.namespaces.first ?? Installation.name, patience,
+            for: controller, in: installation.namespaces.first ?? Installation.name, waitTimeout,
             session)
     }
 
@@ -122,9 +124,10 @@ struct InstallModelsCommand: ClusterCommand {
 
     /// Until the API server reaches the webhooks, which is later than the pods are ready.
     private func wait(
-        for controller: ObjectPlace, in namespace: String, _ patience: Duration, _ session: Session
+        for controller: ObjectPlace, in namespace: String, _ waitTimeout: Duration,
+        _ session: Session
     ) throws {
-        let waiting: Waiting = Waiting(session, timeout: patience)
+        let waiting: Waiting = Waiting(session, timeout: waitTimeout)
         var probe: ClusterClient.Request = ClusterClient.Request(
             "POST", "/apis/models.keelson.dev/v1alpha1/namespaces/\(namespace)/models")
         let model: JSON = [

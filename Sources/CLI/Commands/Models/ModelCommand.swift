@@ -30,8 +30,8 @@ struct PrefetchCommand: ClusterCommand {
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
-        let patience: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
-        let deadline: ContinuousClock.Instant = .now + patience
+        let waitTimeout: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
+        let deadline: ContinuousClock.Instant = .now + waitTimeout
         var place: ObjectPlace = try session.place(of: [
             "apiVersion": "models.keelson.dev/v1alpha1", "kind": "Model",
             "metadata": ["name": .string(String(name.trimmingPrefix("model/")))],
@@ -49,7 +49,7 @@ struct PrefetchCommand: ClusterCommand {
         _ = try session.patch(
             place, [["op": "add", "path": "/spec/prefetch", "value": prefetch]], type: .json,
             manager: "keelson-prefetch")
-        guard patience > .zero else {
+        guard waitTimeout > .zero else {
             return Standard.say("model/\(place.name) is being prefetched")
         }
         var said: String = ""

@@ -45,7 +45,7 @@ struct ServeCommand: ClusterCommand {
     var arguments: [String] = []
 
     func run(_ session: Session) throws {
-        let patience: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
+        let waitTimeout: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
         guard let name = name ?? FormatDetection.name(for: source) else {
             throw CommandFailure("cannot make a name of the source: give --name")
         }
@@ -65,7 +65,7 @@ struct ServeCommand: ClusterCommand {
         let place: ObjectPlace = try ServedModel.place("ModelDeployment", name, session)
         let present: JSON? = try session.find(place)
         let usesPythonServer: Bool = try prepare(
-            &found, name, over: present, waits: patience > .zero, session)
+            &found, name, over: present, waits: waitTimeout > .zero, session)
         let check: JSON? =
             usesPythonServer
             ? nil : try examples.check(from: exampleText, format: found.format, model: name)
@@ -103,8 +103,8 @@ struct ServeCommand: ClusterCommand {
             present == nil
             ? "created" : present["spec"] == written["spec"] ? "unchanged" : "configured"
         try change.say(verb, place, written, session)
-        guard change.dryRun == .none, patience > .zero else { return }
-        try served.awaitVerdict(within: patience, isSaid: change.output == nil)
+        guard change.dryRun == .none, waitTimeout > .zero else { return }
+        try served.awaitVerdict(within: waitTimeout, isSaid: change.output == nil)
         let given: ExampleRequest? = check.map {
             ExampleRequest(path: $0["path"].stringValue ?? "", body: $0["body"].stringValue ?? "")
         }

@@ -74,15 +74,16 @@ struct ServedModel {
     }
 
     /// Returns once the requested revision serves, or waits as a canary. One that fails is given up.
-    func awaitVerdict(within patience: Duration, isSaid: Bool) throws {
+    func awaitVerdict(within waitTimeout: Duration, isSaid: Bool) throws {
         let line: LiveLine? = isSaid ? LiveLine(isSaidOnPipes: true) : nil
         defer { line?.end() }
-        let deadline: ContinuousClock.Instant = .now + patience
+        let deadline: ContinuousClock.Instant = .now + waitTimeout
         var failingSince: ContinuousClock.Instant?
         while ContinuousClock.now < deadline {
             var seen: JSON = .null
             // Time alone can decide, so the watch ends every few seconds.
-            _ = try Waiting(session, timeout: min(.seconds(3), patience)).follow(place) { object in
+            _ = try Waiting(session, timeout: min(.seconds(3), waitTimeout)).follow(place) {
+                object in
                 guard let object else { throw CommandFailure("\(place.printed) has been deleted") }
                 seen = object
                 guard case .waiting(let text) = ModelRollouts.progress(object) else { return true }

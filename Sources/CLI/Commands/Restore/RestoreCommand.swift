@@ -73,20 +73,20 @@ struct RestoreCommand: ClusterCommand {
     }
 
     func run(_ session: Session) throws {
-        let patience: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
+        let waitTimeout: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let selection: RestoreSelection = try selection(session)
         let moment: Moment? = try to.map { try HistoryRequests.moment($0, flag: "to") }
         let opened: OpenedBackup? = try backup.open(at: moment, file: undo)
         try session.perform {
             let source: Source = try await source(opened, at: moment, selection, session)
-            (source.destination as? APIDestination)?.webhookTimeout = patience
-            try await restore(source, selection, opened, patience, session)
+            (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
+            try await restore(source, selection, opened, waitTimeout, session)
         }
     }
 
     private func restore(
         _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
-        _ patience: Duration?, _ session: Session
+        _ waitTimeout: Duration?, _ session: Session
     ) async throws {
         let destination: VolumeDestination = VolumeDestination(source.volumes, session)
         (destination.objects, destination.isExact, destination.isQuiet) = (
@@ -123,7 +123,7 @@ struct RestoreCommand: ClusterCommand {
         func wait(for records: [RestoreRecord]) {
             guard !noWait else { return }
             let wait: RestoreWait = RestoreWait(
-                session: session, waiting: Waiting(session, timeout: patience),
+                session: session, waiting: Waiting(session, timeout: waitTimeout),
                 isQuiet: output != nil)
             session.attempt { try wait.run(records, volumes: destination.volumes) }
         }

@@ -5,7 +5,7 @@ internal import VolumeProtocol
 
 /// A claim's volume, as the server's routes show it.
 struct ClaimVolume {
-    private static let serverPatience: Duration = .seconds(120)
+    private static let serverTimeout: Duration = .seconds(120)
 
     let claim: ObjectName
     let label: String
@@ -122,7 +122,7 @@ struct ClaimVolume {
                 // The work goes on while a server restarts.
                 let isFinal: Bool =
                     error is CommandFailure || (error as? APIFailure)?.code ?? 500 < 500
-                guard !isFinal, seen.duration(to: .now) < Self.serverPatience else { throw error }
+                guard !isFinal, seen.duration(to: .now) < Self.serverTimeout else { throw error }
                 continue
             }
             if row["outcome"]["id"] == id {
@@ -135,7 +135,7 @@ struct ClaimVolume {
             }
             // The outcome is written just after the request is removed.
             if row["request"] == id { seen = .now }
-            guard row["request"] ?? id == id, seen.duration(to: .now) < Self.serverPatience else {
+            guard row["request"] ?? id == id, seen.duration(to: .now) < Self.serverTimeout else {
                 throw CommandFailure("another request for \(label) has replaced this one")
             }
             if row["isNodeReady"] == false {

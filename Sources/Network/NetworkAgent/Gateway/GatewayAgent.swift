@@ -299,7 +299,7 @@ package actor GatewayAgent {
     private struct Supervised: SupervisedProcess {
         let agent: GatewayAgent
         let name: String = "the gateway"
-        let patience: Duration = .seconds(20)
+        let probeTimeout: Duration = .seconds(20)
 
         var probeRequests: Wakeups { agent.probes }
 

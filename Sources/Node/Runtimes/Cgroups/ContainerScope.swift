@@ -5,7 +5,7 @@ internal import HostSystem
 /// slice, and its subtree is delegated: `shim` holds the shim, and `container` the container with
 /// its limits. systemd removes all of it when the shim exits.
 enum ContainerScope {
-    private static let patienceMilliseconds: Int = 60_000
+    private static let timeoutMilliseconds: Int = 60_000
 
     /// Moves a shim that has not started its container yet. Blocks.
     /// - Returns: the container's cgroups, which are still to be created.
@@ -15,7 +15,7 @@ enum ContainerScope {
         let unit: String = "keelson-\(id).scope"
         try Systemd.startScope(unit, in: PodCgroups.unit(slice), process: shim)
         let mounts: String = HostFiles.text("/proc/self/mountinfo", bytesMax: 64 << 20) ?? ""
-        for _ in 0..<patienceMilliseconds {
+        for _ in 0..<timeoutMilliseconds {
             guard let groups = HostFiles.text("/proc/\(shim)/cgroup") else { break }
             guard groups.contains("/" + unit) else {
                 poll(nil, 0, 1)

@@ -13,7 +13,7 @@ package final class Freezer: Sendable {
             if [ "$value" = CONT ]; then kill -CONT "$target"; else echo "$value" > "$target"; fi
         done < "$0"
         """
-    private static let patienceMilliseconds: Int = 20_000
+    private static let timeoutMilliseconds: Int = 20_000
 
     private let journal: String
     private let watchdog: Int32
@@ -163,7 +163,7 @@ package final class Freezer: Sendable {
     private func wait(
         _ subject: String, until isDone: () throws(HostFailure) -> Bool
     ) throws(HostFailure) {
-        for _ in 0..<Self.patienceMilliseconds / 5 {
+        for _ in 0..<Self.timeoutMilliseconds / 5 {
             if try isDone() { return }
             poll(nil, 0, 5)
         }

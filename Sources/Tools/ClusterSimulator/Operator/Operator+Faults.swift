@@ -20,7 +20,7 @@ extension Operator {
             || strikeClock(step, machine) || strikeDisk(step, machine)
     }
 
-    /// SIGTERM, and SIGKILL when the service manager's patience ends.
+    /// SIGTERM, and SIGKILL when the service manager's timeout ends.
     func stop(_ machine: Machine) {
         for process in machine.processes { process.resume() }
         guard let host = machine.host.take() else { return }

@@ -6,7 +6,7 @@ extension Operator {
     /// Longer than the longest back-off of a container or a Job.
     private static let recoverySeconds: Int = 720
     /// A watch on a machine without power is given up after a minute.
-    private static let patienceSeconds: Int = 70
+    private static let timeoutSeconds: Int = 70
 
     func recover() throws {
         story.tell("the faults end")
@@ -77,7 +77,7 @@ extension Operator {
                 try desk.keelson(String(problem.split(separator: " keelson ").last ?? ""))
             }
             guard mayRepair else { continue }
-            let isOverdue: Bool = now - start >= Self.patienceSeconds
+            let isOverdue: Bool = now - start >= Self.timeoutSeconds
             for problem in problems { try follow(problem, isOverdue: isOverdue) }
             for machine in cluster.machines
             where isOverdue && monitor.strangers.contains(machine.node) && isDue(machine.node) {
@@ -149,7 +149,7 @@ extension Operator {
 
     /// A remedy gets its time before it is tried again.
     private func isDue(_ subject: String) -> Bool {
-        guard now - remedied[subject, default: -1_000] >= Self.patienceSeconds else { return false }
+        guard now - remedied[subject, default: -1_000] >= Self.timeoutSeconds else { return false }
         remedied[subject] = now
         return true
     }
