@@ -712,7 +712,7 @@ let cli: [Module] = [
     module(
         .cli, "Server", .library,
         """
-        APIServer ArgumentParser Authorization BackupService CBuildInfo ClusterHost Console
+        APIServer ArgumentParser Authorization BackupService CBuildInfo CMalloc ClusterHost Console
         Containerd Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging
         MachineChecks MachineInspection Manifests ModelContainers ModelGateway NameServer
         OpenIDConnect PodModel Primitives ResourceModel Runtimes ServiceModel StockServing

@@ -9,6 +9,8 @@ package struct RestoreRecord: Sendable, Equatable {
     package enum Expectation: String, Sendable {
         /// A workload that was paused or not ready at the moment, and is not waited for.
         case unready
+        /// A pod without a controller that was ready at the moment, and is waited for.
+        case ready
         /// Its controller may delete it at once.
         case transient
     }

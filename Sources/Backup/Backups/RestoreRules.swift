@@ -194,6 +194,7 @@ extension RestoreSelection {
         {
             return .transient
         }
+        if name.kind == "pods", object.controller == nil, Pod(object).isReady { return .ready }
         guard name.group == "apps" else { return nil }
         let wanted: Int = object.integer("spec.replicas") ?? 0
         let isUnready: Bool =

@@ -11,9 +11,9 @@ enum Settling {
         var isObserved: Bool
     }
 
-    private static let interval: Duration = .seconds(1)
-    /// A controller that makes no progress for so many intervals may not be running.
-    private static let idleIntervalsMax: Int = 5
+    private static let quietPeriod: Duration = .seconds(1)
+    /// A controller that makes no progress for so long may not be running.
+    private static let idleMax: Duration = .seconds(5)
     private static let timeout: Duration = .seconds(30)
 
     /// - Returns: a warning for each object that has not settled in time.
@@ -27,16 +27,23 @@ enum Settling {
                 states[entry.key] = entry.value.map { state(of: $0, entry.key) }
             }
         }
-        let deadline: ContinuousClock.Instant = .now + timeout
-        var (last, idleIntervals): ([ObjectName: State], Int) = (try await read(), 0)
+        let start: ContinuousClock.Instant = .now
+        var last: [ObjectName: State] = try await read()
+        let firstRead: ContinuousClock.Instant = .now
+        // The more there is to read, the less often.
+        let interval: Duration = min(max((firstRead - start) * 4, .milliseconds(100)), quietPeriod)
+        var changed: [ObjectName: ContinuousClock.Instant] = [:]
         while true {
             try await Task.sleep(for: interval)
+            let asked: ContinuousClock.Instant = .now
             let now: [ObjectName: State] = try await read()
+            for name in names where now[name] != last[name] { changed[name] = .now }
             let open: [ObjectName] = names.filter {
-                now[$0] != last[$0] || now[$0]?.isObserved == false
+                asked - (changed[$0] ?? firstRead) < quietPeriod || now[$0]?.isObserved == false
             }
-            idleIntervals = now == last ? idleIntervals + 1 : 0
-            if open.isEmpty || idleIntervals >= idleIntervalsMax || .now > deadline {
+            if open.isEmpty || asked - (changed.values.max() ?? firstRead) >= idleMax
+                || .now > start + timeout
+            {
                 return open.map {
                     RestoreEngine.Finding(
                         name: $0,

@@ -122,6 +122,7 @@ private struct RcloneVolumes: VolumeStorage {
 
     func read(_ name: String, offset: Int, count: Int?) throws -> Bytes? {
         var bytes: Bytes = []
+        bytes.reserveCapacity(count ?? 0)
         do {
             try store.read(name, offset: offset, count: count) {
                 bytes += $0

@@ -84,12 +84,28 @@ private final class RequestHandler: ChannelInboundHandler {
             let start: HTTPResponseHead = HTTPResponseHead(
                 version: .http1_1, status: HTTPResponseStatus(statusCode: status),
                 headers: ["content-type": "application/json", "content-length": String(body.count)])
-            let parts: [HTTPServerResponsePart] = [
-                .head(start), .body(.byteBuffer(ByteBuffer(bytes: body))), .end(nil),
-            ]
-            for part in parts { channel.pipeline.syncOperations.write(NIOAny(part), promise: nil) }
-            channel.flush()
+            channel.pipeline.syncOperations.write(
+                NIOAny(HTTPServerResponsePart.head(start)), promise: nil)
+            Self.send(body[...], on: channel)
         }
+    }
+
+    /// A piece at a time, so that a large body is not held again as a buffer and as ciphertext.
+    private static func send(_ body: ArraySlice<UInt8>, on channel: any Channel) {
+        let piece: ArraySlice<UInt8> = body.prefix(256 << 10)
+        let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline.syncOperations
+        let written: EventLoopPromise<Void> = channel.eventLoop.makePromise()
+        pipeline.write(
+            NIOAny(HTTPServerResponsePart.body(.byteBuffer(ByteBuffer(bytes: piece)))),
+            promise: written)
+        if piece.count == body.count {
+            pipeline.write(NIOAny(HTTPServerResponsePart.end(nil)), promise: nil)
+        } else {
+            written.futureResult.whenSuccess {
+                channel.eventLoop.execute { send(body.dropFirst(piece.count), on: channel) }
+            }
+        }
+        channel.flush()
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {

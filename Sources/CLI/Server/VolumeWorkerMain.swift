@@ -1,3 +1,4 @@
+internal import CMalloc
 internal import Console
 internal import Glibc
 internal import StoreCommands
@@ -10,6 +11,7 @@ enum VolumeWorkerMain {
     static func runIfAsked(_ arguments: [String]) {
         guard arguments.count == 3, arguments[1] == WorkerFrame.verb else { return }
         _ = signal(SIGPIPE, SIG_IGN)
+        keelson_reuse_large_buffers()
         do {
             try runToEnd {
                 arguments[2] == "wait" ? try await VolumeWorker.wait() : await VolumeWorker.serve()

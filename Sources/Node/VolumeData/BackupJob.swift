@@ -51,7 +51,9 @@ struct BackupJob: Sendable {
                 parent = try await restic.backUp(path, parent, isLive: true)
             }
             let freeze: Freeze = Freeze(job: job, path: path, sinceNanoseconds: since)
-            let (snapshot, hasHooks): (String, Bool) = try await withCommands { [parent] timeout in
+            var tolerated: Set<String> = []
+            let (snapshot, hasHooks): (String, Bool) = try await withCommands(tolerated: &tolerated)
+            { [parent] timeout in
                 try await freeze.during(atMost: timeout) {
                     try await restic.backUp(path, parent, onStage: freeze.reach)
                 }
@@ -59,14 +61,16 @@ struct BackupJob: Sendable {
             guard let frozen = await freeze.duration else { continue }
             return try await commit(
                 snapshot, restic, path, hasHooks ? .hooks : .frozen, frozen: frozen,
-                isRepair: isRepair)
+                isRepair: isRepair) + tolerated.sorted().map { "; \($0)" }.joined()
         }
         throw VolumeError("its containers kept starting during the backup")
     }
 
     /// Runs each pod's command before `body`, and the one after it whatever has happened.
     /// - Returns: also whether there are commands before it, and all have succeeded.
-    private func withCommands(_ body: (Duration) async throws -> String) async throws -> (
+    private func withCommands(
+        tolerated: inout Set<String>, _ body: (Duration) async throws -> String
+    ) async throws -> (
         String, hasHooks: Bool
     ) {
         let pods: [Pod] = await job.users.pods().map { Pod($0) }
@@ -82,7 +86,10 @@ struct BackupJob: Sendable {
         do {
             for (pod, own) in zip(pods, hooks) {
                 if let post = own.post { owed.append((post, pod.json)) }
-                if let pre = own.pre { outcomes.insert(try await job.users.run(pre, in: pod.json)) }
+                if let pre = own.pre {
+                    outcomes.insert(
+                        try await job.users.run(pre, in: pod.json, tolerated: &tolerated))
+                }
             }
             result = .success(try await body(timeout))
         } catch {
@@ -90,7 +97,7 @@ struct BackupJob: Sendable {
         }
         for (hook, pod) in owed {
             do {
-                try await job.users.run(hook, in: pod)
+                try await job.users.run(hook, in: pod, tolerated: &tolerated)
             } catch {
                 result = result.flatMap { _ in .failure(error) }
             }

@@ -36,26 +36,27 @@ struct VolumeUsers: Sendable {
         return records
     }
 
+    /// - Parameter tolerated: gets the failure of an optional hook.
     /// - Returns: false if it did not run, or failed and is optional.
     @discardableResult
-    func run(_ hook: BackupHook, in pod: JSON) async throws -> Bool {
+    func run(_ hook: BackupHook, in pod: JSON, tolerated: inout Set<String>) async throws -> Bool {
         let running: [ContainerRecord] = try await containers(of: pod).filter(\.state.isRunning)
         // The freeze of the pods takes its place: on a node's directory it would stop the node's disk.
         guard !running.isEmpty,
             !hook.command.contains(where: { $0.firstRange(of: "fsfreeze") != nil })
         else { return false }
-        guard let container = running.first(where: { $0.spec.name == hook.container }) else {
-            if hook.isOptional { return false }
-            throw VolumeError(
-                "\(hook.label): container \(GoText.quoted(hook.container)) is not running")
-        }
-        var spec = ExecSpec(hook.command)
-        spec.timeout = hook.timeout
         do {
+            guard let container = running.first(where: { $0.spec.name == hook.container }) else {
+                throw VolumeError("container \(GoText.quoted(hook.container)) is not running")
+            }
+            var spec = ExecSpec(hook.command)
+            spec.timeout = hook.timeout
             try await Self.finish(try await runtime.execute(spec, in: container.id), hook)
             return true
         } catch {
-            guard hook.isOptional else { throw VolumeError("\(hook.label) failed: \(error)") }
+            let failure: String = "\(hook.label) failed: \(error)"
+            guard hook.isOptional else { throw VolumeError(failure) }
+            tolerated.insert(failure)
             return false
         }
     }

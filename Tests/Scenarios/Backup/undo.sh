@@ -47,6 +47,17 @@ rows() { k exec -n "$1" app-0 -- cat /data/rows; }
 write() { must k exec -n "$1" app-0 -- sh -c "echo $2 > /data/rows"; }
 deployed() { k get secrets -n "$1" -l status=deployed -o name | paste -s; }
 
+step "a pod without a controller is waited for"
+must k create namespace bare
+must k create -n bare -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: slow}, spec: {terminationGracePeriodSeconds: 0,
+  initContainers: [{name: i, image: "localhost/hello:1", command: [sleep, "3"]}], containers: [{name: c, image: "localhost/hello:1", command: [sleep, "9999"]}]}}'
+must k wait -n bare pod/slow --for condition=Ready
+ready=$(newest)
+must k delete pod slow -n bare
+must k restore -n bare --to "$ready" --yes
+must says ' 1/1 ' k get pod slow -n bare
+must k delete namespace bare
+
 step "a release is deleted with its CRD"
 must helm install shop "$T/chart" -n shop --create-namespace --set colour=red
 operate shop

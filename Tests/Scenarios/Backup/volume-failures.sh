@@ -115,7 +115,9 @@ rm "$data/more"
 
 step "a restore replaces the data only with the flag"
 rm "$data/marker"
-must k volume backup data-app-0
+must k annotate pod/app-0 pre.hook.backup.velero.io/{command=false,on-error=Continue}
+must says 'backed up .*; pre-command of pod app-0 failed' k volume backup data-app-0
+must k annotate pod/app-0 pre.hook.backup.velero.io/{command,on-error}-
 first=$(k volume list data-app-0 | awk 'END {print $1}')
 echo now > "$data/marker"
 one_error 'no backup at or before' k volume restore data-app-0 --to-time 30d

@@ -80,8 +80,7 @@ struct BackupRunCommand: ClusterCommand {
     func run(_ session: Session) throws {
         // Before any thread starts.
         let signals: TerminationSignals? = once ? nil : TerminationSignals()
-        // malloc_trim cannot shrink the top of any other arena.
-        if serve != nil { mallopt(M_ARENA_MAX, 1) }
+        if serve != nil { keelson_reuse_large_buffers() }
         let log: Logger = LineLog.logger(level: once ? "error" : "info")
         let transport: ClusterTransport = ClusterTransport(session.client.endpoint)
         let election: LeaderElection? = try election(transport, log)

@@ -20,7 +20,8 @@ struct RestoreWait {
         var workloads: [ObjectName] = records.filter {
             $0.action != .skip && $0.action != .delete && $0.error == nil
                 && $0.expectation != .unready
-                && Self.workloads.contains($0.name.kind)
+                && (Self.workloads.contains($0.name.kind)
+                    || ($0.expectation == .ready && $0.writes))
         }.map(\.name)
         let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
         defer { line?.end() }

@@ -12,6 +12,8 @@ struct ClaimSnapshot {
     private let due: DueClaim
     private let name: String
     private let client: ClusterClient
+    /// Hears why a wait is long.
+    var onDelay: (String) -> Void = { _ in }
 
     /// The class for a claim: the one that Velero would use, else the default, else any. Nil if it is read in place.
     static func snapshotClass(for due: DueClaim, _ client: ClusterClient) throws -> String? {
@@ -88,7 +90,7 @@ struct ClaimSnapshot {
         within timeout: Duration, _ check: () throws -> Void, until holds: (JSON?) -> Bool
     ) throws -> JSON? {
         var status: JSON?
-        try Blocking.poll(for: timeout) {
+        try Blocking.poll(for: timeout, onDelay: onDelay) {
             try check()
             status = try client.call(
                 "GET",

@@ -97,8 +97,13 @@ enum Blocking {
 
     /// - Parameters:
     ///   - timeout: nil for none.
+    ///   - onDelay: hears the obstacle once, if the wait is long.
     ///   - obstacle: what is still waited for; nil ends the wait.
-    static func poll(for timeout: Duration?, _ obstacle: () throws -> String?) throws {
+    static func poll(
+        for timeout: Duration?, onDelay: (String) -> Void = { _ in },
+        _ obstacle: () throws -> String?
+    ) throws {
+        var hasNotified: Bool = false
         let start: ContinuousClock.Instant = .now
         while let text = try obstacle() {
             let waited: Duration = start.duration(to: .now)
@@ -106,6 +111,7 @@ enum Blocking {
                 throw FinalError(
                     description: "timed out after \(timeout.components.seconds)s: " + text)
             }
+            if waited > .seconds(20), !exchange(&hasNotified, with: true) { onDelay(text) }
             Standard.pause(min(max(waited / 20, .milliseconds(100)), .seconds(2)))
         }
     }

@@ -57,6 +57,8 @@ final class GroupBackup {
                     item.snapshot = try item.snapshotClass.map {
                         try ClaimSnapshot(of: item.due, class: $0, client)
                     }
+                    item.snapshot?.onDelay = { [unowned self, due = item.due] in show($0, for: due)
+                    }
                 }
                 forEach {
                     try $0.snapshot?.awaitCut(check: check)
@@ -96,6 +98,11 @@ final class GroupBackup {
         try Blocking.wait { [context] in try await context.volumes.post(verb, body, for: due) }
     }
 
+    private func show(_ progress: String, for due: DueClaim) {
+        // A text that is lost is replaced by the next.
+        _ = try? post("activity", ["text": .string("backing up: " + progress)], for: due)
+    }
+
     private func prepare(_ item: Item, among pods: [Pod], hasHooks: Bool) throws {
         item.users = pods.filter {
             $0.claimsByVolume.values.contains(item.due.claim.name) && !$0.spec.nodeName.isEmpty
@@ -128,7 +135,8 @@ final class GroupBackup {
             image: context.image, model: item.users.first ?? Pod(JSON.null), node: node)
         while item.worker == nil {
             let worker = try WorkerPod(
-                spec, client, timeout: .seconds(node == nil ? 1_800 : 300), check: check)
+                spec, client, timeout: .seconds(node == nil ? 1_800 : 300), check: check,
+                onDelay: { show($0, for: item.due) })
             let facts: JSON = try worker.open(
                 claim: 0,
                 RepositoryAccess(password: repository.password, relay: relay, files: repository))
@@ -146,10 +154,7 @@ final class GroupBackup {
         item.worker?.onProgress = { [unowned self, due = item.due] bytes in
             guard shown.duration(to: .now) > .seconds(10) else { return }
             shown = .now
-            // A text that is lost is replaced by the next.
-            _ = try? post(
-                "activity", ["text": .string("backing up: \(VolumeKeys.size(bytes)) transferred")],
-                for: due)
+            show("\(VolumeKeys.size(bytes)) transferred", for: due)
         }
         try item.worker?.perform("prepare", item.opened)
     }

@@ -89,7 +89,7 @@ struct GroupRestore: Sendable {
                 "pod \($0.name) uses the claim; pause whatever starts it again"
             }
         }
-        try Blocking.poll(for: settings.timeout, obstacle)
+        try Blocking.poll(for: settings.timeout, onDelay: settings.say, obstacle)
         let worker: WorkerPod = try start(for: left, client)
         for (index, claim) in left.enumerated() {
             let label: String = "volume \(namespace)/\(claim.name.name): "

@@ -37,9 +37,11 @@ final class WorkerPod {
         check: @escaping () throws -> Void = {}, onDelay: (String) -> Void = { _ in }
     ) throws {
         var pod: Pod = try Self.create(spec, client)
-        var noticeAt: ContinuousClock.Instant? = .now + .seconds(20)
+        let created: Pod = pod
         do {
-            try Blocking.poll(for: timeout) {
+            try Blocking.poll(for: timeout) { _ in
+                onDelay("waiting for pod \(created.name)" + Self.lastWarning(of: created, client))
+            } _: {
                 try check()
                 pod = Pod(
                     try client.call("GET", ClusterClient.path("pods", in: pod.namespace, pod.name)))
@@ -55,10 +57,6 @@ final class WorkerPod {
                     throw VolumeError(
                         "pod \(pod.name) has ended \(pod.json["status"]["message"].stringValue ?? "at once")"
                     )
-                }
-                if let due = noticeAt, due < .now {
-                    noticeAt = nil
-                    onDelay("waiting for pod \(pod.name)" + Self.lastWarning(of: pod, client))
                 }
                 return pod.status.phase == .running ? nil : "pod \(pod.name) has not started"
             }
