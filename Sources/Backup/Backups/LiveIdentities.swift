@@ -35,6 +35,11 @@ struct LiveIdentities {
             // Its status is that of what is gone: controllers have to look at it first.
             object["metadata"]["generation"] = .integer(generation + 1)
         }
+        if present == nil, name.kind == "pods", before["status"] != nil, !APIRestore.hasFinished(before, name) {
+            // Its containers are gone, and its address may be another pod's by now.
+            object["status"] = ["phase": "Pending"]
+            object["status"]["qosClass"] = before["status"]["qosClass"]
+        }
         var owners = object["metadata"]["ownerReferences"].arrayValue ?? []
         for index in owners.indices {
             guard let uid = owners[index]["uid"].stringValue,

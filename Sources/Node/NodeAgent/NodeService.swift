@@ -35,6 +35,8 @@ package actor NodeService {
 
     /// The pods of this node by uid.
     var workers: [String: PodWorker] = [:]
+    /// For each worker that is cleaning up after a deleted pod: the pod that a restore has brought back with its UID.
+    private var successors: [String: JSON?] = [:]
     var executors: [String: JournalExecutor] = [:]
     var quarantined: [String: Resource] = [:]
     private var heart: NodeHeart?
@@ -222,7 +224,7 @@ package actor NodeService {
                 await workers[Resource(pod).uid]?.followRevert(listed: pod)
             }
             for (uid, worker) in workers where !uids.contains(uid) && !PlantedBug.keepsUnlistedPods.isActive {
-                if await isGone(worker.address, uid) { await worker.take(.podVanished) }
+                if await isGone(worker.address, uid) { await noteDeletion(of: uid) }
             }
             for uid in quarantined.keys where !uids.contains(uid) { releaseFromQuarantine(uid) }
             // A list from the node's disk leaves pods out.
@@ -230,9 +232,15 @@ package actor NodeService {
         case .event(.added(let pod)), .event(.modified(let pod)): await take(pod)
         case .event(.deleted(let pod)):
             releaseFromQuarantine(Resource(pod).uid)
-            await workers[Resource(pod).uid]?.take(.podVanished)
+            await noteDeletion(of: Resource(pod).uid)
         case .event(.bookmark): break
         }
+    }
+
+    private func noteDeletion(of uid: String) async {
+        guard let worker = workers[uid] else { return }
+        successors[uid] = .some(nil)
+        await worker.take(.podVanished)
     }
 
     private nonisolated func take(_ pod: JSON) async {
@@ -242,6 +250,10 @@ package actor NodeService {
 
     private func hand(_ pod: JSON) async {
         let uid = Resource(pod).uid
+        if successors.keys.contains(uid) {
+            successors[uid] = .some(.some(pod))
+            return
+        }
         if let worker = workers[uid] {
             await worker.take(.podChanged(pod))
             return
@@ -257,6 +269,7 @@ package actor NodeService {
         parts.activePods = { [weak self] in await self?.activePods() ?? [] }
         let worker = PodWorker(pod, address: address, on: parts, pace: pace)
         let isRefused: Bool = await lacksHostPorts(pod)
+        guard workers[uid] == nil else { return await hand(pod) }
         workers[uid] = worker
         if isRefused {
             await worker.take(
@@ -276,6 +289,7 @@ package actor NodeService {
         (workers[worker.uid], executors[worker.uid]) = (nil, nil)
         settings.meter.note { $0.forget(pod: worker.uid) }
         addresses.release(worker.uid)
+        if case let pod?? = successors.removeValue(forKey: worker.uid), !Task.isCancelled { await take(pod) }
     }
 
     /// Whether a pod that a list does not have is gone. Lists that select leave out what is none

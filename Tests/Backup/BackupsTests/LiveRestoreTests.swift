@@ -271,6 +271,19 @@ import Testing
         #expect(found[key]?.value == Bytes(pod("p2", "two", "then").utf8))
     }
 
+    @Test(arguments: ["Running", "Succeeded"])
+    func `a deleted pod starts anew unless it had finished`(phase: String) async throws {
+        let key = "/registry/core/pods/shop/db"
+        func pod(_ status: String) -> String { #"{"kind":"Pod","metadata":{"uid":"p"},"spec":{},"status":{\#(status)}}"# }
+        let saved = pod(#""phase":"\#(phase)","podIP":"10.0.0.1","qosClass":"BestEffort""#)
+        var source = try TestSource()
+        try source.put(namespace, #"{"kind":"Namespace"}"#)
+        try source.put(key, saved)
+        try source.save(folder / "objects")
+        let expected = phase == "Running" ? pod(#""phase":"Pending","qosClass":"BestEffort""#) : saved
+        #expect(try await restored(over: [:])[key]?.value == Bytes(expected.utf8))
+    }
+
     // The claim named the volume of then, and nobody the one with what was written since. That one
     // went with its claim, though somebody had decided to keep it.
     @Test func `a claim that was made anew keeps its storage`() async throws {

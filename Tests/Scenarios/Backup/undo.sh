@@ -47,15 +47,20 @@ rows() { k exec -n "$1" app-0 -- cat /data/rows; }
 write() { must k exec -n "$1" app-0 -- sh -c "echo $2 > /data/rows"; }
 deployed() { k get secrets -n "$1" -l status=deployed -o name | paste -s; }
 
-step "a pod without a controller is waited for"
+step "pods without a controller run again, also while their node is still stopping them, and are waited for"
 must k create namespace bare
-must k create -n bare -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: slow}, spec: {terminationGracePeriodSeconds: 0,
-  initContainers: [{name: i, image: "localhost/hello:1", command: [sleep, "3"]}], containers: [{name: c, image: "localhost/hello:1", command: [sleep, "9999"]}]}}'
-must k wait -n bare pod/slow --for condition=Ready
+for policy in Always Never; do
+    must k create -n bare -f - <<< "{apiVersion: v1, kind: Pod, metadata: {name: ${policy,}}, spec: {restartPolicy: $policy,
+      terminationGracePeriodSeconds: 3, containers: [{name: c, image: 'localhost/hello:1', command: [sleep, '9999']}]}}"
+done
+must k wait -n bare pod --all --for condition=Ready --timeout "${PATIENCE}s"
 ready=$(newest)
-must k delete pod slow -n bare
-must k restore -n bare --to "$ready" --yes
-must says ' 1/1 ' k get pod slow -n bare
+must k delete pod --all -n bare --force --grace-period 0
+must k restore -n bare --to "$ready" --yes --timeout "${PATIENCE}s"
+for pod in always never; do
+    must says ' 1/1 ' k get pod $pod -n bare
+    must k exec -n bare $pod -- true
+done
 must k delete namespace bare
 
 step "a release is deleted with its CRD"

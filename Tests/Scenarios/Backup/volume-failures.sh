@@ -115,7 +115,7 @@ rm "$data/more"
 
 step "a restore replaces the data only with the flag"
 rm "$data/marker"
-must k annotate pod/app-0 pre.hook.backup.velero.io/{command=false,on-error=Continue}
+must k annotate pod/app-0 pre.hook.backup.velero.io/{command=false,on-error=Continue} backup.keelson.dev/post-command-
 must says 'backed up .*; pre-command of pod app-0 failed' k volume backup data-app-0
 must k annotate pod/app-0 pre.hook.backup.velero.io/{command,on-error}-
 first=$(k volume list data-app-0 | awk 'END {print $1}')
