@@ -46,6 +46,7 @@ extension NodeCache {
                             "watch=true&allowWatchBookmarks=true&resourceVersion=\(version)\(timeout)"
                         ))
                     await change(selection) { $0.isCurrent = true }
+                    await endTurn(of: selection)
                     return ObjectWatch(
                         FollowedAnswer(answer: answer) { isOrderly in
                             await self.change(selection) { $0.watchEnded(isOrderly: isOrderly) }
@@ -55,6 +56,14 @@ extension NodeCache {
             tell: { event in
                 await change(selection) { $0.apply(event, version: event.resourceVersion) }
             })
+        await endTurn(of: selection)
+    }
+
+    private func endTurn(of selection: Selection, isRejected: Bool = false) {
+        throttled.removeAll { $0 == selection }
+        if isRejected {
+            throttled.insert(selection, at: selection.isNodePods ? 0 : throttled.count)
+        }
     }
 
     /// The end of the next watch's query.
@@ -73,11 +82,17 @@ extension NodeCache {
     private nonisolated func reporting<Value>(
         _ selection: Selection, _ step: () async throws(APIFailure) -> Value
     ) async throws(APIFailure) -> Value {
+        while !Task.isCancelled, await throttled.dropFirst().contains(selection) {
+            await clockwork.pause(milliseconds: 250)
+        }
         let outcome: Result<Value, APIFailure>
         do throws(APIFailure) { outcome = .success(try await step()) } catch {
             outcome = .failure(error)
         }
         let failure: APIFailure? = if case .failure(let error) = outcome { error } else { nil }
+        if let failure, !failure.needsRelist {
+            await endTurn(of: selection, isRejected: failure.code == 429)
+        }
         await change(selection) { feed in
             feed.failure = failure?.needsRelist == true ? nil : failure
             if failure != nil { feed.isCurrent = false }

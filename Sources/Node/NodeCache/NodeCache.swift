@@ -23,6 +23,9 @@ package actor NodeCache: APITransport {
     var tokens: [String: (pod: String, response: Bytes, isUnsaved: Bool)] = [:]
     /// What the node's pods refer to, and their UIDs, as of a version of their list.
     var needs: (version: Int64?, paths: Set<String>, uids: Set<String>) = (nil, [], [])
+    /// The selections that a busy server has rejected, and that have no watch yet. Only the first tries again:
+    /// a server always has room for one request of each node, and the others would only add to its load.
+    var throttled: [Selection] = []
     /// Whether the last request has found no server.
     var isAway: Bool = false
     /// Why the disk does not take the cache, while that is so.

@@ -5,6 +5,7 @@ import Foundation
 import Logging
 import Reconciliation
 import ResourceModel
+import Synchronization
 import Testing
 
 @testable import NodeCache
@@ -63,6 +64,42 @@ import Testing
             if case .added(let object) = event { return object["metadata"]["uid"] }
         }
         return nil
+    }
+
+    /// Rejects the first list of each collection, once all three are there, and records what follows.
+    private final class BusyServer: APITransport {
+        let server: ObservedAPI
+        let paths = Mutex<[Substring]>([])
+
+        init(_ server: ObservedAPI) { self.server = server }
+
+        func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
+            let count = paths.withLock {
+                $0.append(request.target.prefix { $0 != "?" })
+                return $0.count
+            }
+            guard count <= 3 else { return try await server.send(request) }
+            while !Task.isCancelled, paths.withLock({ $0.count < 3 }) {
+                try? await Task.sleep(for: .milliseconds(1))
+            }
+            throw APIFailure(429, .tooManyRequests, "busy")
+        }
+    }
+
+    @Test func `rejected selections try again one at a time`() async throws {
+        let busy = BusyServer(server)
+        let cache = NodeCache(
+            busy, disk: nil, clockwork: Self.clockwork,
+            log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        async let _ = cache.run()
+        for resource in ["nodes", "services", "persistentvolumes"] {
+            _ = try await cache.send(APIRequest("GET", "/api/v1/\(resource)?watch=true"))
+        }
+        try await eventually { server.watchCount == 3 }
+        let retries = busy.paths.withLock { Array($0.dropFirst(3)) }
+        try #require(retries.count == 6)
+        // Each list is followed by its own watch.
+        #expect([0, 2, 4].allSatisfy { retries[$0] == retries[$0 + 1] }, "\(retries)")
     }
 
     @Test func `what has not changed over an outage is not sent again`() async throws {

@@ -21,6 +21,8 @@ final class Scheduler: TaskExecutor, SchedulingExecutor, @unchecked Sendable {
     private(set) var current: SimulatedProcess = SimulatedProcess(on: nil)
     /// By which all wall clocks have leapt.
     var skippedDays: Int64 = 0
+    /// Agents' jobs take that much less time, as if they ran side by side. On one core, many would starve their server.
+    var agentCores: Int64 = 1
     /// Nanoseconds since the start.
     private(set) var now: Int64 = 0
     /// Of all jobs' times, messages and log lines.
@@ -74,7 +76,8 @@ final class Scheduler: TaskExecutor, SchedulingExecutor, @unchecked Sendable {
                 work.process.held.append(work)
                 continue
             }
-            (current, now) = (work.process, now + Self.jobNanoseconds)
+            let cores: Int64 = work.process.machine?.role == .agent ? agentCores : 1
+            (current, now) = (work.process, now + max(1, Self.jobNanoseconds / cores))
             trace.combine(now)
             virtual_host_switch(
                 current.id, current.machine?.addressBits ?? 0, now + 1_000_000_000_000,

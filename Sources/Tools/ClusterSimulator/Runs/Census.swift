@@ -63,6 +63,11 @@ final class Census {
             !bytes.starts(with: #"{"type":"BOOKMARK""#.utf8)
         else { return }
         work.bytes += bytes.count
+        if bytes.count < 1_000, let json = try? JSON(parsing: bytes),
+            let failure = APIFailure(status: json["object"] ?? json)
+        {
+            tally["errors \(failure.code)", default: 0] += 1
+        }
     }
 
     private static func isPeriodic(_ url: String) -> Bool {
@@ -71,6 +76,7 @@ final class Census {
 
     func take(in cluster: Cluster) throws {
         cluster.network.census = self
+        Scheduler.shared.agentCores = Int64(agents)
         let admin = Operator(cluster)
         let server: Machine = cluster.add("s1", .server)
         cluster.start(server)
