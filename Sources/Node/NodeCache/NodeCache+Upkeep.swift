@@ -59,7 +59,20 @@ extension NodeCache {
         await endTurn(of: selection)
     }
 
+    private func awaitTurn(of selection: Selection) async {
+        while !Task.isCancelled, throttled.dropFirst().contains(selection) {
+            let (turns, turn) = AsyncStream<Void>.makeStream()
+            turnWaiters[selection] = turn
+            for await _ in turns {}
+        }
+    }
+
     private func endTurn(of selection: Selection, isRejected: Bool = false) {
+        defer {
+            for next in [selection] + throttled.prefix(1) {
+                turnWaiters.removeValue(forKey: next)?.finish()
+            }
+        }
         throttled.removeAll { $0 == selection }
         if isRejected {
             throttled.insert(selection, at: selection.isNodePods ? 0 : throttled.count)
@@ -82,9 +95,7 @@ extension NodeCache {
     private nonisolated func reporting<Value>(
         _ selection: Selection, _ step: () async throws(APIFailure) -> Value
     ) async throws(APIFailure) -> Value {
-        while !Task.isCancelled, await throttled.dropFirst().contains(selection) {
-            await clockwork.pause(milliseconds: 250)
-        }
+        await awaitTurn(of: selection)
         let outcome: Result<Value, APIFailure>
         do throws(APIFailure) { outcome = .success(try await step()) } catch {
             outcome = .failure(error)

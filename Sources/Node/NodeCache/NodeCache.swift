@@ -26,6 +26,7 @@ package actor NodeCache: APITransport {
     /// The selections that a busy server has rejected, and that have no watch yet. Only the first tries again:
     /// a server always has room for one request of each node, and the others would only add to its load.
     var throttled: [Selection] = []
+    var turnWaiters: [Selection: AsyncStream<Void>.Continuation] = [:]
     /// Whether the last request has found no server.
     var isAway: Bool = false
     /// Why the disk does not take the cache, while that is so.
