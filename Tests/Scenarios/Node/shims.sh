@@ -13,18 +13,18 @@ must k up --runtime containerd --pods-on-exit keep
 import_hello
 must k create deployment web --image localhost/hello:1
 must k rollout status deployment/web --timeout "${PATIENCE}s"
-# The runtime's canary sandbox may still be there.
-has_one_shim() { [ "$(shims | wc -l)" = 1 ]; }
-eventually has_one_shim
-kept=$(shims)
+# The runtime's canary sandbox comes and goes at each start, so the pod's shim is found by its child.
+eventually pgrep --exact httpd
+kept=$(ps -o ppid= -C httpd | tr -d ' ')
+must says "^$kept " shims
+is_only_kept() { shims; [ "$(shims | cut -d' ' -f1)" = "$kept" ]; }
 
 step "the next server kills it, and no other"
 crash_server
 abandon first
 must says ' -id first ' shims
 must k up --runtime containerd --pods-on-exit stop
-eventually not says ' -id first ' shims
-must test "$(shims)" = "$kept"
+eventually is_only_kept
 
 step "down leaves none, even while pods start"
 must k patch deployment web -p '{"spec": {"replicas": 5, "template": {"spec": {"terminationGracePeriodSeconds": 0}}}}'

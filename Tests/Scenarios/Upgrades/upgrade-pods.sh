@@ -12,8 +12,10 @@ processes() { pgrep -f '^(/pause|sh /site/serve|python3 -ISc)' -P "$(pgrep -d, -
 containers() {
     field pods '.items[*].status.containerStatuses[*].containerID}{.items[*].status.containerStatuses[*].restartCount'
 }
-PROCESSES=$(processes) CONTAINERS=$(containers)
-must test "$(wc -l <<< "$PROCESSES")" = 16
+# A node that starts checks its runtime with a sandbox of its own, which comes and goes.
+record_processes() { PROCESSES=$(processes); [ "$(wc -l <<< "$PROCESSES")" = 16 ]; }
+eventually record_processes
+CONTAINERS=$(containers)
 
 # Suspended, since its deadline stops the servers of a6afa5f once it runs.
 must k create namespace long
@@ -52,7 +54,6 @@ for item in objects["items"]:
 json.dump(objects, open(sys.argv[1], "w"))
 END
 must unchanged "$T/before.json"
-# A node that starts checks its runtime with a sandbox of its own, which comes and goes.
 is_same() { [ "$("${@:2}")" = "$1" ]; }
 eventually is_same "$PROCESSES" processes
 must test "$(containers)" = "$CONTAINERS"
