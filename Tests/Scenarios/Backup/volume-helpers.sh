@@ -1,4 +1,5 @@
 # Sourced after harness.sh by the scenarios of volume backups.
+. "$SCENARIOS/Harness/seaweedfs.sh"
 
 # policy LOCATION [SPEC...]: backups of volumes, encrypted with the key $T/key.
 policy() {
@@ -37,17 +38,8 @@ directory_of() { echo "$T/$(node_of "$1")/node/volumes/$(volume_of "$1")"; }
 # seaweedfs: the bucket s3://bucket at an address of this namespace that all machines reach.
 seaweedfs() {
     ip address add 10.9.9.9/32 dev lo
-    mkdir "$T/weed"
-    echo '{"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
-        "credentials": [{"accessKey": "test", "secretKey": "secret"}]}]}' > "$T/weed/s3.json"
-    "$ROOT/.build/tools/seaweedfs/bin/weed" server -dir="$T/weed" -ip=10.9.9.9 -ip.bind=10.9.9.9 -master.telemetry=false \
-        -master.volumeSizeLimitMB=1024 -volume.max=100 -s3 -s3.port.iceberg=0 -s3.config="$T/weed/s3.json" \
-        -s3.localSocket="$T/weed/s3.sock" -filer.localSocket="$T/weed/filer.sock" > "$T/weed/log" 2>&1 &
-    disown
+    start_seaweedfs 10.9.9.9 -master.volumeSizeLimitMB=1024 -volume.max=100
     S3=(AWS_ENDPOINT_URL=http://10.9.9.9:8333 AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret)
-    # A request that has timed out may have made it.
-    eventually says '^(200|409)$' $CURL -o /dev/null -w '%{http_code}\n' -X PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret http://10.9.9.9:8333/bucket \
-        -H "x-amz-content-sha256: $(sha256sum < /dev/null | cut -c1-64)"
 }
 # with_s3 COMMAND...: runs it with the bucket's credentials.
 with_s3() { local -x "${S3[@]}"; "$@"; }

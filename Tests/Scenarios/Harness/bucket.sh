@@ -1,17 +1,10 @@
 # Sourced after the first `plug` on link 0. `bucket [seaweedfs]` serves s3://bucket at 10.9.0.254, from
 # the mock unless SeaweedFS is asked for, and sets S3 to the variables that lead there.
+. "$SCENARIOS/Harness/seaweedfs.sh"
 bucket() {
     local port=8333
     if [ "${1:-}" = seaweedfs ]; then
-        mkdir "$T/weed"
-        echo '{"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
-            "credentials": [{"accessKey": "test", "secretKey": "secret"}]}]}' > "$T/weed/s3.json"
-        "$ROOT/.build/tools/seaweedfs/bin/weed" server -dir="$T/weed" -ip=10.9.0.254 -master.telemetry=false \
-            -master.volumeSizeLimitMB=64 -volume.max=50 -s3 -s3.port.iceberg=0 -s3.config="$T/weed/s3.json" \
-            -s3.localSocket="$T/weed/s3.sock" -filer.localSocket="$T/weed/filer.sock" > "$T/weed/log" 2>&1 &
-        disown
-        eventually $CURL -X PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret \
-            -H "x-amz-content-sha256: $(sha256sum < /dev/null | cut -c1-64)" "http://10.9.0.254:$port/bucket"
+        start_seaweedfs 10.9.0.254 -master.volumeSizeLimitMB=64 -volume.max=50
     else
         # It ends with its input, which this pipe never does.
         mkfifo "$T/s3.input"
