@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -37,8 +38,7 @@ struct LiveIdentities {
         }
         if present == nil, name.kind == "pods", before["status"] != nil, !APIRestore.hasFinished(before, name) {
             // Its containers are gone, and its address may be another pod's by now.
-            object["status"] = ["phase": "Pending"]
-            object["status"]["qosClass"] = before["status"]["qosClass"]
+            object["status"] = ["phase": "Pending", "qosClass": .string(Pod(before).qosClass.rawValue)]
         }
         var owners = object["metadata"]["ownerReferences"].arrayValue ?? []
         for index in owners.indices {
