@@ -175,7 +175,7 @@ package final class Recorder: Sendable {
             earlier = try await status(of: id)
         }
         let files: StatusFiles = try await blocking {
-            try StatusFiles.of(id, in: try openBackupStore(location))
+            try StatusFiles.of(id, in: try self.openStore())
         }
         var run: Run = Run(files: files, status: RecordingStatus(cluster: earlier?.cluster ?? id))
         (run.status.source, run.status.isContinuous) = (name, settings.backups.isContinuous)
@@ -185,10 +185,15 @@ package final class Recorder: Sendable {
         return try await body(run)
     }
 
+    /// For small requests, which give up early: until one fails, nothing names a stalled bucket.
+    private func openStore() throws -> any BackupStore {
+        try openBackupStore(settings.backups.location, isPersistent: true)
+    }
+
     private func status(of id: String) async throws -> RecordingStatus? {
         try await blocking { [self] in
             do {
-                let store: any BackupStore = try openBackupStore(settings.backups.location)
+                let store: any BackupStore = try openStore()
                 return try StatusFiles.of(id, in: store).newest(in: store, keys: keys)
             } catch let error as SnapshotError {
                 log.warning("the earlier gaps are lost", metadata: ["reason": "\(error)"])
@@ -262,7 +267,7 @@ package final class Recorder: Sendable {
     }
 
     private func timeline(of run: Run) throws -> Timeline? {
-        try Timeline.all(in: try openBackupStore(settings.backups.location)).first {
+        try Timeline.all(in: try openStore()).first {
             $0.cluster == run.status.cluster
         }
     }
@@ -362,8 +367,7 @@ package final class Recorder: Sendable {
         -> RecordingStatus
     {
         let earlier: RecordingStatus? = running.withLock { $0?.status }
-        let store: any BackupStore = try openBackupStore(
-            settings.backups.location, isPersistent: true)
+        let store: any BackupStore = try openStore()
         let progress: (snapshot: Int64?, archived: Int64?, problems: [String]) = service.progress
         var status: RecordingStatus = run.status
         // An etcd that is away keeps its name, and the failures say so.

@@ -4,6 +4,7 @@ internal import Backups
 internal import Dispatch
 internal import Primitives
 internal import ResourceModel
+internal import Synchronization
 internal import VolumeProtocol
 
 /// The volumes in a backup location: a restic repository for each claim, with its own random
@@ -12,24 +13,34 @@ internal import VolumeProtocol
 struct VolumeArchive {
     let storage: any VolumeStorage
     let location: VolumeLocation
+    var isStopped: () -> Bool = { false }
 
     private var settings: ResolvedBackupPolicy { location.settings }
 
-    /// Runs `body` outside the cooperative pool.
+    /// Runs `body` outside the cooperative pool. After a cancellation it has five seconds to finish, and
+    /// then its requests fail, so that a stalled bucket does not hold up a shutdown.
     /// - Throws: `VolumeError`, which names the location.
     static func with<Value: Sendable>(
         _ location: VolumeLocation,
         _ body: @escaping @Sendable (VolumeArchive) throws -> Value
     ) async throws -> Value {
-        let result: Result<Value, any Error> = await withCheckedContinuation { continuation in
-            DispatchQueue(label: "keelson.volume-archive").async {
-                continuation.resume(
-                    returning: Result {
-                        try body(
-                            VolumeArchive(
-                                storage: try openVolumeStorage(location), location: location))
-                    })
+        let deadline = Mutex<ContinuousClock.Instant?>(nil)
+        let isStopped: @Sendable () -> Bool = {
+            deadline.withLock { $0.map { $0 < .now } ?? false }
+        }
+        let work: @Sendable () throws -> Value = {
+            let storage: any VolumeStorage = try openVolumeStorage(location, isStopped: isStopped)
+            return try body(
+                VolumeArchive(storage: storage, location: location, isStopped: isStopped))
+        }
+        let result: Result<Value, any Error> = await withTaskCancellationHandler {
+            await withCheckedContinuation { continuation in
+                DispatchQueue(label: "keelson.volume-archive").async {
+                    continuation.resume(returning: Result(catching: work))
+                }
             }
+        } onCancel: {
+            deadline.withLock { $0 = .now + .seconds(5) }
         }
         return try result.mapError { VolumeError("\(location.settings.policy.location): \($0)") }
             .get()
@@ -130,7 +141,8 @@ struct VolumeArchive {
     /// Since 1970.
     private func snapshotTimes() throws -> [Int64] {
         try openBackupStore(
-            settings.policy.location, secret: settings.secret, s3: settings.s3Configuration
+            settings.policy.location, isStopped: isStopped, secret: settings.secret,
+            s3: settings.s3Configuration
         )
         .scheduledSnapshots().map { $0.milliseconds / 1_000 }
     }

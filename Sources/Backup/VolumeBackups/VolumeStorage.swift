@@ -28,8 +28,12 @@ extension VolumeStorage {
     }
 }
 
-func openVolumeStorage(_ place: VolumeLocation) throws -> any VolumeStorage {
-    place.isReadOnly ? ReadOnlyVolumes(storage: try openWritable(place)) : try openWritable(place)
+/// - Parameter isStopped: polled during requests to a bucket.
+func openVolumeStorage(_ place: VolumeLocation, isStopped: @escaping () -> Bool = { false }) throws
+    -> any VolumeStorage
+{
+    let storage: any VolumeStorage = try openWritable(place, isStopped)
+    return place.isReadOnly ? ReadOnlyVolumes(storage: storage) : storage
 }
 
 private struct ReadOnlyVolumes: VolumeStorage {
@@ -48,20 +52,23 @@ private struct ReadOnlyVolumes: VolumeStorage {
     func remove(_ name: String) throws -> Bool { throw Self.refusal }
 }
 
-private func openWritable(_ place: VolumeLocation) throws -> any VolumeStorage {
+private func openWritable(_ place: VolumeLocation, _ isStopped: @escaping () -> Bool) throws
+    -> any VolumeStorage
+{
     let location: String = place.settings.policy.location
     guard place.settings.policy.isRemote else {
         return DirectoryVolumes(location: location, top: place.directory)
     }
     if let remote = try RcloneLocation("\(location)/\(place.directory)") {
-        return RcloneVolumes(store: try RcloneStore(remote, settings: place.settings.secret))
+        return RcloneVolumes(
+            store: try RcloneStore(remote, settings: place.settings.secret, isStopped: isStopped))
     }
     var configuration: S3Configuration = try place.settings.s3Configuration()
     configuration.attemptsMax = 4
     configuration.stallTimeout = .seconds(30)
     return BucketVolumes(
         root: try S3Location(parsing: location), top: place.directory,
-        client: S3Client(configuration))
+        client: S3Client(configuration, isStopped: isStopped))
 }
 
 private struct BucketVolumes: VolumeStorage {

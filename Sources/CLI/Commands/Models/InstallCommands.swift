@@ -127,7 +127,6 @@ struct InstallModelsCommand: ClusterCommand {
         for controller: ObjectPlace, in namespace: String, _ waitTimeout: Duration,
         _ session: Session
     ) throws {
-        let waiting: Waiting = Waiting(session, timeout: waitTimeout)
         var probe: ClusterClient.Request = ClusterClient.Request(
             "POST", "/apis/models.keelson.dev/v1alpha1/namespaces/\(namespace)/models")
         let model: JSON = [
@@ -136,24 +135,23 @@ struct InstallModelsCommand: ClusterCommand {
             "spec": ["format": ["name": "probe"], "version": "1", "uri": "data:,probe"],
         ]
         (probe.query, probe.body) = ([("dryRun", "All")], model.encoded)
-        var problem: String = ""
-        while !waiting.isOver {
+        func problem() throws -> String? {
             do {
                 if case .waiting(let text) = Readiness.progress(try session.get(controller)) {
-                    problem = try Self.podProblem(session) ?? text
-                } else {
-                    _ = try session.client.json(probe)
-                    if change.output == nil {
-                        Standard.say("Models are served. Try: keelson model serve --help")
-                    }
-                    return
+                    return try Self.podProblem(session) ?? text
                 }
+                _ = try session.client.json(probe)
+                return nil
             } catch let failure as APIFailure {
-                problem = failure.message
+                return failure.message
             }
-            Standard.pause(.milliseconds(500))
         }
-        throw CommandFailure("the controller is not ready: " + problem)
+        try Blocking.poll(for: waitTimeout, onDelay: Blocking.printDelay) {
+            try problem().map { "the controller is not ready: " + $0 }
+        }
+        if change.output == nil {
+            Standard.say("Models are served. Try: keelson model serve --help")
+        }
     }
 
     static func podProblem(_ session: Session, in namespace: String = Installation.name) throws

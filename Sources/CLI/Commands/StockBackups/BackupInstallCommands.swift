@@ -190,12 +190,12 @@ struct BackupInstallCommand: ClusterCommand {
         let deployment: String = ClusterClient.path(
             "deployments", in: RecorderInstallation.namespace, "recorder", api: "/apis/apps/v1")
         var earlier: [String: Int] = [:]
-        try Blocking.poll(for: limit) {
+        try Blocking.poll(for: limit, onDelay: Blocking.printDelay) {
             let all: [Resource] = try session.client.items(pods)
             let problem: String? = try InstallModelsCommand.podProblem(
                 session, in: RecorderInstallation.namespace
             )
-            .flatMap { $0.split(separator: "\n").last.map(String.init) }
+            .flatMap { $0.split(separator: "\n").last.map { String($0.trimmingPrefix("error: ")) } }
             for pod in all {
                 let restarts: Int = Pod(pod.json).status.containerStatuses.first?.restartCount ?? 0
                 earlier[pod.uid] = earlier[pod.uid] ?? restarts
@@ -240,7 +240,7 @@ struct BackupUninstallCommand: ClusterCommand {
         }
         // It needs its permissions to end a backup in order.
         try session.remove(installation.objects.suffix(1), isSaid: true)
-        try Blocking.poll(for: .seconds(120)) {
+        try Blocking.poll(for: .seconds(120), onDelay: Blocking.printDelay) {
             try session.client.items(ClusterClient.path("pods", in: RecorderInstallation.namespace))
                 .first.map { "pod \($0.name) has not ended" }
         }

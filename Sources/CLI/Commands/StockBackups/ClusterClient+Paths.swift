@@ -95,15 +95,20 @@ enum Blocking {
         try MultiThreadedEventLoopGroup.singleton.any().makeFutureWithTask(work).wait()
     }
 
+    /// An `onDelay` for commands.
+    static func printDelay(_ obstacle: String) {
+        Standard.complain(PlainText.line("Waiting: " + obstacle))
+    }
+
     /// - Parameters:
     ///   - timeout: nil for none.
-    ///   - onDelay: hears the obstacle once, if the wait is long.
+    ///   - onDelay: hears each obstacle once, if the wait is long.
     ///   - obstacle: what is still waited for; nil ends the wait.
     static func poll(
         for timeout: Duration?, onDelay: (String) -> Void = { _ in },
         _ obstacle: () throws -> String?
     ) throws {
-        var hasNotified: Bool = false
+        var reported: Set<String> = []
         let start: ContinuousClock.Instant = .now
         while let text = try obstacle() {
             let waited: Duration = start.duration(to: .now)
@@ -111,7 +116,7 @@ enum Blocking {
                 throw FinalError(
                     description: "timed out after \(timeout.components.seconds)s: " + text)
             }
-            if waited > .seconds(20), !exchange(&hasNotified, with: true) { onDelay(text) }
+            if waited > .seconds(20), reported.insert(text).inserted { onDelay(text) }
             Standard.pause(min(max(waited / 20, .milliseconds(100)), .seconds(2)))
         }
     }
