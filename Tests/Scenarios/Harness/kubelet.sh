@@ -1,6 +1,7 @@
 # Sourced after harness.sh: a stock Kubernetes with a kubelet, which has Keelson's image.
-neighbour
+# Before the default route, on which apt would wait two minutes for its mirror.
 COMPRESSION=1 must python3 -B "$ROOT/Sources/Tools/Packaging/archive.py" "$KEELSON" "$T/dist"
+neighbour
 # The kubelet gets the containerd, the sandbox image and the pod network that this leaves behind.
 must k up --runtime containerd --pods-on-exit keep
 eventually says ' Ready' k get nodes
