@@ -30,7 +30,8 @@ END
     running "$1"
 }
 newest() { k get --raw /keelson/v1/history | sed -E 's/^\{"revision":([0-9]+).*/r\1/'; }
-running() { eventually k exec -n "$1" app-0 -- true; }
+# The phase, which hooks go by, is reported some time after the container has started.
+running() { eventually k exec -n "$1" app-0 -- true; eventually says '^Running$' k get pod app-0 -n "$1" -o 'jsonpath={.status.phase}'; }
 node_of() { k get pod app-0 -n "$1" -o 'jsonpath={.spec.nodeName}'; }
 volume_of() { k get pvc data-app-0 -n "$1" -o 'jsonpath={.spec.volumeName}'; }
 directory_of() { echo "$T/$(node_of "$1")/node/volumes/$(volume_of "$1")"; }

@@ -42,10 +42,14 @@ final class GroupBackup {
     func run() -> [JSON] {
         defer { tokens.forEach(context.relay.revoke) }
         do {
-            let pods: [Pod] = try client.users(
-                of: items.map(\.due.claim.name), in: items[0].due.claim.namespace)
-            let hasHooks: Bool = try pods.contains { try BackupHook(.pre, of: $0) != nil }
-            forEach { try prepare($0, among: pods, hasHooks: hasHooks) }
+            _ = try readUsers()
+            forEach(prepare)
+            if try Self.haveHooks(readUsers()) {
+                // Little is then left for the time in which the hooks hold the application.
+                forEach { if $0.snapshotClass == nil { try read($0, isLive: true) } }
+            }
+            let pods: [Pod] = try readUsers()
+            let hasHooks: Bool = try Self.haveHooks(pods)
             let isAnyLeft: Bool = items.contains { $0.report["error"] == nil }
             let areHooked: Bool = try PodHooks(
                 volume: items[0].due.volume.name, client: client,
@@ -103,10 +107,25 @@ final class GroupBackup {
         _ = try? post("activity", ["text": .string("backing up: " + progress)], for: due)
     }
 
-    private func prepare(_ item: Item, among pods: [Pod], hasHooks: Bool) throws {
-        item.users = pods.filter {
-            $0.claimsByVolume.values.contains(item.due.claim.name) && !$0.spec.nodeName.isEmpty
+    /// To be called after each long step, in which pods may have started or been replaced.
+    private func readUsers() throws -> [Pod] {
+        let pods: [Pod] = try client.users(
+            of: items.map(\.due.claim.name), in: items[0].due.claim.namespace)
+        for item in items {
+            let users: [Pod] = pods.filter {
+                $0.claimsByVolume.values.contains(item.due.claim.name) && !$0.spec.nodeName.isEmpty
+            }
+            // One that has gone is still the model for the worker.
+            if !users.isEmpty { item.users = users }
         }
+        return pods
+    }
+
+    private static func haveHooks(_ pods: [Pod]) throws -> Bool {
+        try pods.contains { try BackupHook(.pre, of: $0) != nil }
+    }
+
+    private func prepare(_ item: Item) throws {
         try post("activity", ["text": "backing up"], for: item.due)
         item.opened = try post("open", for: item.due)
         item.snapshotClass = try ClaimSnapshot.snapshotClass(for: item.due, client)
@@ -119,8 +138,6 @@ final class GroupBackup {
         }
         let user: Pod? = item.users.first { $0.status.phase == .running } ?? item.users.first
         try start(item, reading: item.due.claim.name, on: user?.spec.nodeName)
-        // Little is then left for the time in which the hooks hold the application.
-        if hasHooks { try read(item, isLive: true) }
     }
 
     private func start(_ item: Item, reading claim: String, on node: String?) throws {
