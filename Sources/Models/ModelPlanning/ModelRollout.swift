@@ -82,6 +82,10 @@ struct ModelRollout {
         isBlocked = status["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad"
         progress = RolloutState(status["rollout"])
         fallback = RolloutFallback(status["fallback"])
+        // After the clock was set back, a start in the future would hold the stage and hide crashes.
+        if progress?.startTime ?? now > now { progress?.startTime = now }
+        if progress?.stepStartTime ?? now > now { progress?.stepStartTime = now }
+        if fallback?.startTime ?? now > now { fallback?.startTime = now }
         load = GatewayContract.total(
             of: observed[.leaseResource].owned(by: deployment.uid),
             trial: Self.trialID(progress: progress, fallback: fallback), at: now)

@@ -26,7 +26,7 @@ struct ModelScaling {
         }
         let before: JSON? = deployment.json["status"]["scaling"]
         let current: Int = before["desiredReplicas"].integerValue.map { Int($0) } ?? fixed
-        var needed: WallTime = WallTime(before["lastNeededTime"]) ?? now
+        var needed: WallTime = min(WallTime(before["lastNeededTime"]) ?? now, now)
         let delay: Int64 = Int64(deployment.integer("spec.scaleDownDelaySeconds") ?? 60)
         let usage: ModelUsage =
             deployment.json["spec"]["scaleMetrics"][0] == nil ? ModelUsage() : load.usage

@@ -70,7 +70,7 @@ struct RolloutFallback {
     let id: String
     let revision: String
     /// When its successor first was ready.
-    let startTime: WallTime?
+    var startTime: WallTime?
     let endTime: WallTime?
 }
 

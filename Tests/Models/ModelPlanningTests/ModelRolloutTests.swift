@@ -56,6 +56,11 @@ import Testing
             }
         }
 
+        mutating func setClockBack() {
+            loop.cluster.now = loop.cluster.now.adding(seconds: -7_200)
+            pass(seconds: 2)
+        }
+
         mutating func set(_ path: String, _ value: JSON?) {
             loop.cluster.edit(reference) { $0.setValue(value, at: path) }
             pass(seconds: 15)
@@ -249,6 +254,38 @@ import Testing
         #expect(GatewayContract.route(of: cluster.service)?.queueLimit == 1_000)
         try cluster.report()
         #expect(cluster.state == ["1 100% 1"])
+    }
+
+    @Test func `a clock that is set back delays neither a rollout nor scaling down`() throws {
+        var cluster = try Cluster(["maxReplicas": 3, "scaleTarget": 2])
+        try cluster.report(inFlight: 50)
+        cluster.set("spec.model.version", "2")
+        #expect(cluster["rollout.phase"] == "Verifying")
+        cluster.setClockBack()
+        try cluster.report(inFlight: 1)
+        cluster.pass(seconds: 90)
+        #expect(cluster.state == ["1 0% 0", "2 100% 1"])
+    }
+
+    @Test(arguments: [0, 60])
+    func `a clock that is set back hides no crash, before or after the promotion`(pause: Int) throws
+    {
+        var cluster = try Cluster([:])
+        cluster.set("spec.model.version", "2")
+        cluster.pass(seconds: pause)
+        cluster.setClockBack()
+        let pod = try #require(
+            cluster.loop.cluster.all(.pod).first {
+                $0.annotation("models.keelson.dev/version") == "2"
+            })
+        let end: JSON = ["exitCode": 1, "finishedAt": cluster.loop.cluster.now.json]
+        cluster.loop.cluster.edit(pod.reference) {
+            $0["status"]["containerStatuses"] = [
+                ["name": "server", "state": ["running": [:]], "lastState": ["terminated": end]]
+            ]
+        }
+        cluster.pass(seconds: 15)
+        #expect(cluster.state == ["1 100% 1", "2 0% 0"])
     }
 
     @Test func `replicas 0 without autoscaling refuses requests`() throws {
