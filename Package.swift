@@ -238,8 +238,10 @@ let store: [Module] = [
 let api: [Module] = [
     module(.api, "APITestSupport", .testSupport, "APIClient APIServer EtcdServer Logging ResourceModel Storage"),
     module(.api, "ResourceModel", .vocabulary, "JSONModel Primitives"),
-    module(.api, "Objects", .pure, "Primitives ResourceModel", release: "-Osize"),
-    module(.api, "ObjectsTests", .tests, "Kinds Objects ResourceModel", exclude: ["Recorded"]),
+    module(.api, "ObjectModel", .pure, "Primitives ResourceModel", release: "-Osize"),
+    module(.api, "Types", .pure, "ObjectModel ResourceModel", release: "-Onone"),
+    module(.api, "Objects", .pure, "ObjectModel ResourceModel Types", release: "-Osize"),
+    module(.api, "ObjectsTests", .tests, "Generate Objects ResourceModel", exclude: ["Recorded"]),
     module(.api, "ServiceModel", .vocabulary, "ResourceModel"),
     module(
         .api, "VolumeProtocol", .vocabulary,
@@ -761,7 +763,7 @@ let cli: [Module] = [
         "EndToEndSupport ResourceModel",
         exclude: [
             "Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a",
-            "Released/959ea89", "Released/a6afa5f", "Released/7364003",
+            "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4",
         ],
         needs: "keelson"),
 ]
@@ -769,6 +771,7 @@ let cli: [Module] = [
 let tools: [Module] = [
     module(
         .tools, "simulate", .executable, "AccessControl ArgumentParser Paxos Primitives Simulator"),
+    module(.tools, "Generate", .executable, "Kinds ModelKinds ResourceModel"),
     module(.tools, "CVirtualHost", .c),
     module(
         .tools, "ClusterSimulator", .executable,

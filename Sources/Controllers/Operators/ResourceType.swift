@@ -1,4 +1,4 @@
-public import Objects
+internal import Objects
 public import ResourceModel
 
 /// A kind of object, with Swift types for the fields that a controller uses. Conform to this for a
@@ -24,11 +24,6 @@ extension ResourceType {
     }
 }
 
-/// A typed view of one of Kubernetes' kinds, such as `Deployment`. Its `json` has the other fields.
-public protocol BuiltInKind: ObjectView {
-    static var groupVersionKind: GroupVersionKind { get }
-}
-
 /// A status. Top-level fields that an object lacks take their values from `init()`.
 public protocol ResourceStatus: Codable, Sendable {
     init()
@@ -44,13 +39,5 @@ public struct OperatorError: Error, Equatable, CustomStringConvertible {
 
     public init(_ description: String) {
         self.description = description
-    }
-}
-
-extension GroupVersionKind {
-    /// As a manifest names it: `GroupVersionKind("apps/v1", "Deployment")`.
-    public init(_ apiVersion: String, _ kind: String) {
-        let parsed: GroupVersion? = GroupVersion(apiVersion: apiVersion)
-        self.init(group: parsed?.group ?? "", version: parsed?.version ?? apiVersion, kind: kind)
     }
 }

@@ -17,7 +17,7 @@ enum Website: CustomResource {
 }
 
 struct WebsiteController: PlanController {
-    static let configMap: GroupVersionKind = GroupVersionKind("v1", "ConfigMap")
+    static let configMap: GroupVersionKind = ConfigMap.groupVersionKind
 
     let owns: [GroupVersionKind] = [.deployment, .service]
     let finalizer: String? = "example.org/directory"
@@ -30,30 +30,32 @@ struct WebsiteController: PlanController {
     ]
 
     func plan(_ site: inout Object<Website>, cache: Cache) throws -> [Step] {
-        let running: Resource? = try cache.get(.deployment, site.key)
-        site.status.readyReplicas = running?.json["status"]["readyReplicas"].integerValue ?? 0
+        let running: Deployment? = try cache.get(Deployment.self, site.key)
+        site.status.readyReplicas = Int64(running?.status.readyReplicas ?? 0)
         let isReady: Bool = site.status.readyReplicas >= site.spec.replicas
         site.setCondition("Ready", isReady, reason: isReady ? "Available" : "Progressing")
 
-        let labels: JSON = ["example.org/website": .string(site.name)]
-        let pod: JSON = ["containers": [["name": "web", "image": .string(site.spec.image)]]]
-        let deployment: JSON = [
-            "apiVersion": "apps/v1", "kind": "Deployment",
-            "spec": [
-                "replicas": .integer(site.spec.replicas), "selector": ["matchLabels": labels],
-                "template": ["metadata": ["labels": labels], "spec": pod],
-            ],
-        ]
-        let service: JSON = [
-            "apiVersion": "v1", "kind": "Service",
-            "spec": ["selector": labels, "ports": [["port": 80]]],
-        ]
-        let entry: JSON = [
-            "apiVersion": "v1", "kind": "ConfigMap",
-            "metadata": ["namespace": "kube-public", "name": .string(entryName(site))],
-            "data": ["url": .string("http://\(site.name).\(site.namespace).svc")],
-        ]
-        return [.own(deployment), .own(service), .apply(entry)]
+        let labels: StringMap = ["example.org/website": site.name]
+        let container = Container.with {
+            $0.name = "web"
+            $0.image = site.spec.image
+        }
+        let deployment = Deployment.with {
+            $0.spec.replicas = Int(site.spec.replicas)
+            $0.spec.selector = .with { $0.matchLabels = labels }
+            $0.spec.template.metadata.labels = labels
+            $0.spec.template.spec.containers = [container]
+        }
+        let service = Service.with {
+            $0.spec.selector = labels
+            $0.spec.ports = [.with { $0.port = 80 }]
+        }
+        let entry = ConfigMap.with {
+            $0.metadata.namespace = "kube-public"
+            $0.metadata.name = entryName(site)
+            $0.data["url"] = "http://\(site.name).\(site.namespace).svc"
+        }
+        return [.own(deployment.json), .own(service.json), .apply(entry.json)]
     }
 
     /// An owner reference cannot cross namespaces, so the directory entry needs the finalizer.

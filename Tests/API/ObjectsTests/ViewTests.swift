@@ -4,22 +4,45 @@ import ResourceModel
 import TestSupport
 import Testing
 
+@testable import Generate
+
 @Suite struct ViewTests {
     @Test func `the generated views are current`() throws {
-        let directory = BuiltPrograms.root + "/Sources/API/Objects/Generated/"
-        let sources = ViewGenerator.sources()
-        let library = (
-            "../../../Controllers/Operators/BuiltInKinds.swift", ViewGenerator.librarySource()
-        )
-        for (name, text) in sources.map({ ($0.key, $0.value) }) + [library] {
-            if ProcessInfo.processInfo.environment["KEELSON_GENERATE"] != nil {
-                try text.write(toFile: directory + name, atomically: true, encoding: .utf8)
-            }
-            let isCurrent = try String(contentsOfFile: directory + name, encoding: .utf8) == text
-            #expect(isCurrent, "\(name) is stale: run this test with KEELSON_GENERATE=1")
+        let root = BuiltPrograms.root + "/"
+        let sources = Generate.sources()
+        for (path, text) in sources {
+            let isCurrent = try String(contentsOfFile: root + path, encoding: .utf8) == text
+            #expect(isCurrent, "\(path) is stale: run `make views`")
         }
-        let present = try FileManager.default.contentsOfDirectory(atPath: directory)
+        let present = try Generate.directories.flatMap { directory in
+            try FileManager.default.contentsOfDirectory(atPath: root + directory)
+                .map { "\(directory)/\($0)" }
+        }
         #expect(Set(present) == Set(sources.keys))
+    }
+
+    @Test func `a write makes the objects on its path, and keeps unknown fields`() {
+        var deployment = Deployment(["spec": ["future": true, "replicas": 2]])
+        deployment.spec.replicas = nil
+        deployment.spec.template.metadata.labels["app"] = "web"
+        deployment.spec.template.spec.volumes.append(.with { $0.name = "data" })
+        let template: JSON = [
+            "metadata": ["labels": ["app": "web"]], "spec": ["volumes": [["name": "data"]]],
+        ]
+        #expect(deployment.json == ["spec": ["future": true, "template": template]])
+    }
+
+    @Test func `removing what is absent makes no empty objects`() {
+        var pod = Pod.with { _ in }
+        pod.metadata.annotations["absent"] = nil
+        pod.spec.securityContext?.runAsUser = 1
+        #expect(pod.json == ["apiVersion": "v1", "kind": "Pod"])
+    }
+
+    @Test func `a field that was released as JSON is still inferred as JSON`() {
+        let job = Job(["metadata": ["name": "a"], "spec": ["template": ["spec": [:]]]])
+        let (metadata, template) = (job.metadata, job.spec.template)
+        #expect(metadata["name"] == "a" && template["spec"] == [:])
     }
 
     @Test func `a view keeps unknown fields, and reads a wrong type as absent`() {

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "Objects", "Planning",
+LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "ObjectModel", "Types", "Objects", "Planning",
            "APIClient", "Reconciliation", "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
            "KeelsonOperatorTesting", "KeelsonOperatorWebhooks"]
 
@@ -42,6 +42,15 @@ def commands(keelson):
 
 
 def library(modules, sources):
+    """Each declaration, also under the type aliases of its types. A settable property is listed as readable too."""
+    lines = list(declarations(modules, sources))
+    aliases = dict(match.group(2, 1) for line in lines if (match := re.fullmatch(r"(\w+): typealias \1 = (\w+V\d\.\1)", line)))
+    for line in lines:
+        yield line
+        yield re.sub(r"\b\w+V\d\.\w+", lambda match: aliases.get(match[0], match[0]), line).replace(" ObjectModel.", " Objects.")
+
+
+def declarations(modules, sources):
     maps = glob.glob(sources + "/*/C*/module.modulemap")
     maps += glob.glob(sources + "/*/C*/include/module.modulemap")
     maps += glob.glob(modules + "/../CNIO*.build/module.modulemap")
@@ -64,15 +73,21 @@ def library(modules, sources):
             names = {}
             for symbol in graph["symbols"]:
                 name = ".".join(symbol["pathComponents"])
+                for constraint in symbol.get("swiftExtension", {}).get("constraints", []):
+                    if (constraint["kind"], constraint["lhs"]) == ("sameType", "Self") and name.startswith("JSONView."):
+                        name = name.replace("JSONView", constraint["rhs"])
                 names[symbol["identifier"]["precise"]] = name
                 text = "".join(part["spelling"] for part in symbol["declarationFragments"]
                                if part["kind"] != "internalParam")
                 # A stored property may become a computed one.
                 yield f"{name}: {text}".removesuffix(" { get set }")
+                if text.startswith("var ") and not text.endswith("{ get }"):
+                    readable = text.removesuffix(" { get set }").removeprefix("var ")
+                    yield from (f"{name}: var {readable} {{ get }}", f"{name}: let {readable}")
             for relation in graph["relationships"]:
-                if relation["kind"] == "conformsTo" and "targetFallback" in relation:
-                    if relation["source"] in names:
-                        yield f"{names[relation['source']]} conforms to {relation['targetFallback']}"
+                if relation["kind"] == "conformsTo" and relation["source"] in names:
+                    protocol = relation.get("targetFallback") or f"{graph['module']['name']}.{names.get(relation['target'])}"
+                    yield f"{names[relation['source']]} conforms to {protocol}"
 
 
 if __name__ == "__main__":

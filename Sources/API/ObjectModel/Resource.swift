@@ -9,9 +9,9 @@ public protocol ObjectView: Sendable, Equatable {
 }
 
 /// Any object.
-public struct Resource: ObjectView {
+public struct Resource: ObjectView, JSONView {
     /// The object.
-    public let json: JSON
+    public var json: JSON
 
     /// Looks at an object.
     public init(_ json: JSON) {

@@ -44,13 +44,13 @@ public struct ResourceAmounts: Sendable, Equatable {
         left.merging(right) { $0.billionths == 0 ? $1 : $0 + $1 }
     }
 
-    func filter(_ isIncluded: (_ name: String) -> Bool) -> ResourceAmounts {
+    package func filter(_ isIncluded: (_ name: String) -> Bool) -> ResourceAmounts {
         var result: ResourceAmounts = self
         if !isEmpty { result.amounts = amounts.filter { isIncluded($0.key) } }
         return result
     }
 
-    func merging(_ other: ResourceAmounts, _ combine: (Quantity, Quantity) -> Quantity)
+    package func merging(_ other: ResourceAmounts, _ combine: (Quantity, Quantity) -> Quantity)
         -> ResourceAmounts
     {
         if isEmpty { return other }
