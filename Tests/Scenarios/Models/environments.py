@@ -79,6 +79,10 @@ def a_new_booster_answers_as_in_training_over_http_and_grpc():
     fails("has the shape [1, 3], but the model takes [-1, 4]", "model", "call", "prices", "-d",
           '{"inputs": [{"name": "x", "shape": [1, 3], "datatype": "FP32", "data": [1, 2, 3]}]}')
     python("open-inference-grpc,protobuf", "inference_client.py", get("service", "prices")["spec"]["clusterIP"] + ":8081", "prices", PRICES)
+    serve = ["model", "serve", "--name", "unproven"]
+    k(*serve, predictions.source(PRICES))
+    fails("only generated rows", *serve, code("unproven", 1), "--max-changed", "1")
+    k("delete", "modeldeployment", "unproven")
 
 
 def the_servers_unit_tests_pass():
@@ -121,6 +125,9 @@ def a_failure_names_its_cause():
     write("broken/requirements.txt", "no-such-package==1.0\r\n".encode("utf-16"))
     assert "hunter2" not in fails("no-such-package", *serve, code("broken", 1))
     k("delete", "modeldeployment", "broken")
+    once = code("once", "ANSWERS.pop()", "ANSWERS = [1]")
+    assert "It answers" not in fails("its test request got status", "model", "serve", once, "--name", "once", "--example", write("once.json", "[1]"))
+    k("delete", "modeldeployment", "once")
     for expected, flags in {"no node has 2 of nvidia.com/gpu": ["--gpus", "2"], "no node has 1Pi of memory": ["--memory", "1Pi"],
                             "is not text": ["--example", write("rows.xlsx", b"PK\3\4\0")]}.items():
         fails(expected, "model", "serve", code("refused", 1), "--name", "refused", *flags)

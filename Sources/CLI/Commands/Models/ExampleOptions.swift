@@ -142,14 +142,24 @@ struct ExampleOptions: ParsableArguments {
                     && spec["expectedColumn"] == given["expectedColumn"])
         guard !isKept else { return spec == .emptyObject ? nil : spec }
         spec = given
+        if limit != nil, present["status"]["latestReadyRevision"] == nil {
+            Standard.complain("Warning: --max-changed has no effect, because no version serves yet")
+        }
         if !noCheck, let served, present["status"]["latestReadyRevision"] != nil {
             do {
-                spec["baseline"] = .string(try served.baseline(for: given, of: present ?? .null))
+                let baseline: String = try served.baseline(for: given, of: present ?? .null)
+                guard try limit == nil || JSON(parsing: baseline)["generated"] == nil else {
+                    throw CommandFailure(
+                        "it has only generated rows, which do not show how real answers change. "
+                            + "Give real rows with --example FILE")
+                }
+                spec["baseline"] = .string(baseline)
                 spec["maxChangedPercent"] = limit.map(JSON.integer)
             } catch let failure as CommandFailure {
                 let problem: String = "cannot compare it with the serving version: \(failure)"
                 guard limit == nil else {
-                    throw CommandFailure(problem + ". Leave out --max-changed to roll it out")
+                    throw CommandFailure(
+                        problem + ". Leave out --max-changed to roll it out unchecked")
                 }
                 Standard.complain("Warning: " + problem)
             }

@@ -111,7 +111,8 @@ struct ServeCommand: ClusterCommand {
         try served.introduce(
             trying: [given, ExampleRequest(of: written)].compactMap { $0 }
                 + (found.local?.examples ?? []),
-            asksServer: usesPythonServer, isSaid: change.output == nil)
+            asksServer: usesPythonServer, isChecked: !examples.noCheck, isSaid: change.output == nil
+        )
     }
 
     private var gpuRequest: GPURequest? { gpus.flatMap(GPURequest.init(flag:)) }

@@ -56,7 +56,11 @@ extension ServedModel {
     }
 
     /// Finds a request that the model answers, keeps it on the deployment, and says how to send it.
-    func introduce(trying given: [ExampleRequest], asksServer: Bool, isSaid: Bool) throws {
+    /// - Parameter isChecked: false if the requests of an earlier version are expected to fail.
+    /// - Throws: if the model fails the test request.
+    func introduce(trying given: [ExampleRequest], asksServer: Bool, isChecked: Bool, isSaid: Bool)
+        throws
+    {
         let object: JSON = try session.get(place)
         let (model, format): (String, String) = try Self.identify(object, session)
         let known: ExampleRequest? = ExampleRequest(of: object)
@@ -78,8 +82,11 @@ extension ServedModel {
             } catch let failure as APIFailure where failure.code == 401 {
                 (example, problem) = (known, "It needs an API key: set KEELSON_API_KEY.")
             } catch let failure as APIFailure {
-                // The model itself has not seen it.
-                if [403, 429, 503].contains(failure.code) { example = known }
+                if Self.gatewayRefusals.contains(failure.code) {
+                    example = known
+                } else if published != nil || isChecked && !Self.mayRejectGuess(failure) {
+                    throw testFailure(failure, object, isGuess: published == nil)
+                }
                 problem =
                     "A test request got status \(failure.code): \(PlainText.line(String(failure.message.prefix(300))))"
             }
@@ -94,6 +101,16 @@ extension ServedModel {
                     type: .merge,
                     manager: "kubectl-serve")
             }
+        } else if let request = published?.request {
+            do {
+                _ = try firstAnswered(
+                    of: [request], revision: object["status"]["latestCreatedRevision"].stringValue)
+            } catch let failure as APIFailure {
+                guard Self.gatewayRefusals.contains(failure.code) else {
+                    throw testFailure(failure, object, isGuess: false)
+                }
+                problem = "The test request did not reach the model: status \(failure.code)."
+            }
         }
         for note in published?.notes ?? [] {
             if isSaid, !note.hasPrefix("Warning: ") {
@@ -102,7 +119,10 @@ extension ServedModel {
                 Standard.complain(note)
             }
         }
-        guard isSaid else { return }
+        guard isSaid else {
+            if let problem { Standard.complain("Warning: " + problem) }
+            return
+        }
         let shown: ExampleRequest? = isOwn ? example : known
         let url: String =
             (object["status"]["url"].stringValue ?? "")
@@ -125,6 +145,31 @@ extension ServedModel {
             ])
     }
 
+    /// Statuses of a request that the model has not seen.
+    private static let gatewayRefusals: Set<Int> = [401, 403, 413, 429]
+
+    /// Whether a sound model may respond so to a request with the wrong inputs or protocol.
+    private static func mayRejectGuess(_ failure: APIFailure) -> Bool {
+        (400..<500).contains(failure.code) || failure.code == 501
+    }
+
+    private func testFailure(_ failure: APIFailure, _ object: JSON, isGuess: Bool) -> CommandFailure
+    {
+        let target: String = "modeldeployment/\(place.name) -n \(place.namespace)"
+        var lines: [String] = [
+            "modeldeployment \(GoText.quoted(place.name)) runs, but its test request got status \(failure.code): "
+                + PlainText.line(String(failure.message.prefix(300)))
+        ]
+        if isGuess {
+            lines.append("If the model needs another request, give it with --example FILE.")
+        }
+        lines.append(
+            Resource(object).generation > 1
+                ? "To go back, run: keelson rollout undo " + target
+                : "To remove it, run: keelson delete " + target)
+        return CommandFailure(lines.joined(separator: "\n"))
+    }
+
     private func guesses(_ model: String, _ format: String) throws -> [ExampleRequest] {
         var candidates: [ExampleRequest] = []
         if ExampleRequest.speaksOpenAI(format) {
@@ -144,16 +189,19 @@ extension ServedModel {
         return candidates
     }
 
-    /// - Throws: the last refusal, if there is something to try and nothing works.
-    private func firstAnswered(of candidates: [ExampleRequest]) throws -> ExampleRequest? {
+    /// - Throws: the most serious refusal, if there is something to try and nothing works.
+    private func firstAnswered(of candidates: [ExampleRequest], revision: String? = nil) throws
+        -> ExampleRequest?
+    {
         var refusal: APIFailure?
         for example in candidates {
             do {
-                let answer = ModelAnswer(try ask(example.path, body: Bytes(example.body.utf8)))
+                let answer = ModelAnswer(
+                    try ask(example.path, body: Bytes(example.body.utf8), revision: revision))
                 guard let defect = answer.defect(at: example.path[...]) else { return example }
                 refusal = APIFailure(200, .unknown, defect)
             } catch let failure as APIFailure {
-                refusal = failure
+                if refusal.map(Self.mayRejectGuess) ?? true { refusal = failure }
             }
         }
         if let refusal { throw refusal }
