@@ -205,8 +205,16 @@ import Testing
 
     @Test(arguments: [
         ("a,b", 1), ("# comment\n\nt,u,1,\"g", 3), (",u,1", 1), ("t,,1", 1), ("t,u,1,g,h", 1),
+        ("t,u,1\r\na,b\r\n", 2), ("t\0,\0u\0,\01\0", 1),
     ])
     func `a token file is refused with the line`(text: String, line: Int) {
         #expect(throws: TokenFileError(line: line)) { try Authentication(tokenFile: text) }
+    }
+
+    @Test(arguments: ["\n", "\r\n", "\r", "\r\r\n"], ["", "\u{FEFF}"])
+    func `a token file means the same with any line end`(end: String, mark: String) throws {
+        let file = try Authentication(tokenFile: "\(mark)a,jane,1,ops\(end)b,rob,2\(end)")
+        #expect(file.listedUser(showing: "a")?.groups == ["ops", "system:authenticated"])
+        #expect(file.listedUser(showing: "b")?.uid == "2")
     }
 }

@@ -27,10 +27,13 @@ package struct Authentication: Sendable {
     /// Reads a token file.
     /// - Throws: the number of the line that is wrong, and why.
     package init(tokenFile text: String) throws(TokenFileError) {
-        for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false)
-            .enumerated()
-        {
-            let line = line.filter { $0 != "\r" }
+        // CRLF is one Character. Spreadsheets begin the file with a byte order mark.
+        let lines = text.trimmingPrefix("\u{FEFF}").split(omittingEmptySubsequences: false) {
+            $0 == "\n" || $0 == "\r\n" || $0 == "\r"
+        }
+        for (index, line) in lines.enumerated() {
+            // UTF-16 would otherwise give tokens that no client can send.
+            guard !line.utf8.contains(0) else { throw TokenFileError(line: index + 1) }
             if line.allSatisfy(\.isWhitespace) || line.hasPrefix("#") { continue }
             guard let fields = Self.fields(line), (3...4).contains(fields.count),
                 !fields[0].isEmpty, !fields[1].isEmpty
@@ -132,6 +135,6 @@ package struct TokenFileError: Error, Equatable, CustomStringConvertible {
 
     /// In words.
     package var description: String {
-        "line \(line): expected token,user,uid[,\"group,group\"]"
+        "line \(line): expected token,user,uid[,\"group,group\"] in UTF-8"
     }
 }
