@@ -717,7 +717,7 @@ let cli: [Module] = [
         APIServer ArgumentParser Authorization BackupService CBuildInfo CMalloc ClusterHost Console
         Containerd Encryption EtcdClient EtcdServer Gateway HostNetwork HostSystem Joining Logging
         MachineChecks MachineInspection Manifests ModelContainers ModelGateway NameServer
-        OpenIDConnect PodModel Primitives ResourceModel Runtimes ServiceModel StockServing
+        ObjectStorage OpenIDConnect PodModel Primitives ResourceModel Runtimes ServiceModel StockServing
         StoreCommands Transport VolumeData VolumeProtocol
         """,
         release: "-Onone"),
@@ -744,7 +744,7 @@ let cli: [Module] = [
     module(
         .cli, "Commands", .library,
         """
-        APIClient APIServer ArgumentParser Authorization BackupArchive BackupPolicies BackupService
+        APIClient APIServer Admission ArgumentParser Authorization BackupArchive BackupPolicies BackupService
         Backups CMalloc Certificates ClusterAccess ClusterHost Console Containerd ControllerHost
         DashboardServer Describing Drafting Encryption EtcdAPI EtcdClient EtcdServer GatewayModel
         HTTPClient HealthPages HostNetwork HostSystem KServe Kinds Logging MachineChecks

@@ -13,7 +13,7 @@ import Testing
 struct ClusterScenarioTests {
     @Test(arguments: [
         "Cluster/cluster", "Cluster/joining", "Cluster/certificates", "API/guards",
-        "Node/machine-checks", "Cluster/stuck-log",
+        "Node/machine-checks", "Cluster/stuck-log", "API/roles",
         "Cluster/identity", "API/node-powers", "Harness/harness-checks", "API/store-overrides",
         "Cluster/components", "Cluster/outage", "Cluster/rotation", "Cluster/copies",
         "Cluster/restart",

@@ -56,7 +56,7 @@ enum ObjectOutput {
 
     /// A line of headings and below it a line of paths, both with blanks between them.
     private static func columnsFile(_ path: String) throws -> CustomColumns {
-        let lines = try file(path).split(separator: "\n").map { $0.split(separator: " ") }
+        let lines = try file(path).split(whereSeparator: \.isNewline).map { $0.split(separator: " ") }
         guard lines.count == 2, lines[0].count == lines[1].count else {
             throw CommandFailure(
                 "incorrect number of lines or columns in \(path): expected a line of headings and"

@@ -24,7 +24,11 @@ struct ObjectPrinting {
         if let path = try command.sortPath() {
             found = ObjectOrder.sorted(found, by: path) { $0.object }
         }
-        if !command.watchOnly { try show(found, query) }
+        var shown = found
+        if command.watch, command.outputWatchEvents, !isNameFormat {
+            shown = found.map { (["object": $0.object, "type": "ADDED"], $0.kind) }
+        }
+        if !command.watchOnly { try show(shown, query) }
         if command.watch || command.watchOnly {
             guard query.parts.count == 1, query.parts[0].names.count <= 1 else {
                 throw CommandFailure("you may only specify a single resource type")
@@ -32,6 +36,10 @@ struct ObjectPrinting {
             guard session.failureCount == 0 else { return }
             try watch(query.parts[0], found.map(\.object), version)
         }
+    }
+
+    private var isNameFormat: Bool {
+        if case .name = format { true } else { false }
     }
 
     private func prepared(_ object: JSON) -> JSON {
@@ -82,15 +90,16 @@ struct ObjectPrinting {
             part, command, session, accept: "application/json", known: found, version: version
         ) { type, object in
             var shown = prepared(object)
-            if command.outputWatchEvents { shown = ["object": shown, "type": .string(type)] }
-            let kind = command.outputWatchEvents ? nil : part.kind
+            let isEvent: Bool = command.outputWatchEvents && !isNameFormat
+            if isEvent { shown = ["object": shown, "type": .string(type)] }
+            let kind = isEvent ? nil : part.kind
             let text = try format.checkedText(of: shown, kind)
             if case .columns(let columns) = format {
                 Standard.say(columns.plainTable(of: [shown]).lines(&widths, hasNames: hasNames))
                 hasNames = false
                 return
             }
-            if !command.outputWatchEvents, case .yaml = format { Standard.say("---") }
+            if case .yaml = format { Standard.say("---") }
             Standard.write(text)
         }
     }

@@ -39,13 +39,24 @@ struct PlanCommand: ClusterCommand {
                 }
             }
         }
-        let leftovers = try pruning.leftovers(beside: objects)
-        Standard.say(leftovers.map { Colour.red("- \($0.place.printed)") })
-        for (place, _) in leftovers { servers.note(nil, at: place) }
+        let pruned: PrunePlan = try pruning.plan(beside: objects)
+        Standard.say(pruned.kept.map { Colour.yellow("! \($0.place.printed)   is not pruned: \($0.reason)") })
+        var deleted = Set(pruned.deleted.map(\.place.identity))
+        for (place, _) in pruned.deleted {
+            Standard.say(Colour.red("- \(place.printed)"))
+            servers.note(nil, at: place)
+            let contents = try PrunePlan.contents(of: place, session)
+            for inner in contents.places {
+                let namespace: String = inner.namespace.isEmpty ? "" : " in " + inner.namespace
+                Standard.say(Colour.red("    - \(inner.printed)\(namespace)"))
+                deleted.insert(inner.identity)
+            }
+            Standard.say(contents.unreadable.map { Colour.red("    - any \($0.printedResource), which you cannot list") })
+        }
         session.attempt { Standard.say(try servers.lines(session).map { Colour.yellow($0) }) }
         Standard.say(
             "\(counts[0]) to create, \(counts[1]) to change, \(counts[2]) unchanged"
-                + (prune.prune ? ", \(leftovers.count) to prune" : ""))
+                + (prune.prune ? ", \(deleted.count) to prune" : ""))
     }
 }
 
@@ -91,9 +102,10 @@ struct DriftCommand: ClusterCommand {
                 }
             }
         }
-        for (place, _) in try pruning.leftovers(beside: objects) {
+        let pruned: PrunePlan = try pruning.plan(beside: objects)
+        for place in pruned.deleted.map(\.place) + pruned.kept.map(\.place) {
             driftCount += 1
-            Standard.say(Colour.red("\(place.printed) is in no file"))
+            Standard.say(Colour.red("\(place.printed) exists in the cluster but not in the manifests"))
         }
         guard driftCount > 0 else {
             if session.failureCount == 0 { Standard.say("no drift") }
@@ -151,7 +163,21 @@ struct FileComparison {
         {
             // What is in a namespace or of a kind that is to come cannot be tried before.
             return nil
+        } catch {
+            // A dry run takes the permission to write.
+            guard session.text(error).contains(#/cannot (patch|create) resource/#) else { throw error }
+            Standard.complain(
+                "Warning: you may not write \(object.place.printed), so it is compared without validation and webhooks")
+            return try before.map { try Self.merged(object, into: $0) }
         }
+    }
+
+    private static func merged(_ object: ManifestObject, into live: JSON) throws -> JSON {
+        let kind: ResourceKind = object.place.kind
+        let (patch, type) = kind.threeWayPatch(
+            last: try ClientSideApply.last(in: live, object.place),
+            wanted: ClientSideApply.configuration(object.value, over: live, isNoted: false), live: live)
+        return try kind.withDefaults(kind.applying(patch, type: type, to: live))
     }
 
     /// What it comes to if an object that is one way, or not there, becomes another.

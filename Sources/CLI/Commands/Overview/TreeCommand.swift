@@ -42,13 +42,16 @@ private struct Family {
         let kinds = try session.directory.preferred().filter {
             $0.verbs.contains("watch") && $0.isNamespaced != namespace.isEmpty && $0.kind != "Event"
         }
-        for kind in kinds {
-            for object in try session.list(kind, namespace: namespace).items {
-                byUID[object["metadata"]["uid"].stringValue ?? ""] = object
-                for owner in object["metadata"]["ownerReferences"].arrayValue ?? [] {
-                    byOwner[owner["uid"].stringValue ?? "", default: []].append(object)
-                }
+        let (objects, unreadable) = try session.listReadable(kinds, namespace: namespace)
+        for (_, object) in objects {
+            byUID[object["metadata"]["uid"].stringValue ?? ""] = object
+            for owner in object["metadata"]["ownerReferences"].arrayValue ?? [] {
+                byOwner[owner["uid"].stringValue ?? "", default: []].append(object)
             }
+        }
+        if !unreadable.isEmpty {
+            let names: String = unreadable.map(\.resource).joined(separator: ", ")
+            Standard.complain("Not shown, because you cannot list them: \(names).")
         }
     }
 

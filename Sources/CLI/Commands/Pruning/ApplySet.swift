@@ -17,7 +17,7 @@ struct ApplySet {
 
     /// The value of the label of all members.
     let id: String
-    private let parent: ObjectPlace
+    let parent: ObjectPlace
     private let session: Session
     /// As recorded, as in `Deployment.apps`.
     private var kindsBefore: Set<String> = []
@@ -146,10 +146,10 @@ struct ApplySet {
 
     /// Writes down in the parent where the set's objects are, among them those of before if they
     /// may still be there.
-    func record(_ objects: [ManifestObject], andBefore: Bool, _ dryRun: DryRun) throws {
+    func record(_ places: [ObjectPlace], andBefore: Bool, _ dryRun: DryRun) throws {
         guard dryRun != .client else { return }
-        var kinds = Set(objects.map(\.place.kind.groupKind))
-        var namespaces = Set(objects.map(\.place.namespace))
+        var kinds = Set(places.map(\.kind.groupKind))
+        var namespaces = Set(places.map(\.namespace))
         if andBefore {
             kinds.formUnion(kindsBefore)
             namespaces.formUnion(namespacesBefore)

@@ -27,17 +27,18 @@ struct PruneOptions: ParsableArguments {
     ) {
         let labels = SelectorOptions.terms(ClusterOptions.plain(selector))
         try check(labels)
+        let declared: [ObjectPlace] = objects.map(\.place)
         if let applyset {
             let set = try ApplySet(ClusterOptions.plain(applyset) ?? "", session)
             let members = try objects.map(set.labelled)
-            return (members, Pruning(candidates: .set(set), session: session))
+            return (members, Pruning(candidates: .set(set), declared: declared + [set.parent], session: session))
         }
         let wanted = try LabelSelector(parsing: labels)
         let objects = objects.filter { wanted.matches($0.value["metadata"]["labels"]) }
         guard !objects.isEmpty else { throw CommandFailure("no objects passed to apply") }
-        guard prune else { return (objects, Pruning(candidates: .none, session: session)) }
+        guard prune else { return (objects, Pruning(candidates: .none, declared: declared, session: session)) }
         let list = try AllowList(pruneAllowlist, labels: labels, session)
-        return (objects, Pruning(candidates: .list(list), session: session))
+        return (objects, Pruning(candidates: .list(list), declared: declared, session: session))
     }
 
     private func check(_ labels: String) throws {
@@ -76,41 +77,44 @@ struct Pruning {
     }
 
     let candidates: Candidates
+    /// What must survive: all objects of the manifests, selected or not, and an ApplySet's parent.
+    let declared: [ObjectPlace]
     let session: Session
 
     /// To be called before anything is applied: what is applied now must be found next time,
     /// whatever happens.
     func begin(_ objects: [ManifestObject], _ dryRun: DryRun) throws {
         guard case .set(let set) = candidates else { return }
-        try set.record(objects, andBefore: true, dryRun)
+        try set.record(objects.map(\.place), andBefore: true, dryRun)
     }
 
     /// What was applied before and is not among objects any more.
-    func leftovers(
-        beside objects: [ManifestObject]
-    ) throws -> [(place: ObjectPlace, object: JSON)] {
+    func plan(beside objects: [ManifestObject]) throws -> PrunePlan {
         let found: [JSON]
         switch candidates {
-        case .none: return []
+        case .none: found = []
         case .set(let set): found = try set.members()
         case .list(let list): found = try list.objects(beside: objects)
         }
-        let kept = Set(objects.map { $0.place.identity })
-        return try found.compactMap { object -> (place: ObjectPlace, object: JSON)? in
+        let live = try found.compactMap { object -> (place: ObjectPlace, object: JSON)? in
             let kind = try session.directory.kind(
                 apiVersion: object["apiVersion"].stringValue ?? "",
                 kind: object["kind"].stringValue ?? "")
             let place = kind.map {
                 ObjectPlace($0, namespace: object.objectNamespace, name: object.objectName)
             }
-            guard let place, !kept.contains(place.identity) else { return nil }
-            return (place, object)
+            return place.map { ($0, object) }
         }
+        return PrunePlan(live: live, applied: objects.map(\.place), declared: declared)
     }
 
     /// Deletes what goes, says so, and notes down what is left.
     func finish(_ objects: [ManifestObject], _ change: ChangeOptions) throws {
-        for (place, object) in try leftovers(beside: objects) {
+        let plan: PrunePlan = try plan(beside: objects)
+        for (place, reason) in plan.kept {
+            Standard.complain("Warning: \(place.printed) is not pruned: \(reason)")
+        }
+        for (place, object) in plan.deleted {
             let uid = object["metadata"]["uid"].stringValue
             session.attempt {
                 if change.dryRun != .client { try delete(place, uid, change.dryRun) }
@@ -119,7 +123,7 @@ struct Pruning {
         }
         // What could not be deleted must be found next time.
         guard session.failureCount == 0, case .set(let set) = candidates else { return }
-        try set.record(objects, andBefore: false, change.dryRun)
+        try set.record(objects.map(\.place) + plan.kept.map(\.place), andBefore: false, change.dryRun)
     }
 
     /// - Parameter uid: of the object that was found: what has taken its place since is another's.
@@ -141,5 +145,5 @@ struct Pruning {
 
 extension ObjectPlace {
     /// The same for all versions of a kind.
-    fileprivate var identity: String { "\(kind.kind).\(kind.group)/\(namespace)/\(name)" }
+    var identity: String { "\(kind.kind).\(kind.group)/\(namespace)/\(name)" }
 }

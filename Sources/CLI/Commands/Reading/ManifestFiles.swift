@@ -100,7 +100,14 @@ enum ManifestFiles {
                 continue
             }
             guard let isFolder = isFolder(path) else {
-                throw CommandFailure("the path \"\(path)\" does not exist")
+                let matches: [String] = PathPattern.matches(path)
+                guard !matches.isEmpty else {
+                    throw CommandFailure("the path \"\(path)\" does not exist")
+                }
+                for match in matches {
+                    paths += try Self.isFolder(match) == true ? files(in: match, isRecursive: isRecursive) : [match]
+                }
+                continue
             }
             guard isFolder else {
                 paths.append(path)

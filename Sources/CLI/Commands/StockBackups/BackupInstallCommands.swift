@@ -158,7 +158,9 @@ struct BackupInstallCommand: ClusterCommand {
         ).text
         guard given.isEmpty, installed.isEmpty else {
             return given
-                + installed.split(separator: "\n").filter { !given.contains($0) }.map { $0 + "\n" }
+                + installed.split(whereSeparator: \.isNewline).filter { !given.contains($0) }.map {
+                    $0 + "\n"
+                }
                 .joined()
         }
         // That of an earlier installation, whose recording it may continue.

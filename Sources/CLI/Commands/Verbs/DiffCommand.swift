@@ -64,7 +64,7 @@ struct DiffCommand: ClusterCommand {
             if let old { try write(old, to: live.appending(path: name)) }
             try write(new, to: merged.appending(path: name))
         }
-        for (place, _) in try pruning.leftovers(beside: objects) {
+        for (place, _) in try pruning.plan(beside: objects).deleted {
             guard let gone = try session.find(place) else { continue }
             let shown = Self.masked(gone, gone).after
             try write(shown, to: live.appending(path: Self.fileName(place)))

@@ -121,7 +121,7 @@ struct LogsCommand: ClusterCommand {
     ) throws -> [LogSource] {
         let place = ObjectPlace(kind, namespace: pod.objectNamespace, name: pod.objectName)
         if allContainers {
-            return ["initContainers", "containers"].flatMap { list in
+            return ["initContainers", "containers", "ephemeralContainers"].flatMap { list in
                 (pod["spec"][list].arrayValue ?? []).compactMap { $0["name"].stringValue }
             }.map { LogSource(place: place, container: $0) }
         }

@@ -1,6 +1,7 @@
 internal import Console
 internal import FoundationEssentials
 internal import Joining
+internal import ObjectStorage
 
 /// `--join`, `--token` and `--token-file`.
 enum JoinFlags {
@@ -16,8 +17,7 @@ enum JoinFlags {
         if let path = values["token-file"] {
             guard token == nil else { throw FlagError("give --token or --token-file, not both") }
             do {
-                let text: String = String(
-                    decoding: try StandardStream.readAll(path: path), as: UTF8.self)
+                let text: String = SettingsText.decode(try StandardStream.readAll(path: path))
                 token = text.filter { !$0.isWhitespace }
             } catch {
                 throw FlagError("cannot read --token-file \(path): \(error)")

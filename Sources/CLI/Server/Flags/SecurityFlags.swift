@@ -6,6 +6,7 @@ internal import Encryption
 internal import Glibc
 internal import HostSystem
 internal import Manifests
+internal import ObjectStorage
 internal import OpenIDConnect
 internal import ResourceModel
 
@@ -81,7 +82,7 @@ extension SecuritySettings {
         var authority: String?
         if let path = values["oidc-ca-file"] {
             do {
-                authority = String(decoding: try StandardStream.readAll(path: path), as: UTF8.self)
+                authority = SettingsText.decode(try StandardStream.readAll(path: path))
             } catch {
                 throw FlagError("--oidc-ca-file \(path): \(error)")
             }

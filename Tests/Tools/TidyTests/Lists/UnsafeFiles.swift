@@ -74,6 +74,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Transport/WebSocket/WebSocketConnection.swift",
     "Sources/CLI/Commands/Exec/LocalListener.swift",
     "Sources/CLI/Commands/Exec/Terminal.swift",
+    "Sources/CLI/Commands/Reading/PathPattern.swift",
     "Sources/CLI/Commands/Restore/Session+Restore.swift",
     "Sources/CLI/Server/BuildInfo.swift",
     "Sources/CLI/Server/Flags/SecurityFlags.swift",
