@@ -30,14 +30,14 @@ start_store
 at_exit 'kill -9 $EVENTS'
 start "${FIRST[@]}" --store-overrides "/events#$STORE"
 tenant shop
-eventually event shop one
+creates event shop one
 start s2 $(invitation server) --roles store,api,controllers
 
 step "both servers keep Events there, with a lease, and nothing else"
 "$KEELSON" get events -n shop --watch --server https://10.9.0.2:6443 > "$T/watched" &
 WATCH=$!
-eventually event shop two --server https://10.9.0.2:6443
-eventually event shop three
+creates event shop two --server https://10.9.0.2:6443
+creates event shop three
 eventually says '^3$' grep -c Tried "$T/watched"
 kill $WATCH
 must says event/one as_tenant shop k get events -o name
@@ -54,8 +54,23 @@ must fails_with 'not found' event missing one
 must k apply -f - <<END
 {apiVersion: v1, kind: ResourceQuota, metadata: {name: events, namespace: shop}, spec: {hard: {count/events: 4}}}
 END
-eventually event shop four
+creates event shop four
 must fails_with 'exceeded quota' event shop five
+
+step "a quota holds while it is recounted, with writers on both servers"
+must k patch quota events -n shop -p '{"spec": {"hard": {"count/events": 150}}}'
+for number in $(seq 150); do
+    echo "---
+{apiVersion: v1, kind: Event, metadata: {generateName: e$number-}, involvedObject: {kind: Pod, name: p, namespace: shop}}"
+done > "$T/many.yaml"
+# Each change of the limits starts a recount.
+while [ ! -e "$T/enough" ]; do k patch quota events -n shop -p "{\"spec\": {\"hard\": {\"pods\": $RANDOM}}}"; done > /dev/null 2>&1 &
+writers=()
+for host in 1 2 1 2; do at 10.9.0.$host create -n shop -f "$T/many.yaml" > /dev/null 2>&1 & writers+=($!); done
+wait "${writers[@]}"
+touch "$T/enough"
+must says '^150$' grep -c . <(k get events -n shop -o name)
+eventually says 'count/events: 150/150' k get quota events -n shop
 must k delete namespace shop
 must not says /shop/ second --keys-only /
 must fails_with 'not found' event shop late
@@ -67,7 +82,7 @@ eventually fails_with 'store of Events does not respond' event default lost
 must k create deployment web --image none --replicas 20
 eventually says '^20$' field deployment/web .status.replicas
 start_store
-eventually event default back
+creates event default back
 eventually not says 'Events cannot' sh -c "$KEELSON status; true"
 
 step "a restart without the flag remembers it, and none takes it back"
@@ -76,7 +91,7 @@ start "${FIRST[@]}"
 eventually says event/back k get events -o name
 stop s1
 start "${FIRST[@]}" --store-overrides none
-eventually event default home
+creates event default home
 must not says /home second --keys-only /
 eventually says 'another store than the cluster' at 10.9.0.2 status
 stop s2

@@ -49,6 +49,17 @@ eventually() {
         sleep 0.3
     done
 }
+# creates COMMAND...: repeats a create until it succeeds. An attempt that has failed may have been committed all the same,
+# so "already exists" counts as success in a later attempt, but not in the first.
+creates() { local attempts=0; eventually create_attempt "$@"; }
+create_attempt() {
+    local output
+    attempts=$((attempts + 1))
+    output=$("$@" 2>&1) && return
+    echo "$output"
+    [[ $output = *"already exists"* ]] || return 1
+    [ $attempts != 1 ] || { attempts=0; false; }
+}
 # says PATTERN COMMAND...: the output of the command matches, whatever its exit code.
 says() { local pattern=$1; shift; "$@" > "$T/heard" 2>&1; cat "$T/heard"; grep -qE -- "$pattern" "$T/heard"; }
 # fails_with PATTERN COMMAND...: the command fails, and its output gives this reason.

@@ -138,6 +138,15 @@ struct ObjectCommitter: Sendable {
         }
         let request: AdmissionRequest = call.bareRequest(
             old == nil ? .create : .update, object, old: old)
+        if let split, old == nil, SplitStore.isEvent(key) {
+            return try await commitEvent(request, in: split.store, call) {
+                unchanged async throws(APIFailure) in
+                if isDryRun { return nil }
+                return try await call.store.write(
+                    stored, to: key, expecting: stored.revision, lease: lease,
+                    given: conditions + unchanged, with: more)
+            }
+        }
         var ticket: WriteQueues.Ticket?
         defer { writeQueues.release(ticket) }
         for _ in 0..<Self.quotaRoundsMax {
@@ -162,6 +171,42 @@ struct ObjectCommitter: Sendable {
             if ticket == nil {
                 ticket = await writeQueues.acquire(.quota(namespace: namespace), on: loop)
             }
+        }
+        throw .busy
+    }
+
+    /// An Event in a store of its own cannot be written in one transaction with its quota, and a
+    /// recount between the two writes would take the charge back. So the Events are counted instead,
+    /// and the new one is written only if no other was created since.
+    private func commitEvent(
+        _ request: AdmissionRequest, in split: SplitStore, _ call: ResourceCall,
+        write: ([Compare]) async throws(APIFailure) -> ObjectStore.Outcome?
+    ) async throws(APIFailure) -> ObjectStore.Outcome? {
+        let namespace: String = request.namespace
+        let limits: [ResourceQuota] = try await quotas(in: namespace).map(\.quota)
+            .filter { $0.resources.contains(request.resource.groupResource) }
+        guard !limits.isEmpty else { return try await write([]) }
+        let ticket: WriteQueues.Ticket = await writeQueues.acquire(
+            .quota(namespace: namespace), on: loop)
+        defer {
+            writeQueues.release(ticket)
+            admission.recount(in: namespace)
+        }
+        let events: KeyRange = call.resource.keys.range(namespace: namespace)
+        var revision: Revision = try await split.revisionOfEvents()
+        for _ in 0..<Self.quotaRoundsMax {
+            for limit in limits {
+                var quota: ResourceQuota = try await counted(limit, in: namespace)
+                _ = try quota.charge(request)
+            }
+            let outcome: ObjectStore.Outcome? = try await write([
+                Compare(events, .less, .create(revision.next))
+            ])
+            guard case .changed(.none)? = outcome else { return outcome }
+            let latest: Revision = try await split.revisionOfEvents()
+            // Otherwise the namespace has changed, which the caller checks again.
+            guard latest != revision else { return outcome }
+            revision = latest
         }
         throw .busy
     }

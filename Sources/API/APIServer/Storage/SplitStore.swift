@@ -1,4 +1,5 @@
 package import Primitives
+internal import ResourceModel
 package import StoreModel
 internal import Synchronization
 
@@ -37,7 +38,7 @@ package final class SplitStore: KeyValueClient {
         failure.withLock { $0 = found }
     }
 
-    private static func isEvent(_ key: Bytes) -> Bool { key.starts(with: prefix) }
+    static func isEvent(_ key: Bytes) -> Bool { key.starts(with: prefix) }
 
     private static func isEvent(_ operation: TransactionOperation) -> Bool {
         switch operation {
@@ -54,6 +55,15 @@ package final class SplitStore: KeyValueClient {
         return events
     }
 
+    func revisionOfEvents() async throws(APIFailure) -> Revision {
+        do {
+            let request = RangeRequest(KeyRange(key: Self.prefix), isCountOnly: true)
+            return try await range(request, isSerializable: false).revision
+        } catch {
+            throw APIFailure(error)
+        }
+    }
+
     package func range(
         _ request: RangeRequest, isSerializable: Bool
     ) async throws(KeyValueFailure) -> Revised<RangeResponse> {
@@ -62,8 +72,8 @@ package final class SplitStore: KeyValueClient {
         return try await store.range(request, isSerializable: isSerializable)
     }
 
-    /// The write of an Event may depend on its namespace, and charge a quota. That part runs first,
-    /// so a failure in between leaves a quota's usage too high until its recount, never too low.
+    /// The write of an Event may depend on its namespace, which is in the main store. That part
+    /// runs first.
     package func transaction(
         _ request: TransactionRequest
     ) async throws(KeyValueFailure) -> Revised<TransactionResponse> {
