@@ -13,6 +13,8 @@ package enum StartError: Error, Equatable, Sendable, CustomStringConvertible {
     case hasServed(PeerID)
     case cannotListen(ServerURL, String)
     case removed
+    /// The history in this member directory differs from the majority's.
+    case diverged(String)
     /// The engine, a file or a certificate refused.
     case other(String)
 
@@ -47,6 +49,11 @@ package enum StartError: Error, Equatable, Sendable, CustomStringConvertible {
                 + "a new one (etcdctl member remove, member add)"
         case .other(let text): text
         case .cannotListen(let url, let problem): "cannot listen on \(url): \(problem)"
+        case .diverged(let directory):
+            "the history of this member has diverged from the majority's, as after a disk was "
+                + "reverted, so it serves nothing. Remove it from the cluster (keelson node remove, "
+                + "or keelson member remove), move \(directory) away, and join it again. That "
+                + "directory may hold writes that the cluster lacks"
         case .removed:
             "the member has been permanently removed from the cluster; to join again, remove its "
                 + "data and add it as a new member"

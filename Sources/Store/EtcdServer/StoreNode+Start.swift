@@ -21,6 +21,9 @@ extension StoreNode {
             reserve.releaseForStart()
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
+            if disk.exists(folder.divergedPath), !settings.forcesNewCluster {
+                throw StartError.diverged(folder.memberPath)
+            }
             record = try folder.readRecord()
             credentials = try Credentials(settings.auth)
             peerFiles = try peerTLSFiles()
@@ -166,6 +169,7 @@ extension StoreNode {
             record.members.removeAll { $0.0 != own }
             try Member.makeAlone(
                 configuration: configuration, disk: disk, backends: backends, now: HostClock.instant)
+            if disk.exists(folder.divergedPath) { try disk.remove(folder.divergedPath) }
             try folder.write(record)
         }
         let opened = try Member.open(

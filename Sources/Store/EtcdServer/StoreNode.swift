@@ -60,6 +60,8 @@ package final class StoreNode: @unchecked Sendable {
     var metrics = ServerMetrics()
     let refusals: RefusalLog
     var corruptionCheck: CorruptionCheck = CorruptionCheck()
+    /// The peers whose history differed at the last comparison.
+    var divergedPeers: Set<PeerID> = []
     var compactor: AutoCompactor
     var backupTap = BackupTap()
     /// Streams of clients that are open, by their call.
@@ -175,6 +177,7 @@ package final class StoreNode: @unchecked Sendable {
 
     /// What follows each turn.
     func finishTurn() {
+        for link in links.links { link.compareHistory() }
         if !conditions.isEmpty {
             let waiting = conditions
             conditions = []

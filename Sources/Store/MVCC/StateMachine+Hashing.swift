@@ -27,6 +27,10 @@ extension StateMachine {
         return hasher.value
     }
 
+    /// The sum of the hashes of all kept records, at no cost. Nil during a compaction, when each
+    /// member has removed another part of the compacted records.
+    package var settledHistoryHash: UInt64? { sweepCursor == nil ? historyHash : nil }
+
     /// The hash of history up to a revision, zero for the newest: of all records from the compact
     /// revision on, and of the versions in force before it that still were at it. Members agree on
     /// it at equal revision and compact revision (etcd's HashKV). Reads all of history.

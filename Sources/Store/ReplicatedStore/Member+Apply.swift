@@ -12,7 +12,9 @@ extension Member {
             snapshots.committedMeanwhile += entries
             return
         }
+        let hasPeers: Bool = raft.membership.voters.count + raft.membership.learners.count > 1
         for entry in entries where entry.index > store.appliedIndex {
+            if hasPeers { checkpoints.append(checkpoint()) }
             invariant(
                 entry.index == store.appliedIndex.next,
                 "entry \(entry.index) applied after \(store.appliedIndex)")

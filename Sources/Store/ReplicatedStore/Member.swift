@@ -83,6 +83,8 @@ package struct Member {
     /// What the member does about a full or slow disk.
     var diskHealth: DiskHealth = DiskHealth()
     var counts: MemberCounts = MemberCounts()
+    /// What peers compare their history with. A member without peers keeps none.
+    var checkpoints = RecentCheckpoints()
     /// How often an image has replaced the store.
     var storeGeneration: Int = 0
     /// Forwarded proposals seen in the present term, so that a duplicated message adds nothing.

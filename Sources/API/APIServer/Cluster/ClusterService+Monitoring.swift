@@ -14,6 +14,7 @@ struct ClusterProblem: Sendable {
         case storeAlarm = "StoreAlarm"
         case noLeader = "NoLeader"
         case memberBehind = "MemberBehind"
+        case memberDiverged = "MemberDiverged"
         case certificateExpiring = "CertificateExpiring"
         case jobFailing = "JobFailing"
         case componentFailing = "ComponentFailing"
@@ -141,7 +142,14 @@ extension ClusterService {
         let space: String? = surroundings.storeSpaceProblem()
         if let space { add(.storeAlarm, space) }
         if let status {
-            for error in status.errors where space == nil && error.firstRange(of: "leader") == nil {
+            for error in status.errors {
+                if error.hasPrefix("history diverged") {
+                    add(
+                        .memberDiverged,
+                        error + " (keelson node remove, keelson token create --role server)")
+                    continue
+                }
+                guard space == nil, error.firstRange(of: "leader") == nil else { continue }
                 let remedy: String =
                     error.firstRange(of: "NOSPACE") == nil
                     ? "see: keelson alarm list"

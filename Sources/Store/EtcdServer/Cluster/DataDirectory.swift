@@ -97,6 +97,9 @@ struct DataDirectory {
         }
     }
 
+    /// This file exists once the member has found that its history differs from the majority's.
+    var divergedPath: String { memberPath + "/diverged" }
+
     /// Whether the member was removed from its cluster.
     var isRemoved: Bool { disk.exists(memberPath + "/removed") }
 

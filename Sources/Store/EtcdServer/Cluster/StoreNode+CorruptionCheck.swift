@@ -108,7 +108,9 @@ extension StoreNode {
     private func compare(_ own: HistoryDigest, _ question: PeerGreeting) {
         let members: [PeerID] = member.appliedMembership.everyone
         let asked: [(peer: PeerID, url: ServerURL)] = links.links.compactMap { link in
-            members.contains(link.peer) ? link.openURL.map { (link.peer, $0) } : nil
+            // A diverged member stops by itself. An alarm would stop the others' writes too.
+            members.contains(link.peer) && link.history.agreement.state == .agreed
+                ? link.openURL.map { (link.peer, $0) } : nil
         }
         let answers: [EventLoopFuture<PeerAnswer>] = asked.map { peer, url in
             var greeting: PeerGreeting = question
@@ -123,7 +125,9 @@ extension StoreNode {
             // Members that are down, of an earlier release, or compacted since are left out.
             var digests: [PeerID: HistoryDigest] = [member.id: own]
             for case (let link, .success(.hash(let digest))) in zip(asked, results)
-            where digest.compactRevision == own.compactRevision {
+            where digest.compactRevision == own.compactRevision
+                && !divergedPeers.contains(link.peer)
+            {
                 digests[link.peer] = digest
             }
             judge(digests, own, memberCount: members.count)

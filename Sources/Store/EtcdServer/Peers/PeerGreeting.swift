@@ -88,6 +88,8 @@ struct PeerGreeting: Equatable {
 enum PeerAnswer: Equatable {
     /// Messages may come.
     case welcome
+    /// Messages and history probes may come.
+    case welcomeWithProbes
     case refused(PeerRefusal)
     case members(clusterID: UInt64, [MemberDescription])
     case hash(HistoryDigest)
@@ -98,6 +100,7 @@ enum PeerAnswer: Equatable {
         writer.write(PeerGreeting.version)
         switch self {
         case .welcome: writer.write(UInt8(1))
+        case .welcomeWithProbes: writer.write(UInt8(5))
         case .refused(let refusal):
             writer.write(UInt8(2))
             writer.write(refusal.reason.rawValue)
@@ -124,6 +127,7 @@ enum PeerAnswer: Equatable {
             let start = reader.offset
             switch try reader.read(UInt8.self) {
             case 1: self = .welcome
+            case 5: self = .welcomeWithProbes
             case 2:
                 guard let reason = PeerRefusal.Reason(rawValue: try reader.read()) else {
                     throw DecodingError.invalid(field: "reason", offset: start + 1)

@@ -43,6 +43,7 @@ final class PeerLink {
     /// Round-trip times, sampled every few seconds.
     private(set) var roundTrips: Histogram = Histogram(firstBound: 0.0001, count: 16)
     private var nextSample: MonotonicInstant = MonotonicInstant(nanoseconds: 0)
+    private(set) var history = HistoryExchange()
 
     init(to peer: PeerID, urls: [ServerURL], owner: PeerLinks, now: MonotonicInstant) {
         self.peer = peer
@@ -62,6 +63,10 @@ final class PeerLink {
         guard case .open(let connection, _) = state, connection.isWritable else {
             hasLost = true
             sendFailures += 1
+            return
+        }
+        guard history.agreement.allows(message) else {
+            if !history.hold(message) { hasLost = true }
             return
         }
         var writer = ByteWriter(capacity: message.estimatedBytes)
@@ -87,6 +92,7 @@ final class PeerLink {
             hasLost = false
             owner.reportUnreachable(peer)
         }
+        probeIfDue()
         switch state {
         case .waiting(let until) where until <= now: connect()
         case .greeting(let connection, let until) where until <= now:
@@ -98,10 +104,36 @@ final class PeerLink {
         }
     }
 
+    private func probeIfDue() {
+        if history.isProbeDue(at: owner.now) { sendProbe() }
+    }
+
+    private func sendProbe() {
+        guard case .open(let connection, _) = state else { return }
+        connection.send(history.probe(owner.member, now: owner.now).encoded)
+        connection.flush()
+    }
+
+    /// To be called after entries were applied.
+    func compareHistory() {
+        let before: HistoryAgreement.State = history.agreement.state
+        if history.compareAwaited(owner.member) { historyCompared(since: before) }
+    }
+
+    private func historyCompared(since before: HistoryAgreement.State) {
+        if history.agreement.state != before {
+            if history.agreement.state == .diverged { sendProbe() }
+            for message in history.takeHeld() { send(message) }
+            flush()
+        }
+        owner.historyCompared(on: self)
+    }
+
     /// Ends for good.
     func end() {
         let old = state
         state = .ended
+        history = HistoryExchange()
         switch old {
         case .greeting(let connection, _), .open(let connection, _): connection.close("ended")
         default: break
@@ -148,18 +180,25 @@ final class PeerLink {
 
     private func answered(_ body: Bytes, _ connection: FrameConnection, _ url: ServerURL) {
         guard case .greeting = state else {
-            connection.close("unexpected frame after the handshake")
-            return
+            guard case .open = state, let response = try? HistoryProbe(decoding: body) else {
+                return connection.close("unexpected frame after the handshake")
+            }
+            let before: HistoryAgreement.State = history.agreement.state
+            history.receive(response, owner.member)
+            return historyCompared(since: before)
         }
         do throws(PeerRefusal) {
-            switch try PeerAnswer(decoding: body) {
-            case .welcome:
+            let answer = try PeerAnswer(decoding: body)
+            switch answer {
+            case .welcome, .welcomeWithProbes:
+                history = HistoryExchange(isSupported: answer == .welcomeWithProbes)
                 state = .open(connection, since: owner.now)
                 failures = 0
                 lastProblem = ""
                 owner.log.info(
                     "established connection to peer",
                     metadata: ["peer": "\(owner.hex(peer))", "url": "\(url)"])
+                probeIfDue()
             case .refused(let refusal): throw refusal
             case .members, .hash: throw PeerRefusal(.malformed, "unexpected response in the handshake")
             }
@@ -187,6 +226,7 @@ final class PeerLink {
                     ])
             }
         }
+        history = HistoryExchange()
         lastProblem = reason
         hasLost = false
         let pause = Self.backoff.milliseconds(retry: failures, jitter: .random(in: 0...1))

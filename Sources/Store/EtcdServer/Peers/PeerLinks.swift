@@ -20,6 +20,11 @@ protocol PeerLinksOwner: AnyObject {
     func wasRemoved(saidBy peer: PeerID)
     /// The leader asks for a hash of history, which goes to the connection.
     func sendHash(for greeting: PeerGreeting, to connection: FrameConnection)
+    var member: MemberService! { get }
+    /// A peer compares its history with this member's.
+    func respond(to probe: HistoryProbe, from peer: PeerID, on connection: FrameConnection)
+    /// This member has compared its history with a peer's.
+    func historyCompared(on link: PeerLink)
 }
 
 /// What greetings are made of and judged by.
@@ -148,13 +153,17 @@ final class PeerLinks {
         return PeerGreeting(
             purpose: .messages, clusterID: facts.clusterID, from: facts.id, to: peer,
             appliedIndex: facts.isMember ? facts.appliedIndex : .zero,
-            peerURLs: facts.peerURLs)
+            peerURLs: facts.peerURLs + [HistoryProbe.feature])
     }
 
     /// A member's identifier as etcd's tools print it.
     func hex(_ peer: PeerID) -> String { MemberRecord.hex(peer.rawValue) }
 
     func countSent(_ bytes: Int) { sentBytes += UInt64(bytes) }
+
+    var member: MemberService { owner.member }
+
+    func historyCompared(on link: PeerLink) { owner.historyCompared(on: link) }
 
     func reportUnreachable(_ peer: PeerID) { owner.unreachable(peer) }
 
@@ -239,7 +248,8 @@ extension PeerLinks {
                 try Self.check(greeting, facts)
                 learn(greeting)
                 listen(to: greeting.from, facts.id, connection)
-                connection.send(PeerAnswer.welcome.encoded)
+                let probes: Bool = greeting.peerURLs.contains(HistoryProbe.feature)
+                connection.send((probes ? PeerAnswer.welcomeWithProbes : .welcome).encoded)
                 connection.flush()
             }
         } catch {
@@ -299,6 +309,10 @@ extension PeerLinks {
             guard let self else { return }
             self.receivedBytes += UInt64(body.count)
             do throws(DecodingError) {
+                if body.first == HistoryProbe.kind, let connection {
+                    let probe = try HistoryProbe(decoding: body)
+                    return self.owner.respond(to: probe, from: peer, on: connection)
+                }
                 let message = try PeerMessage(decoding: body)
                 guard message.from == peer, message.to == me else {
                     throw .invalid(field: "sender or receiver", offset: 1)

@@ -52,6 +52,7 @@ extension StoreNode {
         for alarm in facts.alarms {
             status.errors.append("memberID:\(alarm.member) alarm:\(alarm.kind.wireName) ")
         }
+        status.errors += divergenceErrors
         return status
     }
 

@@ -128,7 +128,7 @@ class Members(Case):
         members[2].kill()
         until("a refusal with two of four", lambda: "unhealthy cluster" in add().get("message", ""), pause=0.5)
 
-    def test_the_member_whose_data_differs_gets_the_corrupt_alarm(self):
+    def test_a_member_with_other_entries_of_the_same_index_and_term_stops(self):
         members = self.members(3)
         start(members)
 
@@ -168,10 +168,55 @@ class Members(Case):
             member.kill()
             shutil.rmtree(member.directory)
             shutil.copytree(source, member.directory)
-        # Without the third's hash there is no difference, and without the second's no majority.
         start(members[:2], "--corrupt-check-time=200ms")
+        self.assert_third_diverged(members)
+
+    def assert_third_diverged(self, members):
+        self.assertIn("has diverged", members[2].refusal())
+        self.assertNotIn("ready to serve", members[2].log())
+        until("a member that names it", lambda: any(
+            f"history diverged: member {members[2].name} " in error
+            for member in members[:2] for error in member.call("maintenance/status").get("errors", [])))
+        members[0].must("put", "key", "three")
+        self.assertEqual(alarms(members[0]), [])
+        for member in members[:2]:
+            member.kill()
+        self.assertIn("has diverged", members[2].refusal())
+        members[2].start("--force-new-cluster")
+        self.assertEqual(members[2].must("get", "key", "--print-value-only").strip(), "one")
+
+    def test_a_member_that_is_ahead_of_a_reverted_majority_stops(self):
+        members = self.members(3)
+        start(members)
+        for member in members:
+            member.kill()
+            shutil.copytree(member.directory, member.directory + ".old")
+        start(members)
+        for _ in range(20):
+            members[2].must("put", "key", "one")
+        members[2].stop()
+        for member in members[:2]:
+            member.kill()
+            shutil.rmtree(member.directory)
+            os.rename(member.directory + ".old", member.directory)
+        start(members[:2])
+        self.assert_third_diverged(members)
+
+    def test_the_member_whose_disk_is_damaged_gets_the_corrupt_alarm(self):
+        members = self.members(3)
+        start(members, "--corrupt-check-time=200ms")
+        members[2].must("put", "key", "an intact value")
+        members[2].stop()
         members[2].start("--corrupt-check-time=200ms")
         odd = int(members[2].call("maintenance/status")["header"]["member_id"])
+        # A check that lacks one member's hash has no majority, and would name member 0.
+        checks = sum(member.log().count("3 of 3") for member in members)
+        until("a check of all", lambda: sum(member.log().count("3 of 3") for member in members) > checks)
+        for directory, _, names in os.walk(members[2].directory + "/member/backend"):
+            for name in names:
+                with open(f"{directory}/{name}", "r+b") as file:
+                    for match in re.finditer(b"an intact value", file.read()):
+                        os.pwrite(file.fileno(), b"a damaged value", match.start())
         self.assertEqual(until("the alarm", lambda: alarms(members[0])), [(odd, "CORRUPT")])
         self.assertIn("corrupt cluster", members[0].ctl("put", "key", "three")[1])
 
