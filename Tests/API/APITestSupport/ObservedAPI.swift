@@ -54,12 +54,9 @@ package final class ObservedAPI: APITransport {
     /// Waits for so many writes.
     package func writes(_ count: Int) async { await wait { $0.writes.count >= count } }
 
-    /// Lets other tasks run, and waits for the answers to their requests.
+    /// Waits until every request has its response, and no other task of the test can go on.
     package func settle() async {
-        for _ in 0..<100 {
-            await Task.yield()
-            await wait { $0.inFlight == 0 }
-        }
+        await wait { $0.inFlight == 0 && SerialTasks.areOthersSuspended }
     }
 
     fileprivate func wait(until isMet: (State) -> Bool) async {

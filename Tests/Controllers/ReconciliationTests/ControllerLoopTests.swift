@@ -13,7 +13,7 @@ import Testing
 
 /// The loop with the example controller, over a real server and a clock that the tests
 /// set.
-@Suite(.apiServer) struct ControllerLoopTests {
+@Suite(.apiServer, .serialTasks) struct ControllerLoopTests {
     private let api = ObservedAPI()
     private let clock = ManualClock()
 
@@ -69,13 +69,18 @@ import Testing
     @Test func `nothing is planned before the own writes are seen`() async {
         let planner = Counting()
         await api.put("configmaps", Counting.configMap)
-        await run(loop(planner)) {
+        let loop = loop(planner)
+        await run(loop) {
             await planner.planned(1)
             api.holdEvents(of: "configmaps")
             planner.wantsWrite.withLock { $0 = true }
             await api.put("secrets", Counting.secret)
             await api.writes(1)
             for _ in 0..<20 { await api.put("secrets", Counting.secret) }
+            let last = Resource(await api.put("secrets", Counting.secret)).version
+            while !Task.isCancelled, await loop.newest(TwoKinds.reads[1]) < last {
+                await Task.yield()
+            }
             await api.settle()
             #expect(planner.count.withLock { $0 } == 2)
             api.releaseEvents()

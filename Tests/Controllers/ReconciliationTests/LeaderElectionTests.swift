@@ -9,7 +9,7 @@ import Testing
 @testable import Reconciliation
 
 /// Lease 15 s, renewed for 10 s, tried every 2 s: client-go's numbers.
-@Suite(.apiServer) struct LeaderElectionTests {
+@Suite(.apiServer, .serialTasks) struct LeaderElectionTests {
     /// A process that wants to lead.
     private final class Candidate: Sendable {
         let link: Link

@@ -83,7 +83,7 @@ must says '^yes$' field configmap/stamp .data.stamped
 eventually says 'admission webhook "deny.example.org" denied the request: not today' kubectl create configmap deny --dry-run=server
 eventually says 'failed calling webhook "hang.example.org".*timeout=1s": context deadline exceeded' kubectl create configmap hang --dry-run=server
 hook Validating hang 'timeoutSeconds: 1, failurePolicy: Ignore'
-eventually kubectl create configmap hang
+creates kubectl create configmap hang
 
 step "anti-affinity, another scheduler, and volumes that cannot be mounted"
 deployment apart 2 "$SLEEP" 'affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: apart}}}]}}'

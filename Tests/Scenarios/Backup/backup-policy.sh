@@ -27,7 +27,7 @@ done
 
 step "another server carries on"
 stop s1 -KILL; export KUBECONFIG=$T/s2/kubeconfig
-eventually k create configmap second; eventually archived second "$T/key"
+creates k create configmap second; eventually archived second "$T/key"
 policy '{"drill": {"interval": "2s"}, "retention": {"count": 7}}'
 eventually says 'Last drill passed .* ago: revision [0-9]+, [0-9]+ keys' k status
 
@@ -40,7 +40,7 @@ eventually says 'overrides backup flags.*continuous' cat "$T/s1.log"
 policy '{"continuous": true, "secretName": "absent"}'
 eventually says 'not in effect: the Secret kube-system/absent does not exist' k status
 policy '{"secretName": "keelson-backup"}'
-eventually k create configmap third; eventually archived third "$T/key"
+creates k create configmap third; eventually archived third "$T/key"
 third=$(field configmap/third .metadata.resourceVersion)
 
 step "what cannot be restored changes nothing"

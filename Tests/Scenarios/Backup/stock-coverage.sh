@@ -54,7 +54,7 @@ eventually says 'Not recorded: notes.example.net: the server cannot watch it' sa
 must k delete apiservice v1.example.net
 
 step "what is created while a conversion webhook is down is in a gap, and is recorded later"
-widget() { eventually k create -f - <<< "{apiVersion: example.org/v1, kind: Widget, metadata: {name: $1}}"; }
+widget() { creates k create -f - <<< "{apiVersion: example.org/v1, kind: Widget, metadata: {name: $1}}"; }
 widget first
 eventually says widget/first saved history
 end "$server"

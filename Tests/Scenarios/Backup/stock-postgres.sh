@@ -8,7 +8,7 @@ restricted shop
 # Only the image names the user.
 RUN_AS='' stateful shop localhost/postgres:1 '[ -d $PGDATA ] || initdb --data-checksums --no-sync --no-locale; chmod 700 $PGDATA; exec postgres -k /tmp'
 sql() { k exec -n shop app-0 -- psql -qAtX -v ON_ERROR_STOP=1 -c "$1"; }
-eventually sql 'create table orders (id serial primary key); create extension amcheck'
+creates sql 'create table orders (id serial primary key); create extension amcheck'
 sql 'do $$ begin loop insert into orders default values; commit; perform pg_sleep(0.01); end loop; end $$' > /dev/null 2>&1 &
 has_rows() {
     eventually sql 'select 1'

@@ -82,7 +82,7 @@ step "the read-back waits for a slow operator"
 must k create -f - <<< '{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: snails.example.org},
     spec: {group: example.org, scope: Namespaced, names: {kind: Snail, plural: snails}, versions: [{name: v1, served: true,
     storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}'
-eventually k create -f - <<< '{apiVersion: example.org/v1, kind: Snail, metadata: {name: slow}, status: {observedGeneration: 1}}'
+creates k create -f - <<< '{apiVersion: example.org/v1, kind: Snail, metadata: {name: slow}, status: {observedGeneration: 1}}'
 must k create cronjob nightly --image one --schedule '0 0 1 1 *'
 must k create job first --from cronjob/nightly
 must k backup run --once --to backups

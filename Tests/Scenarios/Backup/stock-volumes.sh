@@ -126,7 +126,7 @@ must k backup uninstall
 must cmp keelson-backup.key "$T/key"
 mkdir "$T/cloud"
 run_python cloud_buckets "$T/cloud" 2> "$T/cloud.log" & disown
-eventually k create namespace keelson-recorder
+creates k create namespace keelson-recorder
 must k create secret generic recorder -n keelson-recorder --from-literal GCE_METADATA_HOST=10.9.9.9:9000
 RCLONE_GCS_ENDPOINT=http://10.9.9.9:9000/storage/v1/ RCLONE_GCS_SERVICE_ACCOUNT_CREDENTIALS=personal \
     must k backup install --to gs://bucket/files --service-account-annotation iam.gke.io/gcp-service-account=backups@example.org

@@ -149,7 +149,7 @@ must team "${words[@]}" --yes
 eventually says '^second$' rows team
 sed 's/example.org/example.net/g' "$T/chart/crds/database.yaml" > "$T/other.yaml"
 must k create -f "$T/other.yaml"
-eventually k create -n team -f - <<< '{apiVersion: example.net/v1, kind: Database, metadata: {name: hidden}}'
+creates k create -n team -f - <<< '{apiVersion: example.net/v1, kind: Database, metadata: {name: hidden}}'
 must k delete -f "$T/other.yaml"
 must not says database/hidden team history
 must fails_with Forbidden team history databases.example.net

@@ -54,7 +54,7 @@ END
 service=$(k get service db -n shop -o 'jsonpath={.spec.clusterIP}')
 client() { on "${MACHINE:-s1}" env PGHOST="$service" PGUSER=postgres PGCONNECT_TIMEOUT=5 "$BIN/$1" "${@:2}"; }
 sql() { client psql -qAtX -v ON_ERROR_STOP=1 -c "$1"; }
-eventually sql 'create table orders (id int primary key); create extension amcheck'
+creates sql 'create table orders (id int primary key); create extension amcheck'
 must client pgbench -qi
 must says '^a1$' node_of shop
 

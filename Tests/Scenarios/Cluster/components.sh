@@ -46,7 +46,7 @@ stop s1
 
 step "an object is removed without the API"
 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd
-eventually k create configmap harmful
+creates k create configmap harmful
 stop s1
 launch s1 server --api-listen 10.9.0.1:6443 --runtime containerd --roles store
 awk '/^```sh store-alone/ { on = 1; next } /^```/ { on = 0 } on' "$ROOT/docs/guides/RECOVERY.md" |

@@ -165,7 +165,7 @@ history_keys() { ctl --endpoints 10.9.0.1:2379 get --prefix history/ -w json | g
 eventually history_keys; cp "$T/said" "$T/history"
 saved=$(entries)
 eventually k volume backup data-ledger-0
-eventually k create configmap last; eventually archived last "$T/key"
+creates k create configmap last; eventually archived last "$T/key"
 for name in s1 s2 s3 a1; do kill -9 "${PIDS[$name]}"; done
 for name in s1 s2 s3 a1; do
     eventually is_down $name; must on $name "$KEELSON" down --purge --data-dir "$T/$name"

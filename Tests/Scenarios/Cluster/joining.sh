@@ -97,6 +97,6 @@ refused 'store in .* is missing' s2 server
 refused 'keelson node remove s2' s2 $server
 eventually says 'member .* removed' k node remove s2
 start s2 $server
-eventually at 10.9.0.2 create configmap replaced
+creates at 10.9.0.2 create configmap replaced
 eventually says 'LoopbackNetwork' k get events
 passed

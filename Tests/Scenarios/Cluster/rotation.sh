@@ -44,7 +44,7 @@ must openssl x509 -in "$T/s1/pki/peer-ca.crt" -key "$T/s1/pki/peer-ca.key" -days
 cp "$T/first-peer.crt" "$T/s1/pki/peer-ca.crt"
 eventually fails_with "CA of the store's members expires" k status
 stop a1; stop s3
-eventually k create configmap has-leader
+creates k create configmap has-leader
 must k certificate rotate ca
 must not cmp -s "$T/first.crt" "$T/s1/pki/ca.crt"
 eventually cmp "$T/s1/pki/ca.crt" "$T/s2/pki/ca.crt"

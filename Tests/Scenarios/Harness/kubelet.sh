@@ -6,7 +6,7 @@ neighbour
 must k up --runtime containerd --pods-on-exit keep
 eventually says ' Ready' k get nodes
 must k image import --data-dir "$DATA" "$T"/dist/*.oci.tar
-eventually k run first --image "localhost/keelson:$(k --version | awk 'NR == 1 { print $2 }')" --restart Never -- --version
+creates k run first --image "localhost/keelson:$(k --version | awk 'NR == 1 { print $2 }')" --restart Never -- --version
 eventually says Succeeded field pod/first .status.phase
 must k delete pod first
 crash_server

@@ -37,7 +37,7 @@ fi
 mkdir "$T/site"; echo plain-text-of-a-pod > "$T/site/word"; head -c 100000000 /dev/urandom > "$T/site/large"
 LARGE=$(digest cat "$T/site/large")
 for node in s1 a1; do
-    eventually k run $node --image host --overrides '{"spec": {"nodeName": "'$node'", "terminationGracePeriodSeconds": 1}}' \
+    creates k run $node --image host --overrides '{"spec": {"nodeName": "'$node'", "terminationGracePeriodSeconds": 1}}' \
         --command -- sh -c "seq 100000; exec busybox httpd -f -p 8080 -h $T/site"
     must k expose pod $node --port 8080
 done

@@ -27,7 +27,7 @@ PROGRAM=$PREVIOUS start a1 $agent
 mkdir "$T/site"; head -c 1000000 /dev/zero > "$T/site/large"
 declare -A POD
 for node in s1 a1; do
-    eventually k run $node --image host --overrides '{"spec": {"nodeName": "'$node'", "terminationGracePeriodSeconds": 1}}' \
+    creates k run $node --image host --overrides '{"spec": {"nodeName": "'$node'", "terminationGracePeriodSeconds": 1}}' \
         --command -- busybox httpd -f -p 8080 -h "$T/site"
 done
 must k wait --for=condition=Ready pod --all --timeout="${PATIENCE}s"

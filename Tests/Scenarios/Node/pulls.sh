@@ -17,7 +17,7 @@ cat > "$T/providers.yaml" <<END
  apiVersion: credentialprovider.kubelet.k8s.io/v1, defaultCacheDuration: 0s, args: [$T], env: [{name: REGION, value: north}]}]}
 END
 flags=(--runtime containerd --image-credential-provider-config "$T/providers.yaml" --image-credential-provider-bin-dir "$T")
-run() { eventually k run "$1" --image "localhost:5001/library/$1:1" --overrides '{"spec": {"terminationGracePeriodSeconds": 0}}'; }
+run() { creates k run "$1" --image "localhost:5001/library/$1:1" --overrides '{"spec": {"terminationGracePeriodSeconds": 0}}'; }
 
 step "a provider that cannot run, and one that fails"
 must fails_with 'provider is not an executable file' k server "${flags[@]}" --data-dir "$T/unused"

@@ -103,7 +103,7 @@ eventually says '^Failed$' field pod/other .status.phase
 
 step "a namespace goes though its Job wants another pod"
 must k create namespace busy
-eventually k create job work --namespace busy --image=localhost/hello:1 -- sh -c 'trap "exit 1" TERM; sleep 9999 & wait'
+creates k create job work --namespace busy --image=localhost/hello:1 -- sh -c 'trap "exit 1" TERM; sleep 9999 & wait'
 eventually says Running k get pods --namespace busy
 must k delete namespace busy --timeout="${PATIENCE}s"
 passed
