@@ -241,7 +241,7 @@ let api: [Module] = [
     module(.api, "ObjectModel", .pure, "Primitives ResourceModel", release: "-Osize"),
     module(.api, "Types", .pure, "ObjectModel ResourceModel", release: "-Onone"),
     module(.api, "Objects", .pure, "ObjectModel ResourceModel Types", release: "-Osize"),
-    module(.api, "ObjectsTests", .tests, "Generate Objects ResourceModel", exclude: ["Recorded"]),
+    module(.api, "ObjectsTests", .tests, "Generate Kinds Objects ResourceModel", exclude: ["Recorded"]),
     module(.api, "ServiceModel", .vocabulary, "ResourceModel"),
     module(
         .api, "VolumeProtocol", .vocabulary,

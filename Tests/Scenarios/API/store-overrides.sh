@@ -57,20 +57,24 @@ END
 creates event shop four
 must fails_with 'exceeded quota' event shop five
 
-step "a quota holds while it is recounted, with writers on both servers"
-must k patch quota events -n shop -p '{"spec": {"hard": {"count/events": 150}}}'
-for number in $(seq 150); do
-    echo "---
-{apiVersion: v1, kind: Event, metadata: {generateName: e$number-}, involvedObject: {kind: Pod, name: p, namespace: shop}}"
-done > "$T/many.yaml"
-# Each change of the limits starts a recount.
-while [ ! -e "$T/enough" ]; do k patch quota events -n shop -p "{\"spec\": {\"hard\": {\"pods\": $RANDOM}}}"; done > /dev/null 2>&1 &
-writers=()
-for host in 1 2 1 2; do at 10.9.0.$host create -n shop -f "$T/many.yaml" > /dev/null 2>&1 & writers+=($!); done
-wait "${writers[@]}"
-touch "$T/enough"
-must says '^150$' grep -c . <(k get events -n shop -o name)
-eventually says 'count/events: 150/150' k get quota events -n shop
+step "a quota holds if it is recounted while an Event is on its way to the second store"
+must k patch quota events -n shop -p '{"spec": {"hard": {"count/events": 5}}}'
+must nft -f - <<END
+table ip held { chain input { type filter hook input priority 0; ip saddr 10.9.0.1 tcp dport 2379 ip length > 1000 counter drop; }; }
+END
+k create -f - > "$T/held" 2>&1 <<END &
+{apiVersion: v1, kind: Event, metadata: {name: held, namespace: shop}, message: x$(seq -s '' 900), involvedObject: {kind: Pod, name: p, namespace: shop}}
+END
+HELD=$!
+eventually says 'packets [1-9]' nft list table ip held
+must at 10.9.0.2 patch quota events -n shop -p '{"spec": {"hard": {"pods": 9}}}'
+eventually says 'pods: 0/9' at 10.9.0.2 get quota events -n shop
+creates event shop five --server https://10.9.0.2:6443
+must nft delete table ip held
+wait $HELD
+eventually fails_with 'exceeded quota' event shop six
+must says '^5$' grep -c . <(k get events -n shop -o name)
+eventually says 'count/events: 5/5' k get quota events -n shop
 must k delete namespace shop
 must not says /shop/ second --keys-only /
 must fails_with 'not found' event shop late
