@@ -206,6 +206,8 @@ class Members(Case):
         members = self.members(3)
         start(members, "--corrupt-check-time=200ms")
         members[2].must("put", "key", "an intact value")
+        # This writes the value to the backend's file, from which the restarted member reads it.
+        members[2].must("defrag")
         members[2].stop()
         members[2].start("--corrupt-check-time=200ms")
         odd = int(members[2].call("maintenance/status")["header"]["member_id"])
