@@ -141,8 +141,10 @@ package final class Exchange {
         guard avoided.isEmpty, counts, route.enqueue(self) else {
             route.refused += 1
             let isFull: Bool = avoided.isEmpty && counts && settings.queueLimit > 0
-            return fail(
-                503, isFull ? "too many requests wait for a replica" : "no replica is ready")
+            let unavailable: String =
+                settings.replicas.isEmpty && attempts == 0
+                ? "no replica is ready" : "no replica accepts connections on the target port"
+            return fail(503, isFull ? "too many requests wait for a replica" : unavailable)
         }
         isQueued = true
         guard queueDeadline == nil || attempts > 0 else { return }
