@@ -4,6 +4,11 @@ package import ResourceModel
 package struct ChangeSummary: Equatable, Sendable {
     private static let fieldsMax: Int = 20
     private static let depthMax: Int = 6
+    /// How the field managers of Keelson's and Kubernetes' own components begin.
+    private static let controllers: [String] = [
+        "keelson-controllers", "keelson-gateway", "kube-", "kubelet", "lock-recorder",
+        "model-uploads", "volume-backup",
+    ]
     private static let ignored: Set<String> = [
         "metadata.managedFields", "metadata.generation",
         "metadata.annotations.kubectl.kubernetes.io/last-applied-configuration",
@@ -32,6 +37,24 @@ package struct ChangeSummary: Equatable, Sendable {
             !before.contains { $0["manager"] == entry["manager"] }
         }
         manager = (owner ?? newcomer)["manager"].stringValue
+    }
+
+    /// Whether a controller made the write. A recording has no users, so the manager decides there.
+    /// - Parameter isOwned: whether the object has a controlling owner.
+    package func isByController(user: String?, isOwned: Bool) -> Bool {
+        if !fields.isEmpty, fields.allSatisfy({ $0 == "status" || $0.hasPrefix("status.") }) {
+            return true
+        }
+        if let user {
+            return user.hasPrefix("system:serviceaccount:kube-system:")
+                && user.hasSuffix("-controller")
+        }
+        guard let manager else { return isOwned }
+        // Argo CD and Flux apply what people have written.
+        if ["argocd-", "kustomize-", "helm-"].contains(where: manager.hasPrefix) { return false }
+        return Self.controllers.contains(where: manager.hasPrefix)
+            || ["-controller", "-scheduler", "-collector", "-publisher"].contains(
+                where: manager.hasSuffix)
     }
 
     /// Whether a FieldsV1 set has a value that is new or different.

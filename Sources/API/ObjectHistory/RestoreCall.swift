@@ -66,6 +66,7 @@ package struct RestoreCall: Sendable {
     package var options: RestoreOptions
     /// Those of the namespace, and all that are cluster-scoped.
     package var objects: [KeyValue]
+    package var user: String
     /// Whether the user may do everything. For others the server restores only claims.
     package var isAdministrator: Bool
     /// Throws unless the user may use a verb on a core resource in the namespace.
@@ -73,10 +74,11 @@ package struct RestoreCall: Sendable {
         @Sendable (_ verb: String, _ resource: String, _ name: String) async throws -> Void
 
     package init(
-        _ options: RestoreOptions, objects: [KeyValue], isAdministrator: Bool,
+        _ options: RestoreOptions, objects: [KeyValue], user: String, isAdministrator: Bool,
         authorize: @escaping @Sendable (String, String, String) async throws -> Void
     ) {
         (self.options, self.objects) = (options, objects)
+        self.user = user
         (self.isAdministrator, self.authorize) = (isAdministrator, authorize)
     }
 }

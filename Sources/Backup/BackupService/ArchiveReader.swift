@@ -120,6 +120,7 @@ final class ArchiveReader {
         }
         firsts = firsts.filter {
             page.events[$0.value].event.kind == .put && !page.events[$0.value].event.isCreate
+                && $0.key != AuthorRecordingClient.key
         }
         guard !firsts.isEmpty, let start = page.events.last?.revision else { return page }
         let changed: KeySelection = KeySelection(ranges: firsts.keys.map { KeyRange(key: $0) }) {

@@ -54,7 +54,8 @@ package struct RestoreService: Sendable {
             source = Self.claims(in: source, selection)
         }
         var run: StoreRestoreRun = StoreRestoreRun(
-            source, selection, store: store, overwritesVolumes: options.overwritesVolumes,
+            source, selection, store: AuthorRecordingClient(store, user: call.user),
+            overwritesVolumes: options.overwritesVolumes,
             isDryRun: options.isDryRun)
         run.retries = { _ in true }
         if !call.isAdministrator { run.review = { try await admit(&$0, call) } }

@@ -60,10 +60,12 @@ past() {
     must not says kube-root team get configmaps -l tier=front --at "$good"
     must fails_with NotFound team get service squatter --at "$good"
     must says 'added +configmap/settings' team history configmap/settings
-    must says 'modified +configmap/settings +painter +data.colour' team history configmap/settings
-    must says 'deleted +configmap/settings' team history configmap settings --since "$time" --limit 1
+    must says 'team +modified +configmap/settings +painter +data.colour' team history configmap/settings
+    must says 'team +deleted +configmap/settings' team history configmap settings --since "$time" --limit 1
     must not says 'added|modified' team history configmap/settings --limit 1
     must not says 'deleted|painter' team history configmap/settings --until "$good"
+    must says '<controller> +modified' team history deployment/web
+    must test "$(team history deployment/web --no-controllers 2> /dev/null | awk 'NR > 1 {print $3, $4}' | xargs)" = 'team added team deleted'
     must says 'secret/password' team history
     must not says 'foreign|predecessor' team history
     must not says predecessor team get secrets --at "$former"
@@ -100,6 +102,13 @@ eventually says '^No resources' team get pods
 must k delete namespace team --timeout=170s
 must k history -n team --restore "$good"
 eventually says '^red$' as_tenant team field configmap/settings .data.colour
+
+step "an impersonator and the user of a restore are named"
+before=r$(newest)
+must k label configmap settings -n team by=proxy --as team
+must says 'kubernetes-admin as team +modified' team history configmap/settings --limit 1
+must k restore configmap/settings -n team --to "$before" --yes
+must says 'kubernetes-admin +modified' team history configmap/settings --limit 1
 
 step "wrong input"
 must fails_with 'expected an RFC 3339 time' k get pods --at 4711

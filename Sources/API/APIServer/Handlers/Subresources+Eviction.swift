@@ -41,7 +41,7 @@ extension Subresources {
                         "type": "DisruptionTarget", "status": "True",
                         "reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting",
                     ], of: &pod)
-                let outcome: ObjectStore.Outcome = try await store.write(
+                let outcome: ObjectStore.Outcome = try await call.store.write(
                     VersionedObject(pod), to: call.key, expecting: stored.revision)
                 guard case .done = outcome else { continue }
             }

@@ -166,6 +166,29 @@ final class HistoryReader: Sendable {
         return older
     }
 
+    /// The users who made some revisions. Controllers' revisions have none.
+    func authors(of revisions: Set<Revision>, _ reach: Reach) async throws(APIFailure) -> [Revision:
+        String]
+    {
+        guard let first = revisions.min() else { return [:] }
+        let selection = KeySelection(ranges: [KeyRange(key: AuthorRecordingClient.key)]) {
+            $0 == AuthorRecordingClient.key && revisions.contains($1)
+        }
+        var authors: [Revision: String] = [:]
+        var next: Revision? = revisions.max()
+        while let last = next, last >= first {
+            let page: ChangePage = try await changes(
+                selection, after: Revision(first.rawValue - 1), through: last,
+                limit: revisions.count + 1, reach)
+            for change in page.events where change.event.kind != .delete {
+                authors[change.revision] = String(
+                    decoding: change.event.keyValue.value, as: UTF8.self)
+            }
+            next = page.next == last ? nil : page.next
+        }
+        return authors
+    }
+
     func dated(_ revision: Revision) -> DatedRevision {
         let time: Int64? = clock.withLock { $0.milliseconds(of: revision) }
         return DatedRevision(revision, milliseconds: time ?? Self.nowMilliseconds)

@@ -1,5 +1,6 @@
 internal import Authorization
 internal import ObjectHistory
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -51,6 +52,8 @@ extension HistoryService {
         }
         let page: ChangePage = try await past.changes(
             selection, after: after, through: last, limit: Int(limit), reach)
+        let authors: [Revision: String] = try await past.authors(
+            of: Set(page.events.map(\.revision)), reach)
         // The archive has no previous values, but an earlier change in the page may.
         var earlier: [Bytes: Bytes] = [:]
         var items: [JSON] = []
@@ -61,7 +64,8 @@ extension HistoryService {
             if let resource = scope.resource(of: stored.key) {
                 items.append(
                     Self.item(
-                        change, previous, resource: Self.name(of: resource),
+                        change, previous, by: authors[change.revision],
+                        resource: Self.name(of: resource),
                         kind: resource.kind.kind))
             } else if let access = retired.access(to: stored.key),
                 try await permits(access, at: change.revision, user)
@@ -73,7 +77,8 @@ extension HistoryService {
                     ].stringValue
                 items.append(
                     Self.item(
-                        change, previous, resource: access.resource + "." + access.group,
+                        change, previous, by: authors[change.revision],
+                        resource: access.resource + "." + access.group,
                         kind: kind ?? access.resource))
             }
         }
@@ -101,7 +106,7 @@ extension HistoryService {
     }
 
     private static func item(
-        _ change: DatedEvent, _ previous: Bytes?, resource: String, kind: String
+        _ change: DatedEvent, _ previous: Bytes?, by user: String?, resource: String, kind: String
     )
         -> JSON
     {
@@ -117,10 +122,16 @@ extension HistoryService {
             "name": .string(place.last ?? ""),
         ]
         if place.count > 1 { item["namespace"] = place.first.map(JSON.string) }
+        item["user"] = user.map(JSON.string)
         // A deletion has no value, and no manager.
-        guard let object = try? JSON(parsing: event.keyValue.value) else { return item }
-        let summary: ChangeSummary = ChangeSummary(
-            from: previous.flatMap { try? JSON(parsing: $0) }, to: object)
+        let before: JSON? = previous.flatMap { try? JSON(parsing: $0) }
+        let isOwned: Bool = before.flatMap { Resource($0).controller } != nil
+        guard let object = try? JSON(parsing: event.keyValue.value) else {
+            item["byController"] = .bool(user == nil && isOwned)
+            return item
+        }
+        let summary = ChangeSummary(from: before, to: object)
+        item["byController"] = .bool(summary.isByController(user: user, isOwned: isOwned))
         item["manager"] = summary.manager.map(JSON.string)
         item["fields"] = .array(summary.fields.map(JSON.string))
         return item

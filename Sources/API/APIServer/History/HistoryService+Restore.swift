@@ -59,7 +59,7 @@ extension HistoryService {
         return try await perform(
             RestoreCall(
                 options, objects: try await objects(in: options.namespace, at: revision, reach),
-                isAdministrator: isAdministrator, authorize: authorize), transport)
+                user: user.name, isAdministrator: isAdministrator, authorize: authorize), transport)
     }
 
     /// Those of a namespace and the cluster-scoped ones, also of kinds whose CRD is gone.

@@ -1,6 +1,7 @@
 internal import Authorization
 internal import Logging
 internal import NIOCore
+internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -228,6 +229,18 @@ final class APIService: Sendable {
         return (RequestAuthorizer.attributes(of: address, verb, request), address)
     }
 
+    /// The store of a request, which records the user of a write. Events and Leases are left out.
+    private func store(for request: HTTPRequest, of user: UserInfo, on resource: ServedResource) -> ObjectStore {
+        guard request.method != "GET",
+            resource.isCustom || resource.kind.resource != "events" && resource.kind.resource != "leases"
+        else { return store }
+        let impersonator: UserInfo? =
+            request.header("impersonate-user") == nil ? nil : request.sender ?? authenticator.authentication.user(of: request)
+        guard impersonator != nil || AuthorRecordingClient.records(user.name) else { return store }
+        let author: String = impersonator.map { "\($0.name) as \(user.name)" } ?? user.name
+        return ObjectStore(client: AuthorRecordingClient(store.client, user: author))
+    }
+
     private func outcome(
         at address: ResourceAddress, _ verb: String, _ exchange: Exchange, _ user: UserInfo
     ) async throws(APIFailure) -> Outcome {
@@ -244,7 +257,7 @@ final class APIService: Sendable {
         guard resource.kind.isNamespaced || address.namespace == nil else { throw .pageNotFound }
         let call = ResourceCall(
             address: address, resource: resource, request: request, user: user,
-            store: store.converting(resource, webhooks))
+            store: store(for: request, of: user, on: resource).converting(resource, webhooks))
         if let deprecation = resource.deprecation { call.warnings.add([deprecation]) }
         var answer: Answer
         do throws(APIFailure) {

@@ -15,7 +15,7 @@ struct HistoryCommand: ClusterCommand {
         commandName: "history", abstract: "List past changes of objects, or restore objects.",
         discussion: """
             A moment is an RFC 3339 time, an age such as 10m, or a revision such as r4711. Without \
-            a type, all objects of the namespace that you may read are meant, except Events and \
+            a type, it covers every object of the namespace that you may read, except Events and \
             Leases.
 
             keelson history configmap/settings
@@ -30,11 +30,12 @@ struct HistoryCommand: ClusterCommand {
     @Option(help: "List only changes after this moment.") var since: String?
     @Option(help: "List only changes up to this moment.") var until: String?
     @Option(help: "List at most so many changes, the newest (default 100).") var limit: Int?
+    @Flag(help: "Leave out the writes of controllers and nodes.") var noControllers: Bool = false
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
     @Option(help: "Restore the objects as they were at this moment. Nothing is deleted.")
     var restore: String?
-    @Option(help: "Unless none, only print what --restore would change.")
+    @Option(help: "With --restore: print the plan and change nothing.")
     var dryRun: DryRun = .none
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
@@ -58,9 +59,12 @@ struct HistoryCommand: ClusterCommand {
             guard dryRun == .none else { throw CommandFailure("--dry-run needs --restore") }
             return try list(session)
         }
-        guard since == nil, until == nil, limit == nil, output == nil, !allNamespaces else {
+        guard since == nil, until == nil, limit == nil, output == nil, !allNamespaces,
+            !noControllers
+        else {
             throw CommandFailure(
-                "--restore cannot be combined with --since, --until, --limit, --output or -A")
+                "--restore cannot be combined with --since, --until, --limit, --output, --no-controllers or -A"
+            )
         }
         try self.restore(to: try HistoryRequests.moment(restore, flag: "restore"), session)
     }
@@ -137,10 +141,12 @@ struct HistoryCommand: ClusterCommand {
             request.query =
                 selection + [
                     ("after", after ?? ""), ("until", next ?? ""),
-                    ("limit", "\(min(1_000, wanted - changes.count))"),
+                    ("limit", "\(noControllers ? 1_000 : min(1_000, wanted - changes.count))"),
                 ]
             page = try session.client.json(request)
-            changes += page["items"].arrayValue ?? []
+            changes += (page["items"].arrayValue ?? []).filter {
+                !noControllers || $0["byController"] != true
+            }
             gaps += page["gaps"].arrayValue ?? []
             next = page["next"].stringValue
         } while next != nil && changes.count < wanted
@@ -150,18 +156,20 @@ struct HistoryCommand: ClusterCommand {
                 "Warning: the backup lacks r\(gap["first"].integerValue ?? 0) to "
                     + "r\(gap["last"].integerValue ?? 0)")
         }
+        let isCut: Bool = noControllers && changes.count > wanted
+        if isCut { changes.removeLast(changes.count - wanted) }
         changes.reverse()
         if output != nil {
             let result: JSON = ["oldest": page["oldest"] ?? .null, "items": .array(changes)]
             return Standard.write(try ObjectOutput("json").checkedText(of: result, nil))
         }
-        let names: [String] = ["TIME", "REVISION", "CHANGE", "OBJECT", "MANAGER", "FIELDS"]
+        let names: [String] = ["TIME", "REVISION", "USER", "CHANGE", "OBJECT", "MANAGER", "FIELDS"]
         if !changes.isEmpty {
             Standard.say(PrintedTable(names: names, rows: changes.map(row)).lines)
         }
         Standard.complain(
             (changes.isEmpty ? "No changes found. " : "")
-                + (next == nil ? "" : "There may be earlier changes: raise --limit. ")
+                + (next == nil && !isCut ? "" : "There may be earlier changes: raise --limit. ")
                 + "History reaches back to \(page["oldest"]["time"].stringValue ?? "").")
     }
 
@@ -171,9 +179,11 @@ struct HistoryCommand: ClusterCommand {
         let place: String =
             allNamespaces && change["namespace"] != nil ? " in " + text("namespace") : ""
         return [
-            text("time"), "r\(change["revision"].integerValue ?? 0)", text("type").lowercased(),
+            text("time"), "r\(change["revision"].integerValue ?? 0)",
+            change["user"].stringValue ?? (change["byController"] == true ? "<controller>" : "-"),
+            text("type").lowercased(),
             text("kind").lowercased() + "/" + text("name") + place,
-            change["manager"].stringValue ?? "<unknown>",
+            change["manager"].stringValue ?? "-",
             fields.prefix(3).joined(separator: ",") + (fields.count > 3 ? ",..." : ""),
         ].map(PlainText.line)
     }
