@@ -134,6 +134,7 @@ let base: [Module] = [
     module(.base, "Console", .library),
     module(.base, "PlantedBugs", .library),
     module(.base, "Retries", .pure),
+    module(.base, "Spelling", .pure, release: "-Osize"),
     module(.base, "Supervision", .library, "HostSystem Logging Retries", release: "-Osize"),
     module(.base, "Quarantine", .library, "CJournal JSONModel Primitives", release: "-Osize"),
     module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
@@ -356,6 +357,8 @@ let controllers: [Module] = [
         .controllers, "Planning", .pure,
         "Environment Kinds Objects Primitives ResourceModel Retries TimeZones",
         release: "-Osize"),
+    module(.controllers, "Diagnosis", .pure, "Objects Planning ResourceModel Spelling", release: "-Osize"),
+    module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests Objects ResourceModel"),
     module(
         .controllers, "Reconciliation", .library,
         "APIClient Environment Logging Planning PlantedBugs Quarantine ResourceModel Retries",
@@ -730,7 +733,7 @@ let cli: [Module] = [
     module(.cli, "Drafting", .pure, "Primitives ResourceModel", release: "-Onone"),
     module(
         .cli, "ClusterAccess", .library,
-        "APIClient ClusterConnection HTTPClient Kinds ModelKinds Primitives ResourceModel",
+        "APIClient ClusterConnection HTTPClient Kinds ModelKinds Primitives ResourceModel Spelling",
         release: "-Osize"),
     module(
         .cli, "StoreCommands", .library,
@@ -746,18 +749,18 @@ let cli: [Module] = [
         """
         APIClient APIServer Admission ArgumentParser Authorization BackupArchive BackupPolicies BackupService
         Backups CMalloc Certificates ClusterAccess ClusterHost Console Containerd ControllerHost
-        DashboardServer Describing Drafting Encryption EtcdAPI EtcdClient EtcdServer GatewayModel
+        DashboardServer Describing Diagnosis Drafting Encryption EtcdAPI EtcdClient EtcdServer GatewayModel
         HTTPClient HealthPages HostNetwork HostSystem KServe Kinds Logging MachineChecks
         MachineInspection Manifests ModelKinds ModelPlanning ModelRouting ModelSources ModelStorage
         NIOCore NIOHTTP1 NIOPosix ObjectHistory ObjectStorage Objects Patching Planning Primitives
         Printing Reconciliation Recording ResourceModel Restoring Runtimes ServiceModel ServiceRules
-        StockServing StoreCommands StoreModel Transport VolumeBackups VolumeData VolumeProtocol Wire
+        Spelling StockServing StoreCommands StoreModel Transport VolumeBackups VolumeData VolumeProtocol Wire
         """,
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing ResourceModel"),
     module(.cli, "PrintingTests", .tests, "Manifests Printing ResourceModel"),
     module(.cli, "DraftingTests", .tests, "Drafting ResourceModel"),
-    module(.cli, "ClusterAccessTests", .tests, "ClusterAccess HTTPClient Primitives ResourceModel"),
+    module(.cli, "ClusterAccessTests", .tests, "ClusterAccess HTTPClient Primitives ResourceModel Spelling"),
     module(
         .cli, "EndToEndTests", .endToEndTests,
         "EndToEndSupport ResourceModel",

@@ -30,6 +30,9 @@ benchmark-instructions: $(if $(KEELSON),,keelson) ## Counts the instructions of 
 	@$(call install,nghttp2-client valgrind)
 	$(API_BENCHMARK)/instructions.py $(BESIDE) '$(PROGRAM)' $(FLAGS)
 
+benchmark-status: $(if $(KEELSON),,keelson) ## Times keelson status beside get pods -A (FLAGS=--pods=10000)
+	$(API_BENCHMARK)/status.py '$(PROGRAM)' $(FLAGS)
+
 benchmark-memory: tools $(if $(KEELSON),,keelson) ## Measures memory through a restart, beside kube-controller-manager (FLAGS=)
 	@$(call install,nghttp2-client)
 	$(API_BENCHMARK)/memory.py '$(PROGRAM)' $(FLAGS)

@@ -32,7 +32,7 @@ endef
 define print_next_steps
 	@export KUBECONFIG='$(DATA)/server/kubeconfig'; keelson='$(PROGRAM)'; \
 	    for try in $$(seq 120); do \
-	        $$keelson status | grep -q 'All is well\|is not served' && break; \
+	        $$keelson status | grep -m1 'Still starting\|All is well\|is not served' | grep -qv 'Still starting' && break; \
 	        sleep 0.5; \
 	    done; \
 	    echo; $$keelson status; echo; \

@@ -45,6 +45,13 @@ package struct CertificateSubject: Sendable, Equatable {
         return try times.next().seconds
     }
 
+    /// The first second at which it is valid.
+    static func start(of certificate: Bytes) throws(CertificateError) -> Int64? {
+        var fields: DERReader = try validityAndSubject(of: certificate)
+        var times: DERReader = try fields.next(DER.Tag.sequence).inside
+        return try times.next().seconds
+    }
+
     /// A reader that has come to the validity, behind which the subject is.
     private static func validityAndSubject(
         of certificate: Bytes

@@ -47,6 +47,8 @@ package final class ClusterClient {
         package var body: Bytes?
         /// Further headers.
         package var headers: [HTTPHeader] = []
+        /// False for a request that a pod answers: its redirects and `Retry-After` are not followed.
+        package var trustsResponse: Bool = true
 
         /// Asks for JSON, with nothing but a path.
         package init(_ method: String, _ path: String) {
@@ -129,6 +131,8 @@ package final class ClusterClient {
                 delay = head == nil ? attempts.delay(after: lost) : nil
             } else if isOpen {
                 return
+            } else if !request.trustsResponse {
+                delay = nil
             } else {
                 delay = try attempts.delay(afterStatus: status) { head?[$0] }
             }

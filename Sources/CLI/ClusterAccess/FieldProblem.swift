@@ -1,4 +1,5 @@
 package import ResourceModel
+internal import Spelling
 
 /// What is wrong with one field of an object.
 package struct FieldProblem: Sendable, Equatable {

@@ -62,6 +62,9 @@ static const unsigned char rollout_js[] = {
 static const unsigned char traffic_js[] = {
 #embed "Page/traffic.js"
 };
+static const unsigned char problem_js[] = {
+#embed "Page/problem.js"
+};
 static const unsigned char plot_js[] = {
 #embed "Page/plot.js"
 };
@@ -101,6 +104,7 @@ static const struct {
     ENTRY(models, js),
     ENTRY(rollout, js),
     ENTRY(traffic, js),
+    ENTRY(problem, js),
     ENTRY(plot, js),
     ENTRY(request, js),
     ENTRY(history, js),

@@ -27,7 +27,11 @@ struct PageCommand: Equatable, Sendable {
         let object: [String] = resource.map { [$0 + (name.map { "/" + $0 } ?? "")] } ?? []
         let namespace: [String] = try word("namespace").map { ["-n", $0] } ?? []
         switch request["action"].stringValue ?? "" {
-        case "status": (arguments, changesCluster) = (["status", "-o", "json"], false)
+        case "status":
+            // Only the page of one problem shows logs and history.
+            arguments =
+                ["status", "-o", "json"] + (object.isEmpty ? ["--brief"] : object) + namespace
+            changesCluster = false
         case let verb where ["promote", "abort", "undo"].contains(verb):
             guard resource != nil, name != nil else {
                 throw .badRequest("\(verb) needs a resource and a name")

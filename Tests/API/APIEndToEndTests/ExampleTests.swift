@@ -41,7 +41,9 @@ import Testing
         }
         try eventually("nothing to be wrong") {
             let answer = try plane.shell("keelson status")
-            guard answer.exitCode == 0 else { throw TooLate(description: answer.output) }
+            guard answer.exitCode == 0, !answer.output.contains("Still starting") else {
+                throw TooLate(description: answer.output)
+            }
             return true
         }
         func says(_ command: String, _ text: String) throws {

@@ -1,6 +1,7 @@
 import ClusterAccess
 import HTTPClient
 import Primitives
+import Spelling
 import Testing
 
 /// Configuration files of kubectl.

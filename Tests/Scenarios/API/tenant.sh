@@ -64,10 +64,10 @@ eventually says '^prediction$' on outside $CURL -H 'Host: shop.test' http://192.
 
 step "its status has its own namespace, and nothing else"
 eventually jane status
-must says 'permission: servers, nodes, namespaces other than shop\.$' jane status
+must says 'permission: servers, .*nodes, .*namespaces other than shop\.$' jane status
 must not says stranger jane status
 must jane create service clusterip idle --tcp=80
-must fails_with 'service/idle in shop: no ready endpoints' jane status
+must fails_with 'service/idle in shop: its selector .app=idle. matches no pod' jane status
 
 step "the commands that reach into its pods"
 POD=$(jane get pods -l app=web -o 'jsonpath={.items[0].metadata.name}')

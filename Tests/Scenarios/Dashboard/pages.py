@@ -38,7 +38,7 @@ def confirm(page, button, command, preview=None):
 
 def the_reason_of_an_unready_pod_is_found(page):
     visit(page, "overview")
-    expect(page.locator(".problems")).to_contain_text(re.compile("deployment/needy in default: 0 of 1 ready.*lacking"))
+    expect(page.locator(".problems")).to_contain_text(re.compile("configmap/lacking in default: .*does not exist"))
     expect(page.get_by_role("region", name="Store members")).to_contain_text(re.compile("leader.*0 entries"))
     expect(page.get_by_role("progressbar", name="memory of node-1")).to_be_visible()
     shows(page, re.compile(r"Last snapshot\d+[sm].* ago"))
@@ -53,7 +53,7 @@ def the_reason_of_an_unready_pod_is_found(page):
     is_accessible(page)
     page.reload()
     expect(page.get_by_role("searchbox")).to_have_value("needy")
-    pod.get_by_role("link").press("Enter")
+    pod.get_by_role("link").first.press("Enter")
     expect(page.get_by_role("region", name="YAML")).to_contain_text("kind: Pod")
     page.get_by_role("link", name="Events").click()
     expect(page.get_by_role("region", name="Events")).to_contain_text("lacking")
@@ -61,11 +61,30 @@ def the_reason_of_an_unready_pod_is_found(page):
     expect(page.locator(".facts .badge")).to_have_text("Ready")
 
 
+def a_stuck_rollout_opens_its_path_with_the_log_and_the_change(page):
+    apply(deployment("shop", host_pod('[ -z "$MODE" ] || { echo "unknown mode"; exit 2; }; exec sleep 9999')))
+    patch("deployment/shop", {"spec": {"minReadySeconds": 2}})
+    k("expose", "deployment", "shop", "--port=8080")
+    k("rollout", "status", "deployment/shop")
+    k("set", "env", "deployment/shop", "MODE=odd")
+    visit(page, "workloads?q=shop")
+    row = page.locator(".tree > li > .row")
+    expect(row.locator(".badge.bad")).to_contain_text("ready")
+    row.get_by_role("link", name="keeps exiting with code 2").click()
+    expect(page.get_by_role("list", name="Path")).to_have_text(re.compile("Serviceshop.*Deploymentshop"))
+    expect(page.locator(".path .broken")).to_contain_text("CrashLoop")
+    expect(page.get_by_role("region", name="Last log lines")).to_have_text("unknown mode")
+    expect(page.get_by_role("region", name="Changed fields")).to_contain_text("odd")
+    shows(page, re.compile("kubernetes-admin.*keelson restore deployment/shop"))
+    is_accessible(page)
+    k("delete", "service/shop", "deployment/shop")
+
+
 def a_deleted_configmap_is_found_compared_and_restored(page):
     k("create", "configmap", "settings", "--from-literal=colour=red")
     patch("configmap/settings", {"data": {"colour": "blue"}}, "--field-manager=painter")
     visit(page, "history?ns=default&kind=configmaps")
-    page.get_by_role("link", name=re.compile("changed.*settings.*by painter.*data.colour")).click()
+    page.get_by_role("link", name=re.compile("changed.*settings.*by kubernetes-admin with painter.*data.colour")).click()
     expect(page.locator("del")).to_have_text("-   colour: red")
     expect(page.locator("ins")).to_have_text("+   colour: blue")
     k("delete", "configmap", "settings")
@@ -274,7 +293,8 @@ Served("chat", "data:;base64," + base64.b64encode(MARKUP.encode()).decode(), for
 until(lambda: k("get", "boats"))
 
 CASES = [
-    other_sites_and_users_are_refused, the_reason_of_an_unready_pod_is_found, a_deleted_configmap_is_found_compared_and_restored,
+    other_sites_and_users_are_refused, the_reason_of_an_unready_pod_is_found, a_stuck_rollout_opens_its_path_with_the_log_and_the_change,
+    a_deleted_configmap_is_found_compared_and_restored,
     a_secret_is_hidden_until_asked_for, markup_stays_text_and_logs_and_responses_stream, tokens_are_plotted_once_a_gateway_reports_them,
     a_bad_canary_is_seen_to_be_rolled_back, a_rollout_is_aborted_and_promoted, a_tenant_sees_and_restores_only_their_namespace,
     read_only_offers_no_change_and_a_lost_server_is_told, watches_resume_after_a_restart_of_the_cluster,

@@ -3,6 +3,7 @@ internal import Containerd
 internal import FoundationEssentials
 internal import HostNetwork
 internal import HostSystem
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes
@@ -66,7 +67,10 @@ struct ContainerTrial {
                 "events", "fieldSelector", "involvedObject.name=" + pod.objectName
             )
             .last { $0["type"] == "Warning" }?["message"].stringValue
-            let reason: String? = warning ?? ObjectState.trouble(pod)
+            let reason: String? =
+                warning
+                ?? Pod(pod).status.containerStatuses.compactMap { $0.state.waiting?.message }.first
+            { !$0.isEmpty }
             trouble =
                 reason ?? "its pod is still \(pod["status"]["phase"].stringValue ?? "Pending")"
             if pod["status"]["phase"] == "Failed" {

@@ -1,11 +1,13 @@
 package import ArgumentParser
 internal import ClusterAccess
 internal import Containerd
+internal import Diagnosis
 internal import Glibc
 internal import HostNetwork
 internal import HostSystem
 internal import MachineChecks
 internal import MachineInspection
+internal import Objects
 internal import ResourceModel
 internal import Runtimes
 
@@ -166,11 +168,17 @@ package struct DoctorCommand: ParsableCommand {
         _ options: ClusterOptions, _ nodes: [JSON], own: JSON?, found: [MachineProblem]
     ) -> [String] {
         let servers: ServerReports = ServerReports(options)
-        var overview: ClusterOverview = ClusterOverview(nowSeconds: Standard.nowSeconds)
-        overview.nodes = nodes
+        var snapshot = ClusterSnapshot(now: WallTime(seconds: Standard.nowSeconds))
+        snapshot.lists["Node"] = nodes.map {
+            var node = Resource($0)
+            node.json["kind"] = "Node"
+            return node
+        }
+        snapshot.reported = MachineFindings.all(in: snapshot)
         let told: [String] = found.map { "node/\(own?.objectName ?? ""): \($0.message)" }
         return servers.store.problems + servers.problems
-            + overview.problems.filter { !told.contains($0) }
+            + MachineFindings.sharedAddresses(in: snapshot)
+            + DiagnosisReport(snapshot).findings.map(\.headline).filter { !told.contains($0) }
     }
 }
 

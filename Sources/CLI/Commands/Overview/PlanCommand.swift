@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Diagnosis
 internal import ResourceModel
 
 /// `keelson plan`.
@@ -73,6 +74,7 @@ struct DriftCommand: ClusterCommand {
     func run(_ session: Session) throws {
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }
         var driftCount = 0
+        var unchanged: [ObjectPlace] = []
         let (objects, pruning) = try prune.plan(
             try files.objects(session, definesKinds: prune.allowsNewKinds), session)
         let comparison = FileComparison(objects, session)
@@ -95,12 +97,14 @@ struct DriftCommand: ClusterCommand {
                             "    \(change.path): \(there) in the cluster, \(wanted) in the file")
                     }
                 case .unchanged:
-                    guard let lack = live.flatMap(Self.lack) else { return }
-                    driftCount += 1
-                    Standard.say(
-                        Colour.yellow("\(object.place.printed) is as the file says, but \(lack)"))
+                    unchanged.append(object.place)
                 }
             }
+        }
+        let findings: [Finding] = try Self.findings(about: unchanged, session)
+        if !findings.isEmpty {
+            driftCount += 1
+            Standard.say([Colour.yellow("Objects that match their manifests do not work:")] + FindingText.lines(findings))
         }
         let pruned: PrunePlan = try pruning.plan(beside: objects)
         for place in pruned.deleted.map(\.place) + pruned.kept.map(\.place) {
@@ -114,12 +118,13 @@ struct DriftCommand: ClusterCommand {
         throw CommandFailure.told
     }
 
-    /// In what way that which runs is not as its object says; nil if it is.
-    private static func lack(_ object: JSON) -> String? {
-        if let state = ObjectState.copies(object), state.ready < state.desired {
-            return "only \(state.ready) of \(state.desired) are ready"
+    private static func findings(about places: [ObjectPlace], _ session: Session) throws -> [Finding] {
+        do {
+            return try session.findings(about: places.map(\.id))
+        } catch let failure as APIFailure where failure.reason == .forbidden {
+            Standard.complain("Warning: cannot check whether the objects work: " + failure.message)
+            return []
         }
-        return Readiness.stall(object)
     }
 }
 

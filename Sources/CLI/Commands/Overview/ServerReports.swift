@@ -9,6 +9,8 @@ struct ServerReports {
     private(set) var count: Int = 0
     /// Whether the user may not ask, as a tenant.
     private(set) var isForbidden: Bool = false
+    /// Whether the API is another Kubernetes, whose store is not ours to ask.
+    private(set) var isForeign: Bool = false
     private(set) var store: StoreOverview = StoreOverview()
     private(set) var problems: [String] = []
     private(set) var unreachableURLs: [String] = []
@@ -17,6 +19,8 @@ struct ServerReports {
     private(set) var appliedIndexes: [String: Int64] = [:]
     private(set) var warnings: Set<String> = []
 
+    init() {}
+
     init(_ given: ClusterOptions) {
         var options: ClusterOptions = given
         options.requestTimeout = given.requestTimeout ?? "10s"
@@ -24,7 +28,9 @@ struct ServerReports {
         do {
             servers = try Self.request("servers", options)["items"].arrayValue ?? []
         } catch {
-            isForbidden = (error as? APIFailure)?.reason == .forbidden
+            isForeign =
+                error is APIFailure && (try? options.session(warns: false).isKeelson()) == false
+            isForbidden = !isForeign && (error as? APIFailure)?.reason == .forbidden
         }
         count = servers.count
         if servers.count(where: { $0["member"] != nil }) == 2 {

@@ -1,10 +1,5 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import EtcdClient
-internal import FoundationEssentials
-internal import HostNetwork
-internal import Kinds
-internal import ModelKinds
 internal import Printing
 internal import ResourceModel
 
@@ -12,67 +7,68 @@ internal import ResourceModel
 struct StatusCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Summarize the store, nodes, workloads, models and problems.",
-        discussion: "Exits with 1 if there is a problem.\n\nkeelson status")
+        abstract: "Summarize the cluster, and name the cause of each problem.",
+        discussion: """
+            A problem has its cause, what it affects, the evidence, the last change before it, and \
+            the next command. Exits with 1 if there is one.
+
+            keelson status
+            keelson status -n shop
+            keelson status ingress/shop -o json
+            """)
+    @Argument(help: "Check only these objects and what they need, as TYPE/NAME.", completion: Completion.resources(behind: 1))
+    var resources: [String] = []
     @Option(help: "Comma-separated store endpoints.")
     var endpoints: String?
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
+    @Flag(help: "Do not read logs and history.") var brief: Bool = false
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard output == nil || output == "json" else {
             throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
         }
-        let servers = ServerReports(cluster)
-        let named = endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
-        let place =
-            named
-            ?? LocalStore.endpoint(ProcessInfo.processInfo.environment, kubeconfig: cluster.kubeconfig)
-        // Members of joined servers have no client port, and a remote user has no socket.
-        let asksStore =
-            named != nil || (servers.count == 0 && !servers.isForbidden)
-            || (servers.count == 1 && place.hasPrefix("unix"))
-        let store =
-            asksStore
-            ? try StoreOverview.ask(place, ProcessInfo.processInfo.environment) : servers.store
-        var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
-        var backups = BackupOverview()
-        var version: String?
-        var problems = store.problems + servers.problems
-        // The client may have failed over to another server.
-        if servers.count == 0 || servers.unreachableURLs.contains(session.client.endpoint.server) {
-            problems += LocalServerAddress.problems(
-                url: session.client.endpoint.server, kubeconfig: cluster.kubeconfig)
+        guard !brief || backup.flags.isEmpty else { throw CommandFailure("--brief cannot be combined with --from") }
+        let recording: Session? = backup.flags.isEmpty ? nil : try backup.session(cluster, needsHistory: true)
+        var status = ClusterStatus()
+        let isWhole: Bool = resources.isEmpty && !session.namespaceIsGiven
+        if isWhole || endpoints != nil { try status.checkServers(cluster, endpoints: endpoints, session) }
+        for warning in status.servers.warnings { Standard.complain("Warning: " + warning) }
+        if resources.isEmpty {
+            status.checkObjects(in: isWhole ? "" : session.namespace, session)
+        } else {
+            try status.check(try ResourceArguments.places(resources, session), session)
         }
-        for warning in servers.warnings { Standard.complain("Warning: " + warning) }
-        var hidden: [String] = servers.isForbidden ? ["servers"] : []
-        do {
-            let answer = try session.client.json(ClusterClient.Request("GET", "/version"))
-            version = answer["gitVersion"].stringValue
-            overview = try self.overview(session, hidden: &hidden)
-            problems += try ClaimVolume.problems(session.client)
-            problems += try AdmissionTrial.problems(session, namespace: session.namespace)
-            backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
-        } catch {
-            // What the store has said may be the reason.
-            problems.append("API: " + session.text(error).trimmingPrefix("error: "))
+        if !brief {
+            let details = FindingDetails(session, recording: recording, recordingFlags: backup.flags)
+            status.findings = details.adding(to: status.findings)
+            status.omissions = details.omissions.map { "\($0.key): \($0.value)" }.sorted()
         }
-        problems += backups.problems + overview.problems
-        // Only the server's own user can open its socket.
-        if named == nil, !servers.isForbidden, place.hasPrefix("unix") {
-            problems += overview.unservedPorts(below: PrivilegedPorts.lowestAllowed).map {
-                "\($0) is not served. \(PrivilegedPorts.remedy)"
-            }
+        guard output == nil else { return try StatusDocument.print(status) }
+        if resources.isEmpty { showTables(status, session) }
+        if !status.forbidden.isEmpty {
+            Standard.say("Not checked, for lack of permission: \(status.forbidden.joined(separator: ", ")).")
         }
-        guard output == nil else {
-            return try StatusDocument.print(version, problems, servers, store, backups)
-        }
-        Standard.say("Server \(session.client.endpoint.server), \(version ?? "of unknown version")")
-        if let rehearsal = servers.rehearsal { Standard.say(Colour.yellow(rehearsal)) }
-        show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], store.rows)
-        show("Backups", BackupOverview.columns, backups.rows)
-        if let drill = backups.drill { Standard.say("  " + PlainText.line(drill)) }
+        Standard.say(status.omissions.map { PlainText.line("Not read: " + $0) })
+        let count: Int = status.problems.count + status.findings.count
+        if count == 0 { Standard.say(Self.shortened((status.overview?.incomplete ?? []).map { "Still starting: " + $0 })) }
+        guard count > 0 else { return Standard.say(Colour.green("All is well.")) }
+        Standard.say(Colour.red(count == 1 ? "1 problem" : "\(count) problems"))
+        Standard.say(Self.shortened(status.problems.map { PlainText.line($0) }).map { "  " + $0 })
+        Standard.say(FindingText.lines(status.findings))
+        throw CommandFailure.told
+    }
+
+    private func showTables(_ status: ClusterStatus, _ session: Session) {
+        defer { Standard.say("") }
+        Standard.say("Server \(session.client.endpoint.server), \(status.version ?? "of unknown version")")
+        if let rehearsal = status.servers.rehearsal { Standard.say(Colour.yellow(rehearsal)) }
+        show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], status.store.rows)
+        show("Backups", BackupOverview.columns, status.backups.rows)
+        if let drill = status.backups.drill { Standard.say("  " + PlainText.line(drill)) }
+        guard let overview = status.overview else { return }
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
         show(
             "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],
@@ -83,14 +79,6 @@ struct StatusCommand: ClusterCommand {
         show(
             "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
             overview.serviceRows)
-        Standard.say("")
-        if !hidden.isEmpty {
-            Standard.say("Not checked, for lack of permission: \(hidden.joined(separator: ", ")).")
-        }
-        guard !problems.isEmpty else { return Standard.say(Colour.green("All is well.")) }
-        Standard.say(Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"))
-        Standard.say(Self.shortened(problems.map { PlainText.line($0) }).map { "  " + $0 })
-        throw CommandFailure.told
     }
 
     private func show(_ title: String, _ names: [String], _ rows: [[String]]) {
@@ -109,47 +97,6 @@ struct StatusCommand: ClusterCommand {
 
     /// Of one part of the screen.
     private static let linesMax = 25
-
-    /// - Parameter hidden: gets what the user may not list. A tenant is shown its namespace.
-    private func overview(_ session: Session, hidden: inout [String]) throws -> ClusterOverview {
-        func list(_ name: String) throws -> [JSON] {
-            let kind = try session.directory.kind(named: name)
-            for namespace in name == "nodes" ? [""] : ["", session.namespace] {
-                do {
-                    let items: [JSON] = try session.list(kind, namespace: namespace).items
-                    let others: String = "namespaces other than \(namespace)"
-                    if !namespace.isEmpty, !hidden.contains(others) { hidden.append(others) }
-                    return items
-                } catch let failure as APIFailure where failure.reason == .forbidden {
-                    // Without pods nothing could be checked.
-                    if name == "pods", !namespace.isEmpty { throw failure }
-                }
-            }
-            hidden.append(name)
-            return []
-        }
-        let isOwned = { (object: JSON) in
-            object["metadata"]["ownerReferences"].arrayValue?.isEmpty == false
-        }
-        var overview = ClusterOverview(nowSeconds: Standard.nowSeconds)
-        overview.nodes = try list("nodes")
-        overview.pods = try list("pods")
-        // Jobs come last, and also explain the CronJobs that own them.
-        for kind in BuiltInKinds.served where kind.traits.isWorkload && kind.kind != "Job" {
-            overview.workloads += try list(kind.resource).filter { !isOwned($0) }
-        }
-        overview.jobs = try list("jobs")
-        overview.workloads += overview.jobs.filter { !isOwned($0) }
-        overview.services = try list("services")
-        overview.slices = try list("endpointslices")
-        if hidden.contains("endpointslices") { overview.services = [] }
-        do {
-            overview.models = try list("modeldeployments.models.keelson.dev")
-        } catch let failure as APIFailure where failure.reason == .notFound {
-            // A plain Kubernetes has no models.
-        }
-        return overview
-    }
 }
 
 /// Colours, on a terminal that takes them.

@@ -1,12 +1,14 @@
+internal import Diagnosis
 internal import ResourceModel
 
 /// `keelson status -o json`: what only this command knows. `keelson get` has the objects.
 enum StatusDocument {
     /// - Throws: after printing, if there is a problem.
-    static func print(
-        _ version: String?, _ problems: [String], _ servers: ServerReports, _ store: StoreOverview,
-        _ backups: BackupOverview
-    ) throws {
+    static func print(_ status: ClusterStatus) throws {
+        let servers: ServerReports = status.servers
+        let store: StoreOverview = status.store
+        let backups: BackupOverview = status.backups
+        let problems: [String] = status.problems + status.findings.map(\.headline)
         func object(_ names: [String], _ row: [String]) -> JSON {
             zip(names, row).reduce(into: .emptyObject) { $0[$1.0] = .string($1.1) }
         }
@@ -29,7 +31,9 @@ enum StatusDocument {
                     object(["member", "mode", "location", "lastSnapshot", "revision"], $0)
                 }),
         ]
-        document["version"] = version.map(JSON.string)
+        document["findings"] = .array(status.findings.map(\.json))
+        document["notChecked"] = .array((status.forbidden + status.omissions).map(JSON.string))
+        document["version"] = status.version.map(JSON.string)
         document["rehearsal"] = servers.rehearsal.map(JSON.string)
         document["drill"] = backups.drill.map(JSON.string)
         Standard.write(try ObjectOutput("json").checkedText(of: document, nil))

@@ -1,12 +1,13 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Diagnosis
 internal import Objects
 internal import ResourceModel
 
 /// `keelson tree`.
 struct TreeCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "tree", abstract: "Show an object with its owners and dependents.",
+        commandName: "tree", abstract: "Show an object with its owners, its dependents and what it needs.",
         discussion: "keelson tree deployment/web")
     @Argument(
         help: "TYPE NAME or TYPE/NAME.",
@@ -20,7 +21,12 @@ struct TreeCommand: ClusterCommand {
             throw CommandFailure("one object is shown at a time")
         }
         let object = place.kind.naming(try session.get(place))
-        let family = try Family(place.namespace, session)
+        var family = try Family(place.namespace, session)
+        do {
+            family.adopt(try ClusterDiagnosis(session, namespace: place.namespace).report)
+        } catch let failure as APIFailure where failure.reason == .forbidden {
+            Standard.complain("Warning: references and problems are not shown: " + failure.message)
+        }
         var top = object
         // Owners of owners; nobody owns itself, but a server may hold what says so.
         for _ in 0..<Family.depthMax {
@@ -37,6 +43,9 @@ private struct Family {
 
     private var byUID: [String: JSON] = [:]
     private var byOwner: [String: [JSON]] = [:]
+    private var byID: [ObjectID: JSON] = [:]
+    private var graph: DependencyGraph?
+    private var troubles: [ObjectID: String] = [:]
 
     init(_ namespace: String, _ session: Session) throws {
         let kinds = try session.directory.preferred().filter {
@@ -44,6 +53,7 @@ private struct Family {
         }
         let (objects, unreadable) = try session.listReadable(kinds, namespace: namespace)
         for (_, object) in objects {
+            byID[ObjectID(Resource(object))] = object
             byUID[object["metadata"]["uid"].stringValue ?? ""] = object
             for owner in object["metadata"]["ownerReferences"].arrayValue ?? [] {
                 byOwner[owner["uid"].stringValue ?? "", default: []].append(object)
@@ -52,6 +62,22 @@ private struct Family {
         if !unreadable.isEmpty {
             let names: String = unreadable.map(\.resource).joined(separator: ", ")
             Standard.complain("Not shown, because you cannot list them: \(names).")
+        }
+    }
+
+    mutating func adopt(_ report: DiagnosisReport) {
+        graph = report.graph
+        for finding in report.findings.reversed() { troubles[finding.object] = finding.message }
+    }
+
+    /// What an object needs and does not own. One that is missing or was not listed has only its name.
+    private func needs(of id: ObjectID, besides owned: [JSON]) -> [JSON] {
+        let ownedIDs = Set(owned.map { ObjectID(Resource($0)) })
+        return (graph?.needs(of: id) ?? []).filter { !ownedIDs.contains($0) }.map {
+            let metadata: JSON = [
+                "name": .string($0.name), "namespace": .string($0.namespace), "uid": .string($0.description),
+            ]
+            return byID[$0] ?? ["kind": .string($0.kind), "metadata": metadata]
         }
     }
 
@@ -80,17 +106,20 @@ private struct Family {
         let group = GroupVersion(apiVersion: object["apiVersion"].stringValue ?? "")?.group ?? ""
         let kind = (object["kind"].stringValue ?? "").lowercased()
         let name = kind + (group.isEmpty ? "" : "." + group) + "/" + object.objectName
-        let state = PlainText.line(ObjectState.text(object))
-        let trouble = object["kind"] == "Pod" ? ObjectState.trouble(object) : nil
+        let id = ObjectID(Resource(object))
+        let state = object["apiVersion"] == nil ? "" : PlainText.line(ObjectState.text(object))
+        let trouble = troubles[id].map { state.isEmpty || $0.contains(" ready") ? $0 : state + ": " + $0 }
         let warning = trouble.map { Colour.red(PlainText.line($0)) }
         rows.append((mark + name + (own == uid ? " *" : ""), warning ?? state))
         // What several own is shown with all that it owns once.
         guard depth < Self.depthMax, shown.insert(own).inserted else { return }
-        let children = (byOwner[own] ?? []).sorted { $0.objectName < $1.objectName }
+        let owned = (byOwner[own] ?? []).sorted { $0.objectName < $1.objectName }
+        let children: [JSON] = owned + needs(of: id, besides: owned)
         for (index, child) in children.enumerated() {
             let isLast = index == children.count - 1
             add(
-                child, indent + (isLast ? "└─ " : "├─ "), indent + (isLast ? "   " : "│  "), uid,
+                child, indent + (isLast ? "└" : "├") + (index < owned.count ? "─ " : "→ "),
+                indent + (isLast ? "   " : "│  "), uid,
                 depth: depth + 1, &shown, to: &rows)
         }
     }

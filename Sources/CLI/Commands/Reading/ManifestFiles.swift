@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import Manifests
 internal import Primitives
 internal import ResourceModel
+internal import Spelling
 
 /// The flags that name manifests.
 struct FileOptions: ParsableArguments {

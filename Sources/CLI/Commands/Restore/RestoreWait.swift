@@ -34,8 +34,10 @@ struct RestoreWait {
             }
             guard let state else { break }
             guard !waiting.isOver else {
-                throw CommandFailure(
-                    PlainText.line("the objects are restored, but timed out at: " + state))
+                line?.end()
+                session.tell(
+                    PlainText.line("error: the objects are restored, but timed out at: " + state))
+                return session.explain(try workloads.map(place))
             }
             line?.show(PlainText.line(state))
             Standard.pause(.milliseconds(500))
@@ -60,6 +62,12 @@ struct RestoreWait {
             }
         }
         return nil
+    }
+
+    private func place(of name: ObjectName) throws -> ObjectPlace {
+        ObjectPlace(
+            try session.directory.kind(named: name.kind), namespace: name.namespace ?? "",
+            name: name.name)
     }
 
     private static func label(_ claim: JSON) -> String {
@@ -97,13 +105,13 @@ struct RestoreWait {
 
     private func check(_ workloads: inout [ObjectName], _ line: LiveLine?) throws -> String? {
         while let name = workloads.first {
-            let place: ObjectPlace = ObjectPlace(
-                try session.directory.kind(named: name.kind), namespace: name.namespace ?? "",
-                name: name.name)
+            let place: ObjectPlace = try place(of: name)
             switch try session.find(place).map(Readiness.progress) ?? .failed("it has been deleted")
             {
             case .waiting(let text): return "\(name): \(text)"
-            case .failed(let reason): session.tell(PlainText.line("error: \(name): \(reason)"))
+            case .failed(let reason):
+                session.tell(PlainText.line("error: \(name): \(reason)"))
+                session.explain([place])
             case .done, .none: line?.end("\(name) is ready")
             }
             workloads.removeFirst()

@@ -74,7 +74,12 @@ struct ClusterOptions: ParsableArguments {
             Standard.complain("Warning: \($0)")
         }
         if verbosity ?? 0 >= 6 { client.onResponse = { Standard.complain($0) } }
-        return Session(client, namespaceIsGiven: overrides.namespace?.isEmpty == false)
+        let session = Session(client, namespaceIsGiven: overrides.namespace?.isEmpty == false)
+        let choices: [(String, String?)] = [
+            ("kubeconfig", kubeconfig), ("context", context), ("cluster", cluster), ("server", server),
+        ]
+        session.clusterFlags = choices.compactMap { flag, value in value.map { "--\(flag)=\($0)" } }
+        return session
     }
 
     /// `-n=x` means the same as `-n x`.

@@ -32,12 +32,6 @@ enum Readiness {
         }
     }
 
-    /// Says that the roll-out of a deployment has stalled, which its old pods may hide; else nil.
-    static func stall(_ object: JSON) -> String? {
-        guard object["kind"] == "Deployment", case .failed = progress(object) else { return nil }
-        return "its rollout exceeded its progress deadline"
-    }
-
     /// Whether a stateful set or daemon set replaces only those pods that somebody deletes.
     static func updatesOnDelete(_ object: JSON) -> Bool {
         object["spec"]["updateStrategy"]["type"] == "OnDelete"

@@ -12,6 +12,8 @@ final class Session {
     private(set) var failureCount = 0
     /// Whether a changed object has been shown, from which the next is to be set apart.
     var hasShownObject = false
+    /// The flags that chose the cluster, for a printed command that changes it.
+    var clusterFlags: [String] = []
 
     init(_ client: ClusterClient, namespaceIsGiven: Bool) {
         self.client = client

@@ -63,11 +63,13 @@ struct ApplyCommand: ClusterCommand {
         if session.failureCount == 0 { try pruning.finish(objects, change) }
         guard wait, change.dryRun == .none else { return }
         let waiting = Waiting(session, timeout: limit)
+        let failureCount: Int = session.failureCount
         for place in applied {
             session.attempt {
                 try Readiness.wait(for: place, waiting, isSaid: change.output == nil)
             }
         }
+        if session.failureCount > failureCount { session.explain(applied) }
     }
 
     private func apply(

@@ -41,6 +41,7 @@ struct RolloutStatusCommand: ClusterCommand {
         let line = LiveLine(isSaidOnPipes: true)
         defer { line.end() }
         var problem: String?
+        var hasFailed: Bool = false
         let isOver = try waiting.follow(place) { object in
             guard let object else { throw CommandFailure("object has been deleted") }
             problem = refusal(place.kind.naming(object))
@@ -50,7 +51,10 @@ struct RolloutStatusCommand: ClusterCommand {
                 ? ModelRollouts.progress(object) : Readiness.progress(place.kind.naming(object))
             {
             case .none: problem = "no status viewer has been implemented for \(place.kind.kind)"
-            case .failed(let why): problem = why
+            case .failed(let why):
+                problem = why
+                // A model's failure names its cause already.
+                hasFailed = !isModel
             case .done(let text): line.end(text)
             case .waiting(let text):
                 if watch { line.show(text) } else { Standard.say(text) }
@@ -58,8 +62,10 @@ struct RolloutStatusCommand: ClusterCommand {
             }
             return true
         }
-        if let problem { throw CommandFailure(problem) }
-        guard isOver else { throw CommandFailure("timed out waiting for the condition") }
+        guard problem != nil || !isOver else { return }
+        line.end()
+        waiting.session.tell(CommandFailure(problem ?? "timed out waiting for the condition"))
+        if hasFailed || !isOver { waiting.session.explain([place]) }
     }
 
     /// Why there is no roll-out to follow; nil if there is one.

@@ -51,9 +51,9 @@ struct ClaimVolume {
     }
 
     /// For `keelson status`.
-    static func problems(_ client: ClusterClient) throws -> [String] {
+    static func problems(_ client: ClusterClient, in namespace: String?) throws -> [String] {
         do {
-            let report: JSON = try list(client, in: nil)
+            let report: JSON = try list(client, in: namespace)
             // Those of a BackupPolicy are shown with it.
             let recorders: [JSON] =
                 report["policy"]["remarks"] == nil

@@ -56,7 +56,7 @@ const entry = (change, isChosen, showsNamespace) =>
       h("time", { datetime: change.time }, clock(change.time)),
       badge(...CHANGE_TYPES[change.type]),
       h("span.what", null, h("span.kind", null, change.kind), " ", h("strong", null, change.name), showsNamespace && change.namespace && h("span.aside", null, ` in ${change.namespace}`)),
-      h("span.who", null, [change.manager && `by ${change.manager}`, list(change, "fields").slice(0, 3).join(", ")].filter(Boolean).join(" · "))));
+      h("span.who", null, [(change.user || change.manager) && `by ${[change.user, change.manager].filter(Boolean).join(" with ")}`, list(change, "fields").slice(0, 3).join(", ")].filter(Boolean).join(" · "))));
 
 /** @param {Scope} scope */
 function changeDetail(scope) {

@@ -9,6 +9,7 @@ import { objectView } from "./object.js";
 import { objectsView } from "./objects.js";
 import { overviewView } from "./overview.js";
 import { empty, failed, field, go, heading, loading, select } from "./parts.js";
+import { problemView } from "./problem.js";
 import { workloadsView } from "./workloads.js";
 
 /** @typedef {import("./live.js").Scope} Scope */
@@ -16,6 +17,7 @@ import { workloadsView } from "./workloads.js";
 /** @type {Map<string, [string, import("./live.js").View]>} each view with its section */
 const VIEWS = new Map([
   ["overview", ["Overview", overviewView]],
+  ["problem", ["Overview", problemView]],
   ["workloads", ["Workloads", workloadsView]],
   ["objects", ["Workloads", objectsView]],
   ["object", ["Workloads", objectView]],

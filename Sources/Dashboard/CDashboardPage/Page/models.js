@@ -34,7 +34,7 @@ const sourceText = ({ name, version, alias, uri = "" }) =>
 
 /** @param {Json} deployment its rollout has a badge of its own */
 function readiness(deployment) {
-  const { tone, state } = workloadHealth("ModelDeployment", { ...deployment, status: { ...deployment.status, modelStatus: undefined } });
+  const { tone, state } = workloadHealth("ModelDeployment", deployment);
   return badge(tone, state);
 }
 

@@ -104,8 +104,7 @@ export function objectView(scope) {
     return h("div", null,
       h("div.card", null,
         facts([["State", health && badge(health.tone, health.state)], ["Namespace", namespace], ["Age", age(object.metadata.creationTimestamp)], ["Node", health && object.spec.nodeName],
-          ["Owner", owners(object).length > 0 && owners(object)], ["Labels", labels.length > 0 && labels]]),
-        health && health.reason && h("p.reason", null, health.reason)),
+          ["Owner", owners(object).length > 0 && owners(object)], ["Labels", labels.length > 0 && labels]])),
       h("div.toolbar", null, tabs("Object views", ["YAML", "Events", ...(health ? ["Logs"] : [])].map(link)), tab === "yaml" && secrets.button("", object)),
       log ? log() : tab === "events" ? h("div.card.flush", null, eventTable(events)) : yaml(object, secrets.isOn("")));
   }

@@ -1,19 +1,22 @@
 // The cluster at a glance: problems, members, nodes and backups.
 
-import { Failure, href, objectHref, post, read, session } from "./api.js";
+import { href, objectHref, read, session } from "./api.js";
 import { h } from "./dom.js";
 import { bytes, condition, decimal, get, list, plural, quantity } from "./format.js";
 import { Collection, follow, poll } from "./live.js";
 import { badge, card, code, empty, facts, heading, loaded, meter, pending, table } from "./parts.js";
-import { followWorkloads, needsAttention } from "./workloads.js";
+import { followStatus, problemHref } from "./problem.js";
 
 /** @typedef {import("./format.js").Json} Json */
 /** @typedef {import("./dom.js").Child} Child */
 
 const PROBLEMS_MAX = 25;
 
-/** @type {(problems: Child[], checked: string) => Element} */
-function problemCard(problems, checked) {
+/** @type {(status: Json, scope: string) => Element} */
+function problemCard(status, scope) {
+  // The findings are the last of the problems.
+  const problems = list(status, "problems").map((text, index, all) => problem(text, status.findings[index - all.length + status.findings.length]));
+  const checked = scope + (status.notChecked.length ? ` Not checked: ${status.notChecked.join(", ")}.` : "");
   if (!problems.length) return h("section.card.verdict.good", null, h("h2", null, "All is well"), h("p", null, checked));
   return h("section.card.verdict.bad", null,
     h("h2", null, plural(problems.length, "problem")),
@@ -21,12 +24,12 @@ function problemCard(problems, checked) {
     problems.length > PROBLEMS_MAX && h("p", null, h("a", { href: href("workloads") }, `${problems.length - PROBLEMS_MAX} more: see Workloads`)));
 }
 
-/** @param {string} text a problem of `keelson status`, whose object becomes a link and whose command becomes code */
-function problem(text) {
+/** @type {(text: string, finding?: Json) => Child} a problem whose object is a link and whose command is code */
+function problem(text, finding) {
   const [, subject = "", kind, name, namespace, rest = text] = /^((\w+)\/(\S+?)(?: in (\S+))?)(: .*)$/.exec(text) || [];
   const known = [...session.kinds.values()].find((one) => one.kind.toLowerCase() === kind);
   const parts = rest.split(/(?<=run:? )((?:keelson|sudo|systemctl) .*?)(?=\. |$)/).map((part, index) => (index % 2 ? code(part) : part));
-  return [known ? h("a", { href: objectHref(known.id, namespace, name) }, subject) : subject, ...parts];
+  return [known ? h("a", { href: finding ? problemHref(finding) : objectHref(known.id, namespace, name) }, subject) : subject, ...parts];
 }
 
 /** @param {Json} status */
@@ -74,12 +77,10 @@ const nodeTable = (nodes, usage) =>
 
 /** @type {import("./live.js").View} for a user who may not read the whole cluster */
 function namespaceOverview(scope) {
-  const workloads = followWorkloads(scope);
-  const problems = () => workloads.roots().filter(needsAttention).map(({ item, reason }) =>
-    [h("a", { href: objectHref(item.id, item.namespace, item.name) }, `${item.kind.toLowerCase()}/${item.name}`), `: ${[item.state, reason].filter(Boolean).join(": ")}`]);
+  const status = followStatus(scope, { namespace: scope.namespace });
   return () => [
     heading("Overview"),
-    workloads.pending() || problemCard(problems(), `${plural(workloads.roots().length, "workload")} and ${plural(workloads.pods.items.size, "pod")} in ${scope.namespace} were checked.`),
+    loaded(status, "the namespace's status", (value) => problemCard(value, `The objects in ${scope.namespace} were checked.`)),
     card("Cluster", empty("Members, nodes and backups are hidden", "They need permission to read the whole cluster. Ask an administrator for a ClusterRoleBinding.")),
   ];
 }
@@ -94,15 +95,11 @@ export function overviewView(scope) {
   follow(scope, [nodes]);
   // Without metrics the rest of the page is still right.
   const usage = poll(scope, 10000, () => read("/apis/metrics.k8s.io/v1beta1/nodes", {}, scope.signal).catch(() => ({})));
-  const status = poll(scope, 5000, async () => {
-    const { output } = await post("/run", { action: "status" }, scope.signal);
-    if (!output) throw new Failure(424, "keelson status has failed: run it in a terminal to see why");
-    return JSON.parse(output);
-  });
+  const status = followStatus(scope, {});
   return () => [
     heading("Overview", status.value && h("span.aside", null, status.value.version)),
     loaded(status, "the cluster's status", (value) => h("div", null,
-      problemCard(list(value, "problems").map(problem), "The store, backups, nodes, workloads and Services of all namespaces were checked."),
+      problemCard(value, "The store, backups, nodes, workloads, Services and Ingresses of all namespaces were checked."),
       h("div", null, list(value, "warnings").map((warning) => h("p.note.warning", null, warning))),
       h("div.columns", null, card("Store", members(value)), card("Backups", backups(value))))),
     card("Nodes", pending(nodes, "nodes") || (nodes.items.size ? nodeTable(nodes.all, list(usage.value, "items")) : empty("No nodes", "Add one with ", code("keelson token create"), "."))),

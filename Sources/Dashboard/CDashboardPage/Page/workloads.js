@@ -6,12 +6,13 @@ import { age, compare, get, list, plural } from "./format.js";
 import { podHealth, workloadHealth } from "./health.js";
 import { Collection, follow, memo } from "./live.js";
 import { badge, code, empty, heading, matcher, paged, pending, searchField, workloadTabs } from "./parts.js";
+import { followStatus, objectKey, problemHref } from "./problem.js";
 
 /**
  * @typedef {import("./health.js").Health & {id: string, kind: string, namespace: string, name: string, uid: string,
  *   owner?: string, created: string, node: string, restarts: number}} Workload
  */
-/** @typedef {{item: Workload, children: Branch[], rank: number, reason: string}} Branch rank and reason are the worst in it */
+/** @typedef {{item: Workload, children: Branch[], rank: number, finding?: import("./format.js").Json}} Branch its rank is the worst in it */
 
 const KINDS = ["pods", "replicasets.apps", "deployments.apps", "statefulsets.apps", "daemonsets.apps", "jobs.batch", "cronjobs.batch", "modeldeployments.models.keelson.dev"];
 const RANKS = { bad: 0, warn: 1, info: 2, good: 2, idle: 3 };
@@ -25,10 +26,16 @@ function summary(id, kind, object) {
   return { id, kind, namespace, name, uid, owner, created, restarts, node: get(object, "spec.nodeName") || "", ...(kind === "Pod" ? podHealth(object) : workloadHealth(kind, object)) };
 }
 
-/** @param {Workload[]} items */
-function forest(items) {
+/** @type {(items: Workload[], findings: import("./format.js").Json[]) => Branch[]} */
+function forest(items, findings) {
+  const byObject = new Map();
+  for (const one of findings) for (const object of one.affects) byObject.set(objectKey(object), one);
+  for (const one of findings) for (const object of [one.object, ...one.pods]) byObject.set(objectKey(object), one);
   /** @type {Map<string | undefined, Branch>} */
-  const branches = new Map(items.map((item) => [item.uid, { item, children: [], rank: RANKS[item.tone], reason: item.reason }]));
+  const branches = new Map(items.map((item) => {
+    const finding = byObject.get(objectKey(item));
+    return [item.uid, { item, children: [], rank: RANKS[finding ? "bad" : item.tone], finding }];
+  }));
   /** @type {Branch[]} */
   const roots = [];
   for (const branch of branches.values()) (branches.get(branch.item.owner) || { children: roots }).children.push(branch);
@@ -41,7 +48,6 @@ function forest(items) {
       // What has ended is no longer its owner's problem, if the owner says that it is done.
       if (!worst || worst.rank > RANKS.warn || (branch.item.kind === "Job" && branch.item.tone === "idle")) continue;
       branch.rank = Math.min(branch.rank, worst.rank);
-      branch.reason = branch.reason || (worst.item.kind === "Pod" ? [worst.item.state, worst.reason].filter(Boolean).join(": ") : worst.reason);
     }
     return siblings.sort((left, right) => left.rank - right.rank || compare(left.item.namespace, right.item.namespace) || compare(left.item.name, right.item.name));
   };
@@ -52,33 +58,34 @@ function forest(items) {
  * Follows the workloads of the view's namespace.
  * @param {import("./live.js").Scope} scope
  */
-export function followWorkloads(scope) {
+function followWorkloads(scope) {
   const collections = KINDS.filter((id) => session.kinds.has(id)).map((id) =>
     new Collection(id, scope.namespace, (object) => summary(id, get(session.kinds.get(id), "kind"), object)));
   follow(scope, collections);
+  const status = session.isBackup ? undefined : followStatus(scope, { namespace: scope.namespace });
   /** @type {(key: string, compute: () => Branch[]) => Branch[]} */
   const cached = memo();
   return {
-    pods: collections[0],
     pending: () => pending(collections[0], "workloads") || collections.map((one) => !one.error && pending(one, "workloads")).find(Boolean),
-    roots: () => cached(collections.map((one) => one.generation).join(), () => forest(collections.flatMap((one) => one.all))),
+    roots: () => cached(collections.map((one) => one.generation).join() + list(status, "value.problems").join(),
+      () => forest(collections.flatMap((one) => one.all), list(status, "value.findings"))),
   };
 }
 
 /** @param {Branch} branch */
-export const needsAttention = (branch) => branch.rank <= RANKS.warn;
+const needsAttention = (branch) => branch.rank === RANKS.bad;
 
 /** @type {(branch: Branch, isRoot: boolean) => Element} */
-function row({ item, children }, isRoot) {
+function row({ item, children, finding }, isRoot) {
   const hidden = children.length - CHILDREN_MAX;
   const details = [isRoot && item.namespace, item.node, item.restarts && plural(item.restarts, "restart"), age(item.created)];
   return h("li", { "data-key": item.uid },
     h("div.row", null,
       h("span.kind", null, item.kind),
       h("a", { href: objectHref(item.id, item.namespace, item.name) }, item.name),
-      badge(item.tone, item.state),
+      badge(finding ? "bad" : item.tone, item.state),
       h("span.aside", null, details.filter(Boolean).join(" · ")),
-      item.reason && h("span.reason", null, item.reason)),
+      finding && h("a.reason", { href: problemHref(finding) }, `${finding.object.kind.toLowerCase()}/${finding.object.name}: ${finding.message}`)),
     children.length > 0 && h("ul", null,
       children.slice(0, CHILDREN_MAX).map((child) => row(child, false)),
       hidden > 0 && h("li", { "data-key": "more" }, h("div.row", null, h("a", { href: href("objects", { kind: children[0].item.id, ns: item.namespace, q: item.name }) }, `${hidden} more`)))));

@@ -1,13 +1,13 @@
-internal import ResourceModel
+package import ResourceModel
 
 /// What differs between two states of an object, field by field.
-enum FieldChanges {
-    struct Change: Equatable {
+package enum FieldChanges {
+    package struct Change: Equatable, Sendable {
         /// As in `spec.template.spec.containers[web].image`.
-        var path: String
+        package var path: String
         /// Nil if it is not there.
-        var before: JSON?
-        var after: JSON?
+        package var before: JSON?
+        package var after: JSON?
     }
 
     /// What the server sees to itself.
@@ -17,20 +17,21 @@ enum FieldChanges {
         "metadata.annotations.kubectl.kubernetes.io/last-applied-configuration",
     ]
 
-    static func between(_ before: JSON, _ after: JSON) -> [Change] {
+    /// - Parameter pairsItems: compares unnamed objects in lists of equal length by their position.
+    package static func between(_ before: JSON, _ after: JSON, pairsItems: Bool = false) -> [Change] {
         var changes: [Change] = []
-        compare(before, after, "", &changes)
+        compare(before, after, "", pairsItems, &changes)
         return changes
     }
 
     private static func compare(
-        _ before: JSON?, _ after: JSON?, _ path: String, _ changes: inout [Change]
+        _ before: JSON?, _ after: JSON?, _ path: String, _ pairsItems: Bool, _ changes: inout [Change]
     ) {
         guard before != after, !ignored.contains(path) else { return }
         if case .object(let old)? = before, case .object(let new)? = after {
             let names = old.members.map(\.name) + new.members.map(\.name).filter { old[$0] == nil }
             for name in names {
-                compare(old[name], new[name], path.isEmpty ? name : path + "." + name, &changes)
+                compare(old[name], new[name], path.isEmpty ? name : path + "." + name, pairsItems, &changes)
             }
             return
         }
@@ -47,8 +48,14 @@ enum FieldChanges {
             for name in oldNames + newNames.filter({ !oldNames.contains($0) }) {
                 compare(
                     old.first { $0["name"].stringValue == name },
-                    new.first { $0["name"].stringValue == name }, "\(path)[\(name)]", &changes)
+                    new.first { $0["name"].stringValue == name }, "\(path)[\(name)]", pairsItems, &changes)
             }
+            return
+        }
+        if pairsItems, let old = before.arrayValue, let new = after.arrayValue, old.count == new.count,
+            old.first.objectValue != nil
+        {
+            for index in old.indices { compare(old[index], new[index], "\(path)[\(index)]", true, &changes) }
             return
         }
         changes.append(Change(path: path, before: before, after: after))

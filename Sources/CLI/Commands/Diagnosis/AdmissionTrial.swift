@@ -4,7 +4,7 @@ internal import ResourceModel
 /// Finds out whether admission works, by creating a pod as a dry run. A webhook that cannot be called
 /// refuses every pod, and nothing else shows that until somebody needs one.
 enum AdmissionTrial {
-    static func problems(_ session: Session, namespace: String) throws -> [String] {
+    static func failure(_ session: Session, namespace: String) throws -> String? {
         let pod: JSON = [
             "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "keelson-status-"],
             "spec": ["containers": [["name": "trial", "image": "localhost/trial"]]],
@@ -15,14 +15,10 @@ enum AdmissionTrial {
         request.body = pod.encoded
         do {
             _ = try session.client.json(request)
-            return []
+            return nil
         } catch let failure as APIFailure {
             // A policy, a quota or RBAC that refuses this pod is at work.
-            guard failure.message.contains("failed calling webhook") else { return [] }
-            return [
-                "no pod can be created in namespace \(namespace): \(failure.message). Start that "
-                    + "webhook, or delete its configuration"
-            ]
+            return failure.message.contains("failed calling webhook") ? failure.message : nil
         }
     }
 }

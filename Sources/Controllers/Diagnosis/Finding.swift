@@ -1,0 +1,78 @@
+package import Objects
+package import ResourceModel
+
+/// One cause of trouble, with everything that it affects.
+package struct Finding: Sendable {
+    /// An object whose change may have begun the trouble.
+    package struct Suspect: Sendable {
+        package let object: ObjectID
+        /// A change counts if the path of a changed field, without `metadata.`, contains one of these.
+        package let fields: [String]
+
+        package init(_ object: ObjectID, _ fields: [String] = ["spec"]) {
+            self.object = object
+            self.fields = fields
+        }
+    }
+
+    /// The container whose last lines are evidence.
+    package struct LogSource: Sendable {
+        package let pod: ObjectID
+        package let container: String
+        package let isPrevious: Bool
+        /// Their values are masked in the lines.
+        package let secrets: [ObjectID]
+    }
+
+    /// The object that is broken or missing. A pod's trouble belongs to its workload.
+    package let object: ObjectID
+    /// A word for scripts, such as `OOMKilled`.
+    package let reason: String
+    package var message: String
+    package var evidence: [String] = []
+    package var nextCommand: String
+    /// The objects that need it, the nearest first.
+    package var affects: [ObjectID] = []
+    /// One chain of needs, from the outermost affected object to `object`.
+    package var path: [ObjectID] = []
+    package var pods: [ObjectID] = []
+    /// When it began, if the objects tell.
+    package var since: WallTime?
+    package var suspects: [Suspect]
+    /// It is only a symptom if one of these objects, or anything that they need, has a finding.
+    package var explainedBy: [ObjectID] = []
+    /// Whether a healthy cluster can look like this for an instant, between two controllers' writes.
+    package var mayBeTransient: Bool = false
+    /// Whether everything still runs, and only a later restart, drain or rise in load will fail.
+    package var isLatent: Bool = false
+    package var logSource: LogSource?
+
+    // The caller adds these to the findings that it prints.
+    package var logLines: [String] = []
+    package var change: PrecedingChange?
+
+    package init(_ object: ObjectID, _ reason: String, _ message: String) {
+        self.object = object
+        self.reason = reason
+        self.message = message
+        nextCommand = "keelson describe " + object.arguments
+        suspects = [Suspect(object)]
+    }
+
+    package var headline: String { "\(object): \(message)" }
+
+    package var json: JSON {
+        var json: JSON = [
+            "object": object.json, "reason": .string(reason), "message": .string(message),
+            "nextCommand": .string(nextCommand),
+        ]
+        json[strings: "evidence"] = evidence
+        json[strings: "log"] = logLines
+        json[items: "affects"] = affects.map(\.json)
+        json[items: "path"] = path.map(\.json)
+        json[items: "pods"] = pods.map(\.json)
+        json["since"] = since?.json
+        json["change"] = change?.json
+        return json
+    }
+}

@@ -1,0 +1,70 @@
+internal import Objects
+internal import ResourceModel
+
+/// PersistentVolumeClaims that get no volume, have lost it, or are being deleted while in use.
+extension Analyzer {
+    func checkClaims() {
+        for claim in snapshot.all(PersistentVolumeClaim.self) {
+            let id = ObjectID(claim)
+            if claim.isTerminating {
+                guard age(claim.metadata.deletionTimestamp) > Grace.readiness else { continue }
+                report(
+                    Finding(
+                        id, "StuckTerminating",
+                        "is being deleted, so no new pod can use it; it waits for "
+                            + claim.finalizers.joined(separator: ", ")))
+            } else if claim.status.phase == "Lost" {
+                report(
+                    Finding(
+                        id, "VolumeLost", "has lost its PersistentVolume `\(claim.spec.volumeName)`"
+                    ))
+            } else if claim.status.phase != "Bound" {
+                checkPending(claim)
+            }
+        }
+    }
+
+    private func checkPending(_ claim: PersistentVolumeClaim) {
+        let id = ObjectID(claim)
+        let users: [ObjectID] = graph.impact(of: id).affected
+        let suspects: [Suspect] = users.prefix(1).map { Suspect($0, ["volumes"]) }
+        let className: String = claim.spec.storageClassName ?? ""
+        let volumeName: String = claim.spec.volumeName
+        let needed: ObjectID =
+            volumeName.isEmpty
+            ? ObjectID("StorageClass", "", className) : ObjectID("PersistentVolume", "", volumeName)
+        var storageClass: StorageClass?
+        if !needed.name.isEmpty {
+            let names: [String] = objects(needed.kind, in: "").map(\.name)
+            let found: Resource? = require(needed, for: id, fields: ["spec"]) {
+                // A static volume binds without a class object.
+                $0.mayBeTransient = true
+                $0.suspects += suspects
+                if !names.isEmpty {
+                    $0.evidence.append("the cluster has " + names.joined(separator: ", "))
+                }
+            }
+            if volumeName.isEmpty { storageClass = found.map { StorageClass($0.json) } }
+        }
+        let warning: String? = lastEvent(of: claim)?.message
+        // A claim that waits for its first consumer is not at fault until a node is chosen.
+        let mayAwaitPod: Bool =
+            volumeName.isEmpty && !className.isEmpty
+            && storageClass?.volumeBindingMode != "Immediate"
+            && claim.annotation("volume.kubernetes.io/selected-node") == nil
+        guard
+            warning == nil
+                ? !mayAwaitPod && age(claim.creation) > Grace.readiness
+                : age(claim.creation) >= Grace.scheduling
+        else { return }
+        let cause: String =
+            storageClass.map { "the provisioner `\($0.provisioner)` has made no volume" }
+            ?? (className.isEmpty
+                ? "it has no StorageClass, and no PersistentVolume fits"
+                : "no PersistentVolume fits")
+        var finding = Finding(id, "ClaimPending", "is not bound: " + (warning ?? cause))
+        finding.explainedBy = [needed]
+        finding.suspects += suspects
+        report(finding)
+    }
+}

@@ -1,0 +1,196 @@
+internal import Objects
+internal import ResourceModel
+
+/// Containers that cannot start, keep exiting, or fail a probe.
+extension Analyzer {
+    func containerFinding(_ status: ContainerStatus, of pod: Pod, _ workload: Workload) -> Finding?
+    {
+        if let waiting = status.state.waiting { return refusal(waiting, status, of: pod, workload) }
+        if let end = status.state.terminated {
+            let mustRun: Bool =
+                pod.spec.restartPolicy == "Always"
+                && pod.spec.longRunningContainers.contains { $0.name == status.name }
+            let isLooping: Bool = status.restartCount > 0 && (end.exitCode != 0 || mustRun)
+            return isLooping || end.reason == "OOMKilled"
+                ? termination(end, status, of: pod, workload) : nil
+        }
+        guard let running = status.state.running else { return nil }
+        if let end = status.lastState.terminated, !end.reason.contains("Unknown") {
+            // It counts as recovered once it has outlived its previous run.
+            let lifetime: Int = max(0, age(end.startedAt) - age(end.finishedAt))
+            let isLooping: Bool =
+                end.reason == "OOMKilled"
+                ? lifetime < 600 : status.restartCount > 1 && lifetime < 120
+            if isLooping, age(running.startedAt) < lifetime + 3 {
+                return termination(end, status, of: pod, workload)
+            }
+        }
+        // The node restarts a container whose startup probe runs out of time.
+        guard !status.ready, status.started != false else { return nil }
+        return unready(status, since: running.startedAt, of: pod, workload)
+    }
+
+    private func refusal(
+        _ waiting: CoreV1.ContainerStateWaiting, _ status: ContainerStatus, of pod: Pod,
+        _ workload: Workload
+    ) -> Finding? {
+        let reason: String = waiting.reason
+        if ["", "ContainerCreating", "PodInitializing"].contains(reason)
+            || reason.hasPrefix("Fetching")
+        {
+            return pod.phase == .pending ? nil : unstarted(pod, of: workload)
+        }
+        if ["CrashLoopBackOff", "RunContainerError"].contains(reason),
+            let end = status.lastState.terminated
+        {
+            return termination(end, status, of: pod, workload)
+        }
+        guard reason.contains("Image") else {
+            var finding = Finding(
+                workload.id, reason,
+                "container \(status.name) cannot start: " + reason.detailed(waiting.message))
+            finding.suspects = [Suspect(workload.id, ["template"])]
+            finding.explainedBy = pod.spec.references(in: pod.namespace).map(\.object)
+            return finding
+        }
+        // The message of a back-off may not repeat the registry's response.
+        let event: CoreV1.Event? =
+            reason == "ImagePullBackOff"
+            ? lastEvent(of: pod) { $0.message.hasPrefix("Failed to pull") } : nil
+        let image: String = pod.spec.container(status.name).image
+        var finding = Finding(
+            workload.id, "ImagePull",
+            "cannot pull image `\(image)` (\(reason))".detailed(event?.message ?? waiting.message))
+        finding.suspects = [Suspect(workload.id, ["image"])]
+        for secret in pod.spec.imagePullSecrets.map({ workload.id.sibling("Secret", $0.name) }) {
+            if isMissing(secret) {
+                finding.evidence.append("its image pull Secret `\(secret.name)` does not exist")
+            }
+            finding.suspects.append(Suspect(secret, ["data"]))
+        }
+        return finding
+    }
+
+    func termination(
+        _ end: CoreV1.ContainerStateTerminated, _ status: ContainerStatus, of pod: Pod,
+        _ workload: Workload
+    ) -> Finding {
+        let container: Container = pod.spec.container(status.name)
+        let isInit: Bool = pod.spec.initContainers.contains { $0.name == status.name }
+        let subject: String = (isInit ? "init container " : "container ") + status.name
+        if end.reason == "OOMKilled" {
+            let limit: String =
+                container.resources.limits["memory"].map { "at its memory limit of \($0)" }
+                ?? "and has no memory limit of its own"
+            return withLogs(
+                Finding(workload.id, "OOMKilled", "\(subject) was OOMKilled \(limit)"), status,
+                of: pod)
+        }
+        if ["StartError", "ContainerCannotRun"].contains(end.reason) {
+            var finding = Finding(
+                workload.id, "StartError", "\(subject) cannot start".detailed(end.message))
+            finding.suspects = [Suspect(workload.id, ["template"])]
+            return finding
+        }
+        // A probe also fails while a container crashes by itself, but then the node does not kill it.
+        let kill: CoreV1.Event? = lastEvent(of: pod) {
+            $0.reason == "Killing" && $0.message.hasPrefix("Container \(status.name) failed")
+        }
+        var finding: Finding
+        if let kill,
+            age(kill.lastSeen) <= age(end.startedAt) || [0, 137, 143].contains(end.exitCode)
+        {
+            let isStartup: Bool = kill.message.contains("startup")
+            let probe: CoreV1.Probe? = isStartup ? container.startupProbe : container.livenessProbe
+            finding = probeFailure(
+                isStartup ? "Startup" : "Liveness", probe, status, of: pod, workload)
+        } else if let hook = lastEvent(of: pod, where: { $0.reason == "FailedPostStartHook" }) {
+            finding = Finding(
+                workload.id, "PostStartHookError",
+                "the postStart hook of \(subject) fails".detailed(hook.message))
+        } else if pod.isFinished {
+            finding = Finding(workload.id, "Failed", "\(subject) exited with code \(end.exitCode)")
+        } else {
+            finding = Finding(
+                workload.id, "CrashLoop", "\(subject) keeps exiting with code \(end.exitCode)")
+            if end.exitCode == 0 {
+                finding.evidence.append(
+                    "its command finishes, but the pod is meant to keep running")
+            }
+        }
+        if !end.message.isEmpty {
+            finding.evidence.append("its termination message: " + end.message)
+        }
+        return withLogs(finding, status, of: pod)
+    }
+
+    private func unready(
+        _ status: ContainerStatus, since start: WallTime?, of pod: Pod, _ workload: Workload
+    ) -> Finding? {
+        let container: Container = pod.spec.container(status.name)
+        guard let probe = container.readinessProbe else { return nil }
+        let probed: Int = age(start) - probe.initialDelaySeconds.count
+        let finding: Finding = probeFailure("Readiness", probe, status, of: pod, workload)
+        // Waiting does not help a wrong path or port, and a pod that was ready is no longer starting.
+        let wasReady: Bool =
+            pod.condition("Ready", is: "False")?.lastTransitionTime.map { age($0) + 1 < probed }
+            == true
+        let isMisdirected: Bool =
+            finding.message.contains("statuscode: 4") || !finding.evidence.isEmpty
+        let attempts: Int = max(5, probe.failureThreshold * probe.periodSeconds.count)
+        guard wasReady || probed > (isMisdirected ? attempts : max(attempts, Grace.readiness))
+        else { return nil }
+        return withLogs(finding, status, of: pod)
+    }
+
+    private func probeFailure(
+        _ purpose: String, _ probe: CoreV1.Probe?, _ status: ContainerStatus, of pod: Pod,
+        _ workload: Workload
+    ) -> Finding {
+        let port: JSON? = probe?.httpGet?.port ?? probe?.tcpSocket?.port
+        let request: String = probe?.httpGet.map { "GET \($0.path) on " } ?? ""
+        let target: String =
+            port.map { " (\(request)port \($0.stringValue ?? $0.encodedText))" } ?? ""
+        let event: CoreV1.Event? = lastEvent(of: pod) {
+            let field: String = $0.involvedObject.fieldPath
+            return $0.message.hasPrefix(purpose + " probe")
+                && (field.isEmpty || field.hasSuffix("{\(status.name)}"))
+        }
+        let response: String? = event.map {
+            String($0.message.trimmingPrefix(purpose + " probe failed: "))
+        }
+        var finding = Finding(
+            workload.id, purpose + "Probe",
+            "container \(status.name) fails its \(purpose.lowercased()) probe\(target)".detailed(
+                response))
+        let declared: [Int] = pod.spec.container(status.name).ports.map(\.containerPort)
+        if let number = port.integerValue, !declared.isEmpty, !declared.contains(Int(number)),
+            response?.contains("refused") == true
+        {
+            finding.evidence.append(
+                "the container declares port " + declared.map(String.init).joined(separator: ", "))
+        }
+        return finding
+    }
+
+    /// For trouble inside the application, which its template or any of its configuration may explain.
+    func withLogs(_ given: Finding, _ status: ContainerStatus, of pod: Pod) -> Finding {
+        var finding: Finding = given
+        // A node serves the last run of a waiting container by default.
+        let isPrevious: Bool =
+            status.state.running != nil
+            && !["ReadinessProbe", "InitContainerStuck"].contains(finding.reason)
+        let configuration: [ObjectID] = Set(pod.spec.references(in: pod.namespace).map(\.object))
+            .sorted()
+        finding.logSource = Finding.LogSource(
+            pod: ObjectID(pod), container: status.name, isPrevious: isPrevious,
+            secrets: configuration.filter { $0.kind == "Secret" })
+        finding.nextCommand =
+            "keelson logs \(ObjectID(pod).arguments) -c \(status.name.shellQuoted)"
+            + (isPrevious ? " --previous" : "")
+        finding.suspects =
+            [Suspect(finding.object, ["template", "spec.containers"])]
+            + configuration.map { Suspect($0, ["data", "binaryData"]) }
+        return finding
+    }
+}

@@ -1,0 +1,86 @@
+// A finding of `keelson status`: its path as a picture, with its pods, its log and the change before it.
+
+import { Failure, href, objectHref, post, session } from "./api.js";
+import { h } from "./dom.js";
+import { list } from "./format.js";
+import { poll } from "./live.js";
+import { badge, card, code, empty, facts, heading, loaded, table } from "./parts.js";
+
+/** @typedef {import("./format.js").Json} Json */
+
+const PODS_MAX = 10;
+
+/**
+ * Runs `keelson status` every few seconds.
+ * @param {import("./live.js").Scope} scope
+ * @param {{namespace?: string, resource?: string, name?: string}} target
+ */
+export const followStatus = (scope, target) => poll(scope, 5000, async () => {
+  const { output } = await post("/run", { action: "status", ...target }, scope.signal);
+  if (!output) throw new Failure(424, "keelson status has failed: run it in a terminal to see why");
+  return JSON.parse(output);
+});
+
+/** @type {(object: Json) => string} */
+export const objectKey = ({ kind, namespace, name }) => [kind, namespace, name].join("/");
+
+/** @type {(finding: Json) => string} */
+export function problemHref({ object, reason, affects }) {
+  // A missing object is found through one that needs it.
+  const { kind, namespace, name } = (reason === "NotFound" && affects[0]) || object;
+  return href("problem", { kind, in: namespace, name, cause: objectKey(object) });
+}
+
+/** @type {(object: Json, tab?: string) => import("./dom.js").Child} */
+function link({ kind, namespace, name }, tab = "") {
+  const known = [...session.kinds.values()].find((one) => one.kind === kind);
+  return known ? h("a", { href: objectHref(known.id, namespace, name, tab) }, name) : name;
+}
+
+/** @param {Json} finding */
+function picture(finding) {
+  const isMissing = finding.reason === "NotFound";
+  return h("ol.path", { "aria-label": "Path" }, list(finding, "path").map((object, index, path) => {
+    const isCause = index === path.length - 1;
+    return h(isCause ? "li.broken" : "li", null, h("div", null,
+      h("span.aside", null, object.kind),
+      h("strong", null, isCause && isMissing ? object.name : link(object)),
+      isCause && badge("bad", finding.reason)));
+  }));
+}
+
+/** @param {Json} change */
+function changeDetails(change) {
+  if (!change) return empty("No change is known", "History has no change on this path in the day before the problem.");
+  /** @param {Json} value */
+  const text = (value) => (value === undefined ? "nothing" : code(JSON.stringify(value)));
+  return h("div", null,
+    facts([["Object", `${change.object.kind} ${change.object.name} was ${change.action}`], ["User", change.user], ["Program", change.manager], ["Time", change.time]]),
+    change.fields.length > 0 && table("Changed fields", ["Field", "Before", "After"],
+      list(change, "fields").map(({ path, before, after }) => ({ key: path, cells: [path, text(before), text(after)] }))),
+    change.undo && h("p.note", null, "To take it back, run ", code(change.undo)));
+}
+
+/** @param {Json} finding */
+const details = (finding) => h("div", { "data-key": finding.reason },
+  card("Cause", picture(finding), h("p.reason", null, finding.message),
+    h("ul.problems", null, list(finding, "evidence").map((line) => h("li", null, line))),
+    h("p.note", null, "Next, run ", code(finding.nextCommand))),
+  h("div.columns", null,
+    card("Changed before", changeDetails(finding.change)),
+    finding.pods.length > 0 && card("Pods",
+      h("ul.problems", null, list(finding, "pods").slice(0, PODS_MAX).map((pod) => h("li", null, link(pod, finding.log.length ? "logs" : "events")))),
+      finding.log.length > 0 && h("pre.code", { tabindex: 0, role: "region", "aria-label": "Last log lines" }, finding.log.join("\n")))));
+
+/** @type {import("./live.js").View} */
+export function problemView(scope) {
+  const { kind = "", name, in: namespace, cause } = scope.params;
+  const status = followStatus(scope, kind === "Namespace" ? { namespace: name } : { resource: kind, name, namespace });
+  return () => [
+    heading(`Problem of ${kind.toLowerCase()}/${name}`, h("span.aside", null, namespace)),
+    loaded(status, "the diagnosis", (value) => {
+      const findings = list(value, "findings").filter((one) => objectKey(one.object) === cause);
+      return findings.length ? h("div", null, findings.map(details)) : empty("This problem is gone", "The overview has the others.");
+    }),
+  ];
+}
