@@ -9,11 +9,15 @@ internal import Wire
 extension EtcdSnapshot {
     /// Writes a store's keys, history, leases, users and roles as a snapshot that `etcdutl snapshot
     /// restore` takes. A file at `path` is complete and durable.
+    /// - Parameter revisionStep: if above 0, it is added to the revision, and all earlier history is marked compacted.
     /// - Throws: `LoadError`, `DiskError`.
     package static func export(
-        _ backend: any Backend, to path: String, disk: any Disk
+        _ backend: any Backend, to path: String, disk: any Disk, revisionStep: Int64 = 0
     ) throws -> (revision: Revision, keyCount: Int) {
         let store: StateMachine = try StateMachine(limits: StoreLimits(), backend: backend)
+        let revision = Revision(store.revision.rawValue + revisionStep)
+        // etcd starts at its compaction revision if that is above its last record.
+        let compacted: Revision = revisionStep > 0 ? revision : store.compactRevision
         let part: String = path + ".part"
         if disk.exists(part) { try disk.remove(part) }
         let file: any DiskFile = try disk.open(part, .new)
@@ -21,7 +25,7 @@ extension EtcdSnapshot {
         do {
             var writer: BoltWriter = BoltWriter(file)
             try writeHistory(of: store, &writer)
-            try writeLeasesAndMeta(of: store, &writer)
+            try writeLeasesAndMeta(of: store, compacted: compacted, &writer)
             try write(store.auth, &writer)
             for name in ["alarm", "cluster", "members", "members_removed"] {
                 try writer.endBucket(name)
@@ -37,7 +41,7 @@ extension EtcdSnapshot {
             throw error
         }
         try disk.syncDirectory(BytePath(path).directory)
-        return (store.revision, store.keyCount)
+        return (revision, store.keyCount)
     }
 
     private static func bigEndian(_ number: some BinaryInteger) -> Bytes {
@@ -83,7 +87,9 @@ extension EtcdSnapshot {
         try writer.endBucket("key")
     }
 
-    private static func writeLeasesAndMeta(of store: StateMachine, _ writer: inout BoltWriter)
+    private static func writeLeasesAndMeta(
+        of store: StateMachine, compacted: Revision, _ writer: inout BoltWriter
+    )
         throws
     {
         let leases: [(id: LeaseID, ttlSeconds: Int64, remainingSeconds: Int64)] = store.leaseTerms
@@ -97,9 +103,8 @@ extension EtcdSnapshot {
         }
         try writer.endBucket("lease")
         try writer.add(key: Bytes("consistent_index".utf8), value: bigEndian(1))
-        for name in ["finishedCompactRev", "scheduledCompactRev"]
-        where store.compactRevision > .zero {
-            try writer.add(key: Bytes(name.utf8), value: key(store.compactRevision))
+        for name in ["finishedCompactRev", "scheduledCompactRev"] where compacted > .zero {
+            try writer.add(key: Bytes(name.utf8), value: key(compacted))
         }
         try writer.endBucket("meta")
     }

@@ -14,6 +14,11 @@ struct SnapshotExportCommand: ParsableCommand {
     @Option(help: "The format to write: etcd.") var format: String
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Argument(help: "The file to write.") var output: String
+    @Option(
+        help:
+            "Added to the revision, so that clients list again. 0 keeps the revision and the history."
+    )
+    var bumpRevision: Int64 = 1_000_000_000
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
 
@@ -24,6 +29,9 @@ struct SnapshotExportCommand: ParsableCommand {
                 throw CommandFailure.badArguments(
                     "unknown --format \(command.format): expected etcd")
             }
+            guard (0...1 << 60).contains(command.bumpRevision) else {
+                throw CommandFailure.badArguments("--bump-revision must be between 0 and 2^60")
+            }
             let disk: PosixDisk = PosixDisk()
             guard !disk.exists(command.output) else { throw DiskError.exists(path: command.output) }
             let local: LocalSnapshot = try BackupOpener(keys: try command.key.keys()).snapshot(
@@ -31,8 +39,15 @@ struct SnapshotExportCommand: ParsableCommand {
             let (revision, keyCount): (Revision, Int) = try EtcdSnapshot.export(
                 SnapshotBackend(
                     path: local.path, disk: local.disk, ending: .any, onFault: endOnFault()),
-                to: command.output, disk: disk)
-            print("exported \(command.output): \(keyCount) keys, revision \(revision)")
+                to: command.output, disk: disk, revisionStep: command.bumpRevision)
+            print(
+                "exported \(command.output): \(keyCount) keys, revision \(revision)"
+                    + (command.bumpRevision > 0 ? ", compacted" : ""))
+            guard command.bumpRevision == 0 else { return }
+            complain(
+                "Warning: a client that has seen a revision above \(revision) will keep a stale cache. "
+                    + "Restart all clients, or give etcdutl --bump-revision 1000000000 --mark-compacted"
+            )
         }
     }
 }

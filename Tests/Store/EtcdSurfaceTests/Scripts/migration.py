@@ -61,7 +61,7 @@ class Migration(Case):
             self.keelson("restore", source, *ours.identity())
             self.assertTrue(self.content(ours.start()) == expected, name)
         ours.must("--user=root:secret", "snapshot", "save", backup)
-        self.keelson("export", "--format", "etcd", backup, exported)
+        self.assertIn("--mark-compacted", run("sh", "-c", '"$0" snapshot export --format etcd --bump-revision 0 "$@" 2>&1', KEELSON, backup, exported)[1])
         back = Store(self, "back", program=ETCD)
         code, text = run(ETCDUTL, "snapshot", "status", exported)
         self.assertEqual(code, 0, text)
@@ -76,12 +76,24 @@ class Migration(Case):
             ours.must(*words.split())
         self.keelson("restore", self.root + "/1", "--bump-revision=100", "--no-mark-compacted", *bumped.identity())
         bumped.start().must("snapshot", "save", self.root + "/2")
-        self.keelson("export", "--format=etcd", self.root + "/2", self.root + "/3")
+        self.keelson("export", "--format=etcd", "--bump-revision=0", self.root + "/2", self.root + "/3")
         self.assertIn("revision 102, 1 keys", self.keelson("verify", self.root + "/3"))
         run(ETCDUTL, "snapshot", "restore", self.root + "/3", *back.identity())
         self.assertEqual(back.start().call("kv/range", {"key": b64("k")})["header"]["revision"], "102")
         back.must("auth", "enable")
         self.assertEqual(back.must("--user=root:secret", "get", "k"), "k\nv")
+
+    def test_etcd_starts_above_the_revisions_after_the_snapshot(self):
+        ours, back = Store(self).start(), Store(self, "back", program=ETCD)
+        for words in "put k saved", "put gone v", "del gone", f"snapshot save {self.root}/1", "put k later":
+            ours.must(*words.split())
+        self.keelson("export", "--format=etcd", self.root + "/1", self.root + "/2")
+        self.assertEqual(run(ETCDUTL, "snapshot", "restore", self.root + "/2", *back.identity())[0], 0)
+        self.assertEqual(back.start().call("kv/range", {"key": b64("k")})["header"]["revision"], "1000000004")
+        self.assertEqual(back.must("get", "", "--prefix"), "k\nsaved")
+        with back.stream("watch", {"create_request": {"key": b64("k"), "start_revision": 6}}) as stream:
+            stream.readline()
+            self.assertEqual(json.loads(stream.readline())["result"]["compact_revision"], "1000000004")
 
     def test_etcd_3_4(self):
         old = Store(self, "old", program="/usr/bin/etcd").start()
