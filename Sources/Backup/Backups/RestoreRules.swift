@@ -130,6 +130,11 @@ extension RestoreSelection {
                 "Velero's restore hooks are not run: run the command yourself, or in an init container"
             )
         }
+        if name.kind == "jobs.batch", present == nil, Self.mustNotRepeat(saved, name) {
+            caveats.append(
+                "it had started and allows no retry, but will run again. To leave it out, give --exclude-resources jobs"
+            )
+        }
         guard let present else { return (object, caveats) }
         switch name.kind {
         case "persistentvolumes":
@@ -175,6 +180,14 @@ extension RestoreSelection {
             keep("replicas", because: "an autoscaler sets it")
         }
         return (object, caveats)
+    }
+
+    /// Whether a Job was running its only permitted attempt. Its pods are not restored, so it would start over.
+    private static func mustNotRepeat(_ job: JSON, _ name: ObjectName) -> Bool {
+        let object = Resource(job)
+        return object.integer("spec.backoffLimitPerIndex") ?? object.integer("spec.backoffLimit")
+            == 0
+            && job["status"]["startTime"].stringValue != nil && !APIRestore.hasFinished(job, name)
     }
 
     /// The CronJob that has made a Job.

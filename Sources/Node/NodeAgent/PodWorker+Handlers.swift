@@ -96,6 +96,7 @@ extension PodWorker {
     /// A process gets SIGTERM once no request is led to it. As in Kubernetes it has two seconds to
     /// end even if its hook took all the time.
     func stop(_ stop: ContainerStop) async {
+        if let record = stop.record { await factory.save(record, of: stop.id) }
         if let gateway = stop.drainMilliseconds.first, let services = stop.drainMilliseconds.last {
             await node.services?.drainGateways(life.podAddress, atMostMilliseconds: gateway)
             await node.services?.drain(life.podAddress, atMostMilliseconds: services)

@@ -154,6 +154,7 @@ actor PodWorker {
             // An attempt that is created anew writes to the same file.
             try PodFolders.removeLog(LogPolicy(path: run.logPath))
             try await runtime.removeContainer(run.id)
+            try await factory.removeStopRecord(of: run.id)
         case .stopSandbox(let id): try await runtime.stopSandbox(id)
         case .removeSandbox(let id): try await runtime.removeSandbox(id)
         case .releaseVolumes: try PodFolders.remove(factory.folder + "/volumes")
@@ -222,7 +223,7 @@ actor PodWorker {
                     address: sandbox.spec.address))
             records += try await runtime.containers(in: sandbox.id)
         }
-        view.containers = await factory.withTerminationMessages(records).map(\.run)
+        view.containers = await factory.withStopRecords(factory.withTerminationMessages(records).map(\.run))
         return view
     }
 

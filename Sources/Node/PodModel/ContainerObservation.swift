@@ -74,6 +74,8 @@ package struct ContainerObservation: Sendable, Equatable {
 
     /// Whether a restart of all containers has yet to start it again.
     package var isSuperseded: Bool = false
+    /// Whether the node stopped it in order to restart it, so that its exit code 0 is no success.
+    package var isInterrupted: Bool = false
 
     /// A container.
     package init(

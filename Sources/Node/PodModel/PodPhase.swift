@@ -70,7 +70,7 @@ extension PodPhase {
         guard let end = container.termination ?? container.lastTermination, !container.isRunning else {
             return .underWay
         }
-        if end.exitCode == 0 { return .done }
+        if end.exitCode == 0 { return container.isInterrupted ? .underWay : .done }
         return RestartRules(spec, in: pod).restarts(exitCode: end.exitCode) ? .underWay : .failed
     }
 

@@ -24,6 +24,8 @@ package enum PodAction: Sendable, Equatable {
         case resized
         /// A rule with `RestartAllContainers` has matched.
         case allRestart
+        /// The agent had begun to stop it before its own restart.
+        case resumed(message: String)
     }
 }
 
@@ -49,6 +51,8 @@ package struct PodSituation: Sendable {
     package var unstarted: Set<String> = []
     /// The running containers that get their new resources by a restart.
     package var resized: Set<String> = []
+    /// The containers whose latest run the node has begun to stop for a restart, each with the reason.
+    package var begunStops: [String: String] = [:]
 
     package var hasSandbox: Bool = false
 
@@ -84,9 +88,6 @@ package enum PodPlan {
         // Once there is a sandbox, also beside init containers: those may be what is debugged.
         for spec in PodContainers.ephemeral(of: pod) where situation.hasSandbox {
             let name: String = spec["name"].stringValue ?? ""
-            // What has run is never run again, though the node may have forgotten it.
-            let status: JSON? = pod["status"]["ephemeralContainerStatuses"].arrayValue?.first { $0["name"] == spec["name"] }
-            if found[name] == nil, status["state"]["terminated"] != nil || status["state"]["running"] != nil { continue }
             actions += steps(name, found[name], .never, situation)
         }
         for spec in PodContainers.initial(of: pod) {
@@ -99,7 +100,9 @@ package enum PodPlan {
             }
             if !goesOn, container?.termination?.exitCode == 0, container?.isSuperseded == false { continue }
             actions += steps(name, container, RestartRules(spec, in: pod), situation)
-            let isUp = container?.isStarted == true || PodPhase.hasBegun(pod, found)
+            let isUp =
+                container?.isStarted == true
+                || PodPhase.hasBegun(pod, found.filter { !situation.inLostSandbox.contains($0.key) })
             guard goesOn, isUp else { return actions }
         }
         for spec in PodContainers.main(of: pod) {
@@ -122,6 +125,7 @@ package enum PodPlan {
                 return [.stop(container: name, reason: .imageChanged)]
             }
             if situation.resized.contains(name) { return [.stop(container: name, reason: .resized)] }
+            if let message = situation.begunStops[name] { return [.stop(container: name, reason: .resumed(message: message))] }
             guard let purpose = situation.failedProbes[name] else { return [] }
             return [.stop(container: name, reason: .probeFailed(purpose))]
         }
@@ -131,7 +135,7 @@ package enum PodPlan {
             // It could not be made; it is tried again as if for the first time.
             return restart(name, attempt: container.restartCount, situation)
         }
-        guard container.isSuperseded || rules.restarts(exitCode: end.exitCode) else { return [] }
+        guard container.isSuperseded || container.isInterrupted || rules.restarts(exitCode: end.exitCode) else { return [] }
         return restart(name, attempt: container.restartCount + 1, situation)
     }
 

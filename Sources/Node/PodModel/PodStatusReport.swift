@@ -76,20 +76,10 @@ package enum PodStatusReport {
         }
         let ephemeral = PodContainers.ephemeral(of: pod)
         if !ephemeral.isEmpty {
-            let told: [JSON] = status["ephemeralContainerStatuses"].arrayValue ?? []
             var listed: JSON = statuses(ephemeral, containers, pod, facts)
             listed.withItems { items in
                 for index in items.indices {
                     (items[index]["ready"], items[index]["started"]) = (false, nil)
-                    // One that the runtime has forgotten is not started again.
-                    guard !containers.contains(where: { .string($0.name) == items[index]["name"] }),
-                        var before = told.first(where: { $0["name"] == items[index]["name"] }),
-                        before["state"]["waiting"] == nil
-                    else { continue }
-                    if before["state"]["terminated"] == nil {
-                        before["state"] = ["terminated": ["exitCode": 137, "reason": "ContainerStatusUnknown"]]
-                    }
-                    items[index] = before
                 }
             }
             status["ephemeralContainerStatuses"] = listed

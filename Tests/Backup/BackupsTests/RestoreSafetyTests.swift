@@ -7,6 +7,20 @@ import Testing
         ObjectName(kind: kind, namespace: kind == "namespaces" ? nil : "shop", name: "shop")
     }
 
+    @Test(
+        arguments: [
+            (0, ["startTime": "t"], 1), (6, ["startTime": "t"], 0), (0, [:], 0),
+            (0, ["startTime": "t", "conditions": [["type": "Complete", "status": "True"]]], 0),
+        ] as [(JSON, JSON, Int)])
+    func `the plan warns of a Job that would repeat its only attempt`(
+        limit: JSON, status: JSON, warnings: Int
+    ) {
+        let job: JSON = ["spec": ["backoffLimit": limit], "status": status]
+        #expect(
+            RestoreSelection().adjusted(job, name("jobs.batch"), over: nil).caveats.count
+                == warnings)
+    }
+
     @Test func `nothing is deleted that would take a protected claim along`() {
         var plan = PrunePlan(live: [
             name("namespaces"): ["metadata": ["uid": "n"]],

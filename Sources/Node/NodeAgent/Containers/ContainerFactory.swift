@@ -27,6 +27,8 @@ actor ContainerFactory: VolumeInputs {
     var hasKubeletDirectory: Bool = false
     /// By container ID.
     var terminationMessages: [String: String] = [:]
+    /// By container ID; nil for a container that is known to have none.
+    var stopRecords: [String: StopRecord?] = [:]
     private var warnings: [PodNote] = []
     let createdAt: Duration
     nonisolated let uid: String

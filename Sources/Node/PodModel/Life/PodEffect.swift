@@ -109,6 +109,8 @@ package struct ContainerStop: Sendable, Equatable {
     /// The longest waits for the gateway's requests and for Services' connections.
     package var drainMilliseconds: [Int64] = []
     package var runsPreStop: Bool = false
+    /// To be stored before anything else, and returned in `ContainerRun.stopRecord`.
+    package var record: StopRecord?
 }
 
 package struct ProbeKey: Sendable, Equatable {

@@ -63,6 +63,7 @@ extension PodLife {
     ) -> ContainerStop {
         var stop: ContainerStop = ContainerStop(id: run.id, name: run.name, deadline: deadline)
         defer { self[run.name].stopsBy = deadline }
+        stop.record = rejection.map { .podFailure(reason: $0.reason, message: $0.message) }
         // One that is being stopped has had its hook, and its requests are not waited for again.
         guard self[run.name].stopsBy == nil, rejection?.reason != "Evicted" else { return stop }
         let message: String =
@@ -74,7 +75,10 @@ extension PodLife {
             case .resized: "Container \(run.name) resize requires restart"
             case .allRestart: "Stopping container \(run.name) to restart all containers"
             case .hookFailed: "FailedPostStartHook"
+            case .resumed(let message): message
             }
+        // A restart of all containers is on record in their epochs.
+        if reason != .podEnds, reason != .allRestart { stop.record = .restart(message: message) }
         record(.normal("Killing", message))
         stop.runsPreStop = graceSeconds > 0 && reason != .allRestart
         guard reason == .podEnds else { return stop }

@@ -4,7 +4,7 @@ package import ResourceModel
 
 /// A pod on its node, as a pure state machine: `take` is told what happens, and `nextEffect` says
 /// what to do. Work goes in rounds, each of which begins by listing what the runtime has. So no
-/// state here must survive a crash: the runtime and the API hold all that counts.
+/// state here must survive a crash: the runtime, its stop records and the API hold all that counts.
 ///
 /// - A container's attempt is started at most once, and never beside another of its name.
 /// - Whatever was created is removed with the pod.
@@ -212,6 +212,15 @@ package struct PodLife: Sendable {
                 .normal("SandboxChanged", "Pod sandbox changed, it will be killed and re-created."))
         }
         (view, sandbox.current, isStale) = (new, current, false)
+        for lost in lostContainers(in: new) {
+            view.containers.append(lost)
+            // It has not crashed: the repair of an image removes containers too.
+            if new.latest(lost.name) == nil { self[lost.name].backOff = nil }
+        }
+        for case .podFailure(let reason, let message)? in new.containers.map(\.stopRecord)
+        where rejection == nil {
+            rejection = (reason, message)
+        }
         adoptAddress()
     }
 
@@ -300,6 +309,9 @@ package struct PodLife: Sendable {
             if let latest, latest.isRunning, needsRestartToResize(latest) {
                 situation.resized.insert(name)
             }
+            if case .restart(let message)? = latest?.stopRecord {
+                situation.begunStops[name] = message
+            }
             if self[name].hasFailedHook { situation.failedHooks.insert(name) }
             situation.failedProbes[name] = self[name].prober?.failedProbe
             situation.waits[name] = wait(of: name, after: latest)
@@ -352,6 +364,7 @@ package struct PodLife: Sendable {
             view.containers, waiting: containers.compactMapValues(\.waiting),
             isStarted: { prober($0)?.isStarted == true },
             isReady: { !isShuttingDown && prober($0)?.isReady == true })
+        markInterrupted(&all, in: view)
         supersede(&all, in: view)
         return all
     }

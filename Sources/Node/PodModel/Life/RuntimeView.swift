@@ -38,6 +38,8 @@ package struct ContainerRun: Sendable, Equatable {
     /// How often all containers of its pod had been restarted together when it was created.
     package var epoch: Int = 0
     package var logPath: String = ""
+    /// Set once the node has begun to stop it.
+    package var stopRecord: StopRecord?
 
     package init(
         id: String, name: String, attempt: Int, sandboxID: String, state: ContainerObservation.State
