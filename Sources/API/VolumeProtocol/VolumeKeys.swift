@@ -14,7 +14,7 @@ package enum VolumeKeys {
     package static let restoreTime: String = "backup.keelson.dev/restore-time"
     package static let restoreSource: String = "backup.keelson.dev/restore-source"
 
-    /// On a claim of a stock Kubernetes until a restore has filled it: `new`, then `writing`.
+    /// On a claim of a stock Kubernetes until a restore has filled it: a `FillPhase`.
     package static let filling: String = "backup.keelson.dev/filling"
     /// On such a claim: `"false"` has it read without a VolumeSnapshot.
     package static let snapshot: String = "backup.keelson.dev/snapshot"

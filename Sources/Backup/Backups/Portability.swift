@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 internal import StoreModel
@@ -65,11 +66,18 @@ package struct Portability {
         // Each implementation hashes its templates in its own way.
         case "controllerrevisions.apps"
         where isMove && object["metadata"]["ownerReferences"] != nil: return true
-        // That of a volume backup that was under way.
-        case "volumesnapshotcontents.snapshot.storage.k8s.io"
-        where object["spec"]["volumeSnapshotRef"]["name"].stringValue?.hasPrefix("keelson-backup-")
-            == true:
-            return true
+        // That of a volume backup that was under way. Unlike a user's, its VolumeSnapshot is excluded from backups.
+        case "volumesnapshotcontents.snapshot.storage.k8s.io":
+            let reference: JSON? = object["spec"]["volumeSnapshotRef"]
+            let snapshot = ObjectName(
+                kind: "volumesnapshots.snapshot.storage.k8s.io",
+                namespace: reference["namespace"].stringValue,
+                name: reference["name"].stringValue ?? "")
+            if snapshot.name.hasPrefix("keelson-backup-"),
+                saved(snapshot).map({ Resource($0).isExcludedFromBackup }) ?? true
+            {
+                return true
+            }
         case "endpoints":
             let service: JSON? = saved(
                 ObjectName(kind: "services", namespace: name.namespace, name: name.name))

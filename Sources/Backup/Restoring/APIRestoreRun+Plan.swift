@@ -238,13 +238,11 @@ extension APIRestoreRun {
             throw BackupError(description: "it is held back until claim \(claim.name) has its data")
         }
         var claim = try JSON(parsing: step.value)
-        // A retained volume has its data.
-        guard write.present != nil || PersistentVolumeClaim(claim).spec.volumeName.isEmpty else {
-            return
-        }
         unfilled.insert(step.name)
         let marks: [String: String] = try await filler.plan(
             &write.record, saved: write.item.saved, present: write.present,
+            isRetained: write.present == nil
+                && !PersistentVolumeClaim(claim).spec.volumeName.isEmpty,
             isWriting: pass == .write)
         if pass != .write || write.record.volume == nil { unfilled.remove(step.name) }
         for (key, value) in marks { claim["metadata"]["annotations"][key] = .string(value) }

@@ -9,9 +9,13 @@ package protocol VolumeFiller: AnyObject {
     /// Chooses a claim's backup, and says so in its record.
     /// - Parameters:
     ///   - present: nil for a claim that will be created.
+    ///   - isRetained: the new claim is bound to its old volume, which may or may not have its data.
     ///   - isWriting: the claim is written next.
     /// - Returns: annotations for a new claim.
-    func plan(_ record: inout RestoreRecord, saved: JSON, present: JSON?, isWriting: Bool)
+    func plan(
+        _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
+        isWriting: Bool
+    )
         async throws -> [String: String]
 
     /// Called when these claims exist, and before any workload is written.

@@ -202,7 +202,7 @@ struct ClaimRoutes {
         request.isRestorePoint = (try? call.json())["isRestorePoint"] == true
         guard let recorder = service.recorder else { return try await submit(request, situation) }
         guard situation.isSupported else { throw VolumeError("a block volume cannot be backed up") }
-        guard !situation.isFilling else { throw VolumeError(Self.busy) }
+        guard !situation.isFilling || request.isRestorePoint else { throw VolumeError(Self.busy) }
         guard recorder.includes(situation.identity.namespace) else {
             throw VolumeError("its claim is not recorded")
         }

@@ -220,7 +220,7 @@ struct NodeRoutes {
 
     private func commit(_ situation: VolumeSituation, _ body: JSON) async throws -> JSON {
         try checkEnabled(situation)
-        guard !situation.isFilling else { throw VolumeError(ClaimRoutes.busy) }
+        guard situation.allowsBackup else { throw VolumeError(ClaimRoutes.busy) }
         guard var backup = VolumeBackup(name: body["backup"].stringValue ?? "") else {
             throw APIFailure.badRequest("expected the name of a backup")
         }

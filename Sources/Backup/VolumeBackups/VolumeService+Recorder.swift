@@ -55,7 +55,7 @@ extension VolumeService {
             situation.request != nil || situation.dueSeconds ?? .max <= situation.nowSeconds
         }
         let all: [VolumeSituation] = try await situations(in: nil).compactMap(\.1).filter {
-            $0.isSupported && !$0.isFilling
+            $0.isSupported && $0.allowsBackup
                 && ($0.request != nil || !Resource($0.claim ?? .null).isTerminating)
         }
         for situation in all where !isDue(situation) {

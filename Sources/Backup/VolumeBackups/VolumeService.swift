@@ -224,7 +224,9 @@ package struct VolumeService: Sendable {
         let namespaces: [String: JSON] = byName(try await list("/api/v1/namespaces"))
         let policy: BackupPolicy? = try await policy()
         return claims.compactMap { claim in
-            guard let identity = ClaimIdentity(claim["metadata"]) else { return nil }
+            guard let identity = ClaimIdentity(claim["metadata"]),
+                recorder == nil || WorkerMark.backedUpClaim(of: Resource(claim)) == nil
+            else { return nil }
             guard let volume = volumes[PersistentVolumeClaim(claim).spec.volumeName],
                 ClaimIdentity(volume["spec"]["claimRef"]) == identity
             else { return (identity, nil) }

@@ -68,6 +68,8 @@ struct VolumeSituation: Sendable {
     var isFilling: Bool {
         recorder != nil && VolumeKeys.annotation(VolumeKeys.filling, of: claim) != nil
     }
+    /// A restore that follows an aborted one saves whatever the volume has by then.
+    var allowsBackup: Bool { !isFilling || request?.isRestorePoint == true }
     private var reader: String { recorder == nil ? "node \(node)" : "the recorder" }
     var node: String { (isMounted ? annotation(Self.backupNode) : Self.node(of: volume)) ?? "" }
     var namespaceUID: String { namespace["metadata"]["uid"].stringValue ?? "" }

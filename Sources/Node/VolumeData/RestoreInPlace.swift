@@ -15,6 +15,8 @@ struct RestoreInPlace: Sendable {
     var staging: String { "\(root)/\(Self.stagingName)" }
     private var installing: String { "\(root)/\(Self.installingName)" }
 
+    var isPartial: Bool { HostFiles.status(installing) != nil }
+
     func hasData() throws -> Bool {
         _ = try HostFiles.open(root, O_RDONLY | O_DIRECTORY)
         let names: [String] = HostFiles.names(in: root)

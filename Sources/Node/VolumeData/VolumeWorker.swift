@@ -78,6 +78,7 @@ package struct VolumeWorker: Sendable {
             var facts: JSON = ["isDirect": .bool(!(restic.transport is WorkerStreams))]
             // What cannot be read must not be replaced.
             facts["hasData"] = .bool((try? place.hasData()) ?? true)
+            facts["isPartial"] = .bool(place.isPartial)
             facts["owner"] = VolumeFiles.firstUnreadable(in: path).map {
                 ["uid": .integer(Int64($0.st_uid)), "gid": .integer(Int64($0.st_gid))]
             }

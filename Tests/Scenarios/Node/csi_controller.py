@@ -131,6 +131,10 @@ def signal_users(volume: str, number: int) -> None:
 def cut(snapshot: Object) -> None:
     """A copy while the volume's users are stopped is of one instant, as a disk's snapshot is."""
     owner: Object = {key: snapshot["metadata"][key] for key in ("namespace", "name", "uid")}
+    path: str = "{}/namespaces/{namespace}/volumesnapshots/{name}".format(SNAPSHOTS, **owner)
+    if snapshot["spec"]["volumeSnapshotClassName"] == "broken":
+        call("PATCH", path, {"status": {"readyToUse": False, "error": {"message": "no backup target"}}})
+        return
     claim: str = snapshot["spec"]["source"]["persistentVolumeClaimName"]
     volume: str = call("GET", f"/api/v1/namespaces/{owner['namespace']}/persistentvolumeclaims/{claim}")["spec"]["volumeName"]
     policy: str = call("GET", f"{SNAPSHOTS}/volumesnapshotclasses/{snapshot['spec']['volumeSnapshotClassName']}")["deletionPolicy"]
@@ -142,7 +146,7 @@ def cut(snapshot: Object) -> None:
         signal_users(volume, signal.SIGSTOP)
     subprocess.run(["cp", "-a", DISKS / volume, DISKS / owner["name"]], check=True)
     signal_users(volume, signal.SIGCONT)
-    call("PATCH", "{}/namespaces/{namespace}/volumesnapshots/{name}".format(SNAPSHOTS, **owner), {"status": {"readyToUse": True}})
+    call("PATCH", path, {"status": {"readyToUse": True}})
 
 
 def reconcile_snapshots() -> None:

@@ -30,6 +30,7 @@ struct FullStockScenarioTests {
         "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
         "Backup/stock-faults", "Backup/stock-restore", "Backup/stock-coverage",
         "Backup/stock-volumes", "Backup/stock-postgres", "Backup/stock-stalls", "Backup/buckets",
+        "Backup/stock-safety",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -86,7 +86,8 @@ final class VolumeDestination: RestoreDestination {
             "GET", ClusterClient.path(ObjectName.claims, in: name.namespace, name.name))
         var record = RestoreRecord(name, .same)
         filler.claims.seconds = seconds
-        _ = try await filler.plan(&record, saved: claim, present: claim, isWriting: false)
+        _ = try await filler.plan(
+            &record, saved: claim, present: claim, isRetained: false, isWriting: false)
         guard let backup = filler.claims.chosen[name]?.backup else {
             throw CommandFailure("claim \(name.name) has no backup at or before that time")
         }

@@ -247,7 +247,7 @@ struct BackupUninstallCommand: ClusterCommand {
                 .first.map { "pod \($0.name) has not ended" }
         }
         let leftovers = Leftovers(client: session.client)
-        session.attempt { try leftovers.reclaimStorage() }
+        session.attempt { try leftovers.finishHooks() }
         try leftovers.removeWorkers(in: nil)
         try session.remove(installation.objects, isSaid: true)
     }

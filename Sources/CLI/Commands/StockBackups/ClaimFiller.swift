@@ -27,6 +27,13 @@ final class ClaimFiller: VolumeFiller {
     private let settings: Settings
     private let client: ClusterClient
     private var pending: [ObjectName: GroupRestore.Claim] = [:]
+    /// The claims that an aborted restore has marked but not touched, and that this one leaves alone.
+    private var abandoned: Set<ObjectName> = []
+    /// The claims that had a volume in the plan. Only those can be in the restore point.
+    private var bound: Set<ObjectName> = []
+    private var created: Set<ObjectName> = []
+    /// The claims whose files this run has begun to replace.
+    private var written: Set<ObjectName> = []
 
     init(_ claims: SavedClaims, _ settings: Settings) {
         (self.claims, self.settings, client) = (
@@ -36,24 +43,44 @@ final class ClaimFiller: VolumeFiller {
 
     /// A fill ends before the writes do, so nothing is waited for after them.
     var volumes: [JSON] {
-        pending.map {
+        abandoned.union(pending.keys).map {
             [
                 "namespace": .string($0.namespace ?? ""), "name": .string($0.name),
-                "overwrites": .bool($1.overwrites),
+                "overwrites": .bool(pending[$0]?.fill == .replace),
             ]
         }
     }
 
-    func plan(_ record: inout RestoreRecord, saved: JSON, present: JSON?, isWriting: Bool)
+    func plan(
+        _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
+        isWriting: Bool
+    )
         async throws -> [String: String]
     {
         let name: ObjectName = record.name
-        let isFilling: Bool = VolumeKeys.annotation(VolumeKeys.filling, of: present) != nil
-        let hasData: Bool = present != nil && !isFilling
+        let live: PersistentVolumeClaim? = present.map { PersistentVolumeClaim($0) }
+        let initial: FillPhase = isRetained ? .retained : .new
+        let phase: FillPhase? = if let live { FillPhase(of: live) } else { initial }
+        if !isWriting, live?.spec.volumeName.isEmpty == false { bound.insert(name) }
+        if isWriting, live == nil { created.insert(name) }
+        var fill = ClaimFill(
+            phase: phase, overwrites: settings.overwrites, canBackUp: bound.contains(name))
+        let isUnfinished: Bool = live != nil && (phase == .new || phase == .writing)
+        if written.contains(name), isUnfinished { fill = .replace }
+        if live != nil, fill != .keep, fill != .replace, !created.contains(name),
+            let user = try client.users(of: [name.name], in: name.namespace ?? "").first(where: {
+                $0.status.phase == .running
+            })
+        {
+            throw VolumeError(
+                "pod \(user.name) has started on it before a restore had filled it. "
+                    + GroupRestore.remedy)
+        }
         pending[name] = nil
         guard
             let (origin, backup) = try await claims.choose(
-                &record, saved: saved, present: hasData ? present : nil,
+                &record, saved: saved, present: fill == .keep ? present : nil,
+                isRetained: phase == .retained && fill != .replace,
                 find: { [settings, seconds = claims.seconds] claim in
                     try await Blocking.run {
                         try settings.source.find(
@@ -62,7 +89,8 @@ final class ClaimFiller: VolumeFiller {
                     }
                 })
         else {
-            guard isFilling else { return [:] }
+            if live != nil, phase != nil, !isUnfinished { abandoned.insert(name) }
+            guard isUnfinished else { return [:] }
             throw VolumeError(
                 "an earlier restore has not filled it, and there is no backup at or before this time"
             )
@@ -79,8 +107,9 @@ final class ClaimFiller: VolumeFiller {
             "; \($0) is scaled to zero until this command completes"
         }.joined()
         pending[name] = GroupRestore.Claim(
-            name: name, origin: origin, backup: backup, overwrites: hasData, model: model)
-        return present == nil ? [VolumeKeys.filling: "new"] : [:]
+            name: name, origin: origin, backup: backup, fill: fill, phase: phase,
+            isCreated: created.contains(name), model: model)
+        return present == nil ? [VolumeKeys.filling: initial.rawValue] : [:]
     }
 
     func fill(_ names: [ObjectName]) async -> [ObjectName: String] {
@@ -92,23 +121,37 @@ final class ClaimFiller: VolumeFiller {
                 GroupRestore(claims: $0, settings: settings)
             }
         var errors: [ObjectName: String] = [:]
-        await withTaskGroup(of: [ObjectName: String].self) { tasks in
+        let outcomes: [GroupRestore.Outcome] = await withTaskGroup(of: GroupRestore.Outcome.self) {
+            tasks in
+            var outcomes: [GroupRestore.Outcome] = []
             for (index, group) in groups.enumerated() {
-                if index >= Self.workersMax { errors.merge(await tasks.next() ?? [:]) { $1 } }
+                if index >= Self.workersMax, let outcome = await tasks.next() {
+                    outcomes.append(outcome)
+                }
                 tasks.addTask {
                     do { return try await Blocking.run(group.run) } catch {
-                        return [group.claims[0].name: "\(error)"]
+                        return GroupRestore.Outcome(errors: [group.claims[0].name: "\(error)"])
                     }
                 }
             }
-            for await more in tasks { errors.merge(more) { $1 } }
+            for await outcome in tasks { outcomes.append(outcome) }
+            return outcomes
         }
-        for (namespace, own) in Dictionary(grouping: due, by: \.name.namespace) {
+        for outcome in outcomes {
+            errors.merge(outcome.errors) { $1 }
+            written.formUnion(outcome.written)
+        }
+        let released: [ObjectName] = names.filter(abandoned.contains)
+        abandoned = []
+        for (namespace, own) in Dictionary(grouping: due.map(\.name) + released, by: \.namespace) {
             do {
+                for name in own where released.contains(name) {
+                    try GroupRestore.mark(name, nil, client)
+                }
                 try PausedWorkloads(namespace: namespace ?? "", client: client).resume()
             } catch {
-                errors[own[0].name] =
-                    errors[own[0].name] ?? "its workload is still scaled down: "
+                errors[own[0]] =
+                    errors[own[0]] ?? "its workload is still scaled down: "
                     + VolumeError.text(of: error)
             }
         }

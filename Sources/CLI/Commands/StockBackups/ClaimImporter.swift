@@ -18,14 +18,17 @@ final class ClaimImporter: VolumeFiller {
 
     var volumes: [JSON] { Array(awaited.values) }
 
-    func plan(_ record: inout RestoreRecord, saved: JSON, present: JSON?, isWriting: Bool)
+    func plan(
+        _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
+        isWriting: Bool
+    )
         async throws -> [String: String]
     {
         let name: ObjectName = record.name
         awaited[name] = nil
         guard
             let (origin, backup) = try await claims.choose(
-                &record, saved: saved, present: present,
+                &record, saved: saved, present: present, isRetained: isRetained,
                 find: {
                     try await source.find($0, atOrBefore: claims.seconds)?.backup
                 })

@@ -53,15 +53,17 @@ struct ClaimSnapshot {
     }
 
     /// Until the application may go on, which can be long before the snapshot can be cloned.
-    func awaitCut(check: () throws -> Void) throws {
-        _ = try status(within: .seconds(300), check) {
+    func awaitCut(within timeout: Duration, check: () throws -> Void) throws {
+        _ = try status(within: timeout, toleratingErrorsFor: .seconds(5), check) {
             $0["creationTime"].stringValue != nil || $0["readyToUse"] == true
         }
     }
 
     /// - Returns: the name of a new claim with its content.
     func clone(check: () throws -> Void) throws -> String {
-        let ready: JSON? = try status(within: .seconds(4 * 3_600), check) {
+        let ready: JSON? = try status(
+            within: .seconds(4 * 3_600), toleratingErrorsFor: .seconds(120), check
+        ) {
             $0["readyToUse"] == true
         }
         let size: JSON? =
@@ -86,20 +88,26 @@ struct ClaimSnapshot {
         ).name
     }
 
+    /// - Parameter tolerance: the snapshot controller also reports errors that its next attempt clears.
     private func status(
-        within timeout: Duration, _ check: () throws -> Void, until holds: (JSON?) -> Bool
+        within timeout: Duration, toleratingErrorsFor tolerance: Duration,
+        _ check: () throws -> Void, until holds: (JSON?) -> Bool
     ) throws -> JSON? {
         var status: JSON?
+        var lastHealthy: ContinuousClock.Instant = .now
         try Blocking.poll(for: timeout, onDelay: onDelay) {
             try check()
             status = try client.call(
                 "GET",
                 ClusterClient.path("volumesnapshots", in: due.claim.namespace, name, api: Self.api))[
                     "status"]
-            return holds(status)
-                ? nil
-                : "its VolumeSnapshot is not ready (\(status["error"]["message"].stringValue ?? "is the snapshot controller running?")). "
-                    + "To read the claim in place, annotate it \(VolumeKeys.snapshot)=false"
+            if holds(status) { return nil }
+            let error: String? = status["error"]["message"].stringValue
+            if error == nil { lastHealthy = .now }
+            if let error, lastHealthy.duration(to: .now) > tolerance { throw VolumeError(error) }
+            return
+                "its VolumeSnapshot is not ready (\(error ?? "is the snapshot controller running?")). "
+                + "To read the claim in place, annotate it \(VolumeKeys.snapshot)=false"
         }
         return status
     }

@@ -13,6 +13,8 @@ final class GroupBackup {
         var opened: JSON = .emptyObject
         var snapshotClass: String?
         var snapshot: ClaimSnapshot?
+        /// Why it is read in place although it has a VolumeSnapshotClass.
+        var snapshotFailure: String?
         var worker: WorkerPod?
         var isDirect: Bool = false
         /// The result of the last pass.
@@ -20,6 +22,8 @@ final class GroupBackup {
         /// Of the state that is saved.
         var milliseconds: Int64 = 0
         var report: JSON = ["action": "backup"]
+
+        var isPending: Bool { report["error"] == nil && report["message"] == nil }
 
         init(_ due: DueClaim) { self.due = due }
     }
@@ -30,6 +34,8 @@ final class GroupBackup {
     private let check: () throws -> Void
     private var tokens: [String] = []
     private var hookFailures: [String] = []
+    /// While hooks hold the application: when they have to release it.
+    private var hookDeadline: ContinuousClock.Instant?
 
     init(
         _ claims: [DueClaim], _ context: VolumeScheduler.Context, check: @escaping () throws -> Void
@@ -44,54 +50,102 @@ final class GroupBackup {
         do {
             _ = try readUsers()
             forEach(prepare)
-            if try Self.haveHooks(readUsers()) {
-                // Little is then left for the time in which the hooks hold the application.
-                forEach { if $0.snapshotClass == nil { try read($0, isLive: true) } }
-            }
-            let pods: [Pod] = try readUsers()
-            let hasHooks: Bool = try Self.haveHooks(pods)
-            let isAnyLeft: Bool = items.contains { $0.report["error"] == nil }
-            let areHooked: Bool = try PodHooks(
-                volume: items[0].due.volume.name, client: client,
-                onTolerated: { self.hookFailures.append($0) }
-            )
-            .run(in: isAnyLeft ? pods : []) {
-                forEach { item in
-                    item.milliseconds = HostClock.now() / 1_000_000
-                    item.snapshot = try item.snapshotClass.map {
-                        try ClaimSnapshot(of: item.due, class: $0, client)
-                    }
-                    item.snapshot?.onDelay = { [unowned self, due = item.due] in show($0, for: due)
-                    }
-                }
-                forEach {
-                    try $0.snapshot?.awaitCut(check: check)
-                        ?? readInPlace($0, mayRepeat: !hasHooks)
-                }
-            }
-            forEach { item in
-                guard let snapshot = item.snapshot else {
-                    return try commit(
-                        item,
-                        areHooked
-                            ? .hooks
-                            : item.users.isEmpty && item.pass["hasChanged"] == false ? .idle : .live
-                    )
-                }
-                try start(item, reading: try snapshot.clone(check: check), on: nil)
-                try read(item)
-                try commit(item, .snapshot)
-            }
+            // Only a failed snapshot leaves claims for another round, and each claim's can fail only once.
+            while items.contains(where: \.isPending) { try runRound() }
         } catch {
             forEach { _ in throw error }
         }
         return items.map(\.report)
     }
 
+    private func runRound() throws {
+        forEach { if $0.snapshotClass == nil, $0.worker == nil { try startInPlace($0) } }
+        if try Self.haveHooks(readUsers()) {
+            // Little is then left for the time in which the hooks hold the application.
+            forEach { if $0.snapshotClass == nil { try read($0, isLive: true) } }
+        }
+        guard items.contains(where: \.isPending) else { return }
+        let pods: [Pod] = try readUsers()
+        let hasHooks: Bool = try Self.haveHooks(pods)
+        let holdMax: Duration? = try pods.filter { try BackupHook(.post, of: $0) != nil }.map {
+            try BackupHook.timeout(of: $0)
+        }.min()
+        var areCut: Bool = false
+        let areHooked: Bool = try PodHooks(
+            volume: items[0].due.volume.name, client: client,
+            onTolerated: { self.hookFailures.append($0) }
+        )
+        .run(in: pods) {
+            hookDeadline = holdMax.map { .now + $0 }
+            defer { hookDeadline = nil }
+            areCut = cutSnapshots(by: hookDeadline ?? .now + .seconds(300))
+            forEach {
+                if areCut, $0.snapshotClass == nil { try readInPlace($0, mayRepeat: !hasHooks) }
+            }
+        }
+        // The claims of a pod are taken together, so all of them wait for the next round.
+        guard areCut else { return }
+        forEach { item in
+            guard let snapshot = item.snapshot else {
+                let isIdle: Bool = item.users.isEmpty && item.pass["hasChanged"] == false
+                return try commit(item, areHooked ? .hooks : isIdle ? .idle : .live)
+            }
+            let clone: String
+            do { clone = try snapshot.clone(check: check) } catch {
+                return try fallBack(item, after: error)
+            }
+            try start(item, reading: clone, on: nil)
+            try read(item)
+            try commit(item, .snapshot)
+        }
+    }
+
+    /// - Returns: false if one has failed.
+    private func cutSnapshots(by deadline: ContinuousClock.Instant) -> Bool {
+        var areCut: Bool = true
+        func attempt(_ step: (Item) throws -> Void) {
+            forEach { item in
+                do { try step(item) } catch {
+                    areCut = false
+                    try fallBack(item, after: error)
+                }
+            }
+        }
+        attempt { item in
+            item.milliseconds = HostClock.now() / 1_000_000
+            item.snapshot = try item.snapshotClass.map {
+                try ClaimSnapshot(of: item.due, class: $0, client)
+            }
+            item.snapshot?.onDelay = { [unowned self, due = item.due] in show($0, for: due) }
+        }
+        attempt {
+            try $0.snapshot?.awaitCut(
+                within: ContinuousClock.now.duration(to: deadline), check: check)
+        }
+        return areCut
+    }
+
+    /// Has the next round read the claim in place.
+    private func fallBack(_ item: Item, after error: any Error) throws {
+        try check()
+        item.snapshotFailure = "; its VolumeSnapshot failed: " + VolumeError.text(of: error)
+        item.snapshotClass = nil
+        item.snapshot = nil
+    }
+
+    private func checkDeadline() throws {
+        try check()
+        guard let hookDeadline, hookDeadline < .now else { return }
+        throw VolumeError(
+            "it was not read within the time for which hooks may hold its pod: raise the pod's \(VolumeKeys.timeoutSeconds)"
+        )
+    }
+
     private func forEach(_ step: (Item) throws -> Void) {
-        for item in items where item.report["error"] == nil {
+        for item in items where item.isPending {
             do { try step(item) } catch {
-                item.report["error"] = .string("backup failed: " + VolumeError.text(of: error))
+                item.report["error"] = .string(
+                    "backup failed: " + VolumeError.text(of: error) + (item.snapshotFailure ?? ""))
             }
         }
     }
@@ -129,7 +183,9 @@ final class GroupBackup {
         try post("activity", ["text": "backing up"], for: item.due)
         item.opened = try post("open", for: item.due)
         item.snapshotClass = try ClaimSnapshot.snapshotClass(for: item.due, client)
-        guard item.snapshotClass == nil else { return }
+    }
+
+    private func startInPlace(_ item: Item) throws {
         guard
             item.users.isEmpty || item.due.claim.json["spec"]["accessModes"] != ["ReadWriteOncePod"]
         else {
@@ -152,7 +208,8 @@ final class GroupBackup {
             image: context.image, model: item.users.first ?? Pod(JSON.null), node: node)
         while item.worker == nil {
             let worker = try WorkerPod(
-                spec, client, timeout: .seconds(node == nil ? 1_800 : 300), check: check,
+                spec, client, timeout: .seconds(node == nil ? 1_800 : 300),
+                check: { [unowned self] in try checkDeadline() },
                 onDelay: { show($0, for: item.due) })
             let facts: JSON = try worker.open(
                 claim: 0,
@@ -207,10 +264,11 @@ final class GroupBackup {
             try item.worker?.perform("prune")
             try post("pruned", for: item.due)
         }
+        let remarks: String = (item.snapshotFailure ?? "") + hookFailures.map { "; \($0)" }.joined()
         item.report["message"] = .string(
             "backed up \(VolumeKeys.size(backup.dataBytes)) \(method.text)"
                 + (item.isDirect
                     ? "" : ", through the API server: its pod cannot reach the recorder")
-                + hookFailures.map { "; \($0)" }.joined())
+                + remarks)
     }
 }

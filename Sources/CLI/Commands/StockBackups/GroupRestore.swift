@@ -11,14 +11,26 @@ struct GroupRestore: Sendable {
         let name: ObjectName
         let origin: ClaimIdentity
         let backup: VolumeBackup
-        /// Whether it has data that a user could miss.
-        let overwrites: Bool
+        let fill: ClaimFill
+        /// As the plan has found it.
+        let phase: FillPhase?
+        /// Whether this run has created it.
+        let isCreated: Bool
         /// A pod that has used it.
         let model: Pod?
 
         var path: String { ClusterClient.path(ObjectName.claims, in: name.namespace, name.name) }
     }
 
+    struct Outcome: Sendable {
+        var errors: [ObjectName: String] = [:]
+        /// The claims whose files it has begun to replace.
+        var written: Set<ObjectName> = []
+    }
+
+    static let remedy: String =
+        "Run the restore again with --overwrite-volumes, which backs the files up and replaces them. "
+        + "To keep them, remove the claim's annotation \(VolumeKeys.filling)"
     private static let attemptsMax: Int = 3
 
     let claims: [Claim]
@@ -26,15 +38,14 @@ struct GroupRestore: Sendable {
 
     private var namespace: String { claims[0].name.namespace ?? "" }
 
-    /// - Returns: the errors.
-    func run() -> [ObjectName: String] {
+    func run() -> Outcome {
         let client = ClusterClient(quiet: settings.endpoint)
-        var (left, untouched, reason): ([Claim], [Claim], String) = (
-            claims, claims.filter(\.overwrites), ""
-        )
+        var left: [Claim] = claims
+        var outcome = Outcome()
+        var reason: String = ""
         for attempt in 1...Self.attemptsMax {
             do {
-                try fill(&left, &untouched, client)
+                try fill(&left, &outcome.written, client)
                 break
             } catch {
                 reason = VolumeError.text(of: error)
@@ -46,17 +57,23 @@ struct GroupRestore: Sendable {
         }
         do {
             try removeWorkers(client, waits: !left.isEmpty)
-            for claim in untouched { try mark(claim, nil, client) }
+            for claim in left
+            where claim.phase ?? .claimed == .claimed && !outcome.written.contains(claim.name) {
+                try Self.mark(claim.name, nil, client)
+            }
         } catch {
             Standard.complain(
                 PlainText.line(
                     "Warning: \(claims[0].name): cannot clean up: \(VolumeError.text(of: error))"))
         }
-        return left.reduce(into: [:]) { $0[$1.name] = "its data was not restored: " + reason }
+        for claim in left { outcome.errors[claim.name] = "its data was not restored: " + reason }
+        return outcome
     }
 
-    private func mark(_ claim: Claim, _ state: String?, _ client: ClusterClient) throws {
-        try client.call("PATCH", claim.path, VolumeKeys.patch([VolumeKeys.filling: state]))
+    static func mark(_ claim: ObjectName, _ phase: FillPhase?, _ client: ClusterClient) throws {
+        try client.call(
+            "PATCH", ClusterClient.path(ObjectName.claims, in: claim.namespace, claim.name),
+            VolumeKeys.patch([VolumeKeys.filling: phase?.rawValue]))
     }
 
     /// Also those of an interrupted run, and a reader, which would save a volume that is half replaced.
@@ -75,11 +92,15 @@ struct GroupRestore: Sendable {
         }
     }
 
-    private func fill(_ left: inout [Claim], _ untouched: inout [Claim], _ client: ClusterClient)
+    private func fill(
+        _ left: inout [Claim], _ written: inout Set<ObjectName>, _ client: ClusterClient
+    )
         throws
     {
         let names: [String] = left.map(\.name.name)
-        for claim in untouched { try mark(claim, "writing", client) }
+        for claim in left where claim.phase == nil && !written.contains(claim.name) {
+            try Self.mark(claim.name, .claimed, client)
+        }
         for name in names {
             try PausedWorkloads(namespace: namespace, client: client).pause(
                 usersOf: name, isDryRun: false)
@@ -90,21 +111,35 @@ struct GroupRestore: Sendable {
             }
         }
         try Blocking.poll(for: settings.timeout, onDelay: settings.say, obstacle)
-        let worker: WorkerPod = try start(for: left, client)
-        for (index, claim) in left.enumerated() {
-            let label: String = "volume \(namespace)/\(claim.name.name): "
-            let live = Resource(try client.call("GET", claim.path))
-            let hasData: Bool =
-                try worker.open(claim: index, access(claim, client))["hasData"] == true
-            guard
-                !hasData || live.annotation(VolumeKeys.filling) != "new" || settings.overwrites
-                    || live.json["spec"]["dataSourceRef"] != nil
-            else {
+        var worker: WorkerPod = try start(for: left, owner: nil, client)
+        var mounted: [Claim] = left
+        for (index, claim) in mounted.enumerated()
+        where claim.fill != .replace && !written.contains(claim.name) {
+            switch try step(for: claim, worker.open(claim: index, access(claim, client)), client) {
+            case .write: break
+            case .refuse:
                 throw Blocking.FinalError(
-                    description:
-                        "its new volume has files already, which --overwrite-volumes would replace")
+                    description: "the volume of claim \(claim.name.name) has files already. "
+                        + Self.remedy)
+            case .keep:
+                try Self.mark(claim.name, nil, client)
+                left.removeAll { $0.name == claim.name }
+                settings.say("volume \(namespace)/\(claim.name.name): has its data")
             }
-            try mark(claim, "writing", client)
+        }
+        guard let first = left.first else { return }
+        if worker.user != 0, try spec(for: left, client).user == nil {
+            // Without root, the files will be the worker's.
+            _ = try worker.open(claim: 0, access(first, client))
+            let owner: JSON = try worker.perform("owner", ["backup": .string(first.backup.name)])
+            if owner["uid"] != nil, owner["uid"] != worker.user {
+                worker = try start(for: left, owner: owner, client)
+                mounted = left
+            }
+        }
+        for (index, claim) in mounted.enumerated() where claim.name == left.first?.name {
+            let label: String = "volume \(namespace)/\(claim.name.name): "
+            _ = try worker.open(claim: index, access(claim, client))
             settings.say(label + "restoring " + claim.backup.summary)
             var shown: ContinuousClock.Instant = .now
             worker.onProgress = { bytes in
@@ -114,9 +149,10 @@ struct GroupRestore: Sendable {
             }
             try worker.perform("fetch", ["backup": .string(claim.backup.name)])
             if let text = try obstacle() { throw VolumeError(text) }
-            untouched.removeAll { $0.name == claim.name }
+            try Self.mark(claim.name, .writing, client)
+            written.insert(claim.name)
             try worker.perform("install")
-            try mark(claim, nil, client)
+            try Self.mark(claim.name, nil, client)
             left.removeFirst()
             settings.say(
                 label + "restored from " + claim.backup.summary
@@ -133,20 +169,34 @@ struct GroupRestore: Sendable {
         return found.access
     }
 
-    private func start(for claims: [Claim], _ client: ClusterClient) throws -> WorkerPod {
-        var spec = WorkerPodSpec(
+    /// - Parameter facts: what the worker has found in the volume.
+    private func step(for claim: Claim, _ facts: JSON, _ client: ClusterClient) throws
+        -> ClaimFill.Step
+    {
+        // The files of a claim that was cloned just now are a copy.
+        if claim.isCreated, claim.phase == .new,
+            try client.call("GET", claim.path)["spec"]["dataSourceRef"] != nil
+        {
+            return .write
+        }
+        return claim.fill.step(
+            finding: facts["isPartial"] == true
+                ? .partial : facts["hasData"] == false ? .empty : .files)
+    }
+
+    private func spec(for claims: [Claim], _ client: ClusterClient) throws -> WorkerPodSpec {
+        WorkerPodSpec(
             role: .restore, subject: Resource(try client.call("GET", claims[0].path)),
             claims: claims.map(\.name.name), image: settings.image,
             model: claims[0].model ?? Pod(JSON.null))
-        while true {
-            try removeWorkers(client, waits: true)
-            let worker = try WorkerPod(
-                spec, client, timeout: settings.timeout, onDelay: settings.say)
-            guard worker.user != 0, spec.user == nil else { return worker }
-            // Without root, the files will be the worker's.
-            _ = try worker.open(claim: 0, access(claims[0], client))
-            spec.owner = try worker.perform("owner", ["backup": .string(claims[0].backup.name)])
-            guard spec.user != nil, spec.user != worker.user else { return worker }
-        }
+    }
+
+    private func start(for claims: [Claim], owner: JSON?, _ client: ClusterClient) throws
+        -> WorkerPod
+    {
+        var pod: WorkerPodSpec = try spec(for: claims, client)
+        pod.owner = owner
+        try removeWorkers(client, waits: true)
+        return try WorkerPod(pod, client, timeout: settings.timeout, onDelay: settings.say)
     }
 }

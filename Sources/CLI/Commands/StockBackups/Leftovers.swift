@@ -1,6 +1,7 @@
 internal import ClusterAccess
 internal import Objects
 internal import ResourceModel
+internal import VolumeBackups
 
 /// Removes what backups and restores of claims have made, after their end or their crash. Every call blocks.
 struct Leftovers {
@@ -19,12 +20,13 @@ struct Leftovers {
             for object in try client.items(
                 ClusterClient.path(resource, in: namespace, api: api), labels: selector)
             where !object.isTerminating {
-                let uid = String(
-                    object.labels[WorkerPodSpec.label].stringValue?.trimmingPrefix("backup-") ?? "")
                 guard
-                    object.name.hasPrefix(WorkerPodSpec.prefix(.backup))
-                        ? !isActive(uid) : resource == "pods" && Pod(object.json).isFinished
+                    WorkerMark.backedUpClaim(of: object).map({ !isActive($0) })
+                        ?? (resource == "pods" && Pod(object.json).isFinished)
                 else { continue }
+                if resource != "pods" {
+                    try releaseStorage(of: object, isSnapshot: api == ClaimSnapshot.api)
+                }
                 try client.callIfFound(
                     "DELETE",
                     ClusterClient.path(resource, in: object.namespace, object.name, api: api))
@@ -32,36 +34,23 @@ struct Leftovers {
         }
     }
 
-    /// Clones and snapshots go also where their class retains, and hooks that a crash has left out are run.
-    func reclaimStorage() throws {
-        func isOurs(_ object: Resource, _ user: JSON?) -> Bool {
-            // Only what was provisioned for it has its UID in the name.
-            user["name"].stringValue?.hasPrefix(WorkerPodSpec.prefix(.backup)) == true
-                && user["uid"].stringValue.map(object.name.hasSuffix) == true
+    /// Has the storage of a clone or a snapshot deleted with it, also where its class retains. This must come before the
+    /// deletion of the object, whose label is the only proof that the storage is not a user's.
+    private func releaseStorage(of object: Resource, isSnapshot: Bool) throws {
+        let path: String =
+            isSnapshot ? ClaimSnapshot.api + "/volumesnapshotcontents" : "/api/v1/persistentvolumes"
+        let patch: JSON =
+            isSnapshot ? ["deletionPolicy": "Delete"] : ["persistentVolumeReclaimPolicy": "Delete"]
+        for storage in try client.items(path) where WorkerMark.isProvisioned(storage, for: object) {
+            try client.callIfFound("PATCH", "\(path)/\(storage.name)", ["spec": patch])
         }
-        let contents: String = ClaimSnapshot.api + "/volumesnapshotcontents"
-        for content in try client.items(contents)
-        where isOurs(content, content.json["spec"]["volumeSnapshotRef"]) {
-            let user: JSON? = content.json["spec"]["volumeSnapshotRef"]
-            if content.json["spec"]["deletionPolicy"] != "Delete" {
-                try client.callIfFound(
-                    "PATCH", "\(contents)/\(content.name)", ["spec": ["deletionPolicy": "Delete"]])
-            }
-            let snapshot: String = ClusterClient.path(
-                "volumesnapshots", in: user["namespace"].stringValue, user["name"].stringValue,
-                api: ClaimSnapshot.api)
-            if try client.callIfFound("GET", snapshot) == nil {
-                try client.callIfFound("DELETE", "\(contents)/\(content.name)")
-            }
-        }
+    }
+
+    /// Runs the post hooks that a crash has left out.
+    func finishHooks() throws {
         var results: [Result<Void, any Error>] = []
         for volume in try client.items("/api/v1/persistentvolumes") {
             let spec: PersistentVolumeSpec = PersistentVolume(volume.json).spec
-            if isOurs(volume, spec.claimRef), spec.persistentVolumeReclaimPolicy == "Retain" {
-                try client.callIfFound(
-                    "PATCH", "/api/v1/persistentvolumes/" + volume.name,
-                    ["spec": ["persistentVolumeReclaimPolicy": "Delete"]])
-            }
             guard let uids = volume.annotation(PodHooks.journal),
                 !isActive(spec.claimRef["uid"].stringValue ?? "")
             else { continue }

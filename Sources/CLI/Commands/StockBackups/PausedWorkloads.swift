@@ -65,8 +65,10 @@ struct PausedWorkloads {
                     continue
                 }
                 var patch: JSON = VolumeKeys.patch([Self.replicas: nil])
-                // A Deployment copies its annotations to its ReplicaSet.
-                if workload.controller?.kind?.kind != "Deployment" {
+                // A Deployment copies its annotations to its ReplicaSet. A user may have scaled the workload up since.
+                if workload.controller?.kind?.kind != "Deployment",
+                    workload.integer("spec.replicas") == 0
+                {
                     patch["spec"] = ["replicas": .integer(count)]
                 }
                 try client.call(

@@ -100,10 +100,6 @@ struct RecorderRoutes: Sendable {
                 recorder.scope?.includes(ObjectName(kind: "namespaces", name: $0)) == false
             }.map(JSON.string))
         result["policy"] = policy
-        result["items"] = .array(
-            (result["items"].arrayValue ?? []).filter {
-                $0["name"].stringValue?.hasPrefix(WorkerPodSpec.prefix(.backup)) != true
-            })
         return result
     }
 

@@ -40,7 +40,7 @@ final class SavedClaims {
     /// - Parameter present: the claim, if it exists and is not waiting for data.
     /// - Returns: nil if the volume stays as it is.
     func choose(
-        _ record: inout RestoreRecord, saved: JSON, present: JSON?,
+        _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
         find: (ClaimIdentity) async throws -> VolumeBackup?
     )
         async throws -> (origin: ClaimIdentity, backup: VolumeBackup)?
@@ -70,15 +70,19 @@ final class SavedClaims {
             chosen[name] = try await find(origin).map { (origin, $0) }
         }
         guard let choice = chosen[name] else {
-            if expectsBackups || overwrites, !isExempt(claim, name) {
+            if isRetained {
+                record.caveats.append(
+                    "its retained volume is not checked for data, since no backup could fill it")
+            } else if expectsBackups || overwrites, !isExempt(claim, name) {
                 missing.insert(name)
                 record.volume = label + "no backup of its data at or before that time"
             }
             return nil
         }
-        record.note = nil
+        if !isRetained { record.note = nil }
+        let source: String = isRetained ? "if it is empty, from " : "from "
         record.volume =
-            label + "from " + choice.backup.summary
+            label + source + choice.backup.summary
             + (seconds.map {
                 ", \(HumanDuration.text(seconds: $0 - choice.backup.seconds)) before the objects"
             } ?? "")

@@ -75,8 +75,10 @@ final class VolumeScheduler: Sendable {
             try await Blocking.run { [context] in
                 let leftovers = Leftovers(
                     client: ClusterClient(quiet: context.endpoint), isActive: active.keys.contains)
+                // An application may be locked, so its hooks come first.
+                let hooks = Result { try leftovers.finishHooks() }
                 try leftovers.removeWorkers(in: nil)
-                try leftovers.reclaimStorage()
+                try hooks.get()
             }
         } catch {
             problem =

@@ -1,5 +1,6 @@
 internal import Objects
 internal import ResourceModel
+internal import VolumeBackups
 internal import VolumeProtocol
 
 /// The pod that reads or fills claims. It takes its user and its place from a pod of the application.
@@ -8,8 +9,7 @@ struct WorkerPodSpec: Sendable {
         case backup, restore
     }
 
-    /// On pods, clones and VolumeSnapshots: `ROLE-UID`, with the UID of a claim that they work for.
-    static let label: String = "backup.keelson.dev/worker"
+    static let label: String = WorkerMark.label
     static let container: String = "worker"
     /// On the workers of one workload's replicas.
     private static let workloadLabel: String = "backup.keelson.dev/workload"

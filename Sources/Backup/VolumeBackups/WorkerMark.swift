@@ -1,0 +1,25 @@
+package import Objects
+internal import ResourceModel
+
+/// Tells the pods, clones and VolumeSnapshots of a recorder from users' objects, which may have similar names.
+package enum WorkerMark {
+    /// `ROLE-UID`, with the UID of the claim that the object works for.
+    package static let label: String = "backup.keelson.dev/worker"
+
+    /// The UID of the claim whose backup has made an object; nil for any other object.
+    package static func backedUpClaim(of object: Resource) -> String? {
+        guard let value = object.labels[label].stringValue, value.hasPrefix("backup-"),
+            // A user's copy of a clone's manifest has its labels too.
+            object.name.hasPrefix("keelson-backup-")
+        else { return nil }
+        return String(value.dropFirst("backup-".count))
+    }
+
+    /// Whether a PersistentVolume or a VolumeSnapshotContent was provisioned for a backup's clone or snapshot.
+    /// One that existed before, and was only bound to it, lacks its UID in the name.
+    package static func isProvisioned(_ storage: Resource, for object: Resource) -> Bool {
+        let spec: JSON? = storage.json["spec"]
+        return backedUpClaim(of: object) != nil && storage.name.hasSuffix(object.uid)
+            && (spec["claimRef"] ?? spec["volumeSnapshotRef"])["uid"].stringValue == object.uid
+    }
+}
