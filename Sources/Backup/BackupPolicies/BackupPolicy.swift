@@ -83,6 +83,10 @@ package struct BackupPolicy: Sendable, Equatable {
         settings.compresses = spec["compression"] != "none"
         settings.count = count("count") ?? settings.count
         settings.ageNanosecondsMax = nanoseconds(spec["retention"]["maxAge"])
+        // The API has validated it.
+        settings.archiveBytesMax = spec["retention"]["maxLocalArchiveSize"].flatMap {
+            try? Int(Quantity($0).roundedUp)
+        }
         settings.daily = count("daily") ?? 0
         settings.weekly = count("weekly") ?? 0
         settings.monthly = count("monthly") ?? 0

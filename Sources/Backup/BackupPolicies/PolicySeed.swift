@@ -100,6 +100,15 @@ package struct PolicySeed: Sendable {
         return (record["defaultLocation"] == named ? defaultLocation : nil) ?? policy.location
     }
 
+    /// A server never loses its own snapshots to a continuous backup that is only the default.
+    package func writers(under policy: BackupPolicy, record: JSON?) -> BackupWriters {
+        guard !policy.isRemote else { return .leader }
+        guard policy.settings.isContinuous,
+            location(under: policy, record: record) != defaultLocation
+        else { return .everyMember }
+        return record["isContinuousByDefault"] == true ? .leaderArchives : .leader
+    }
+
     package func merge(
         into stored: inout JSON?, _ secret: inout JSON?, _ record: inout JSON?, nowSeconds: Int64
     ) -> [String] {
@@ -122,6 +131,11 @@ package struct PolicySeed: Sendable {
         if stored == nil, let defaultLocation {
             policy.setValue(.string(defaultLocation), at: "spec.location")
             notes["defaultLocation"] = .string(defaultLocation)
+        }
+        if stored == nil, isNewCluster || defaultLocation != nil, fields["continuous"] == nil {
+            policy.setValue(true, at: "spec.continuous")
+            policy.setValue("1Gi", at: "spec.retention.maxLocalArchiveSize")
+            notes["isContinuousByDefault"] = true
         }
         for path in news where !Self.secretFields.contains(path) {
             policy.setValue(own[path], at: "spec." + path)

@@ -180,6 +180,12 @@ final class ArchiveReader {
         guard let oldest = snapshots.map(\.revision).min() else {
             throw APIFailure.expired("the backup has no snapshot yet")
         }
+        // The limit on disk space removes segments whose snapshots stay.
+        if store.localDisk != nil, let first = listed?.segments.first,
+            try store.size(of: first.text) == nil
+        {
+            listed = nil
+        }
         let known: [SegmentName] = (listed?.segments ?? []).filter { $0.last > oldest }
         let end: Revision = known.map(\.last).max() ?? oldest
         let added: [SegmentName] = try store.segments(of: cluster, from: end)

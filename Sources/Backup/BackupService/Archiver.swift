@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import BackupPolicies
 internal import EtcdServer
 internal import Logging
 internal import PlantedBugs
@@ -6,7 +7,7 @@ internal import Primitives
 internal import StoreModel
 internal import Synchronization
 
-/// On the leader, stores every change in segments.
+/// Stores every change in segments: on the leader, or on each member that has a directory of its own.
 ///
 /// The location is the only record of progress: a new leader lists it and continues behind the last
 /// segment. Only committed changes are archived, so if a deposed leader completes an upload late,
@@ -22,12 +23,14 @@ final class Archiver {
         var milliseconds: Int64
         /// Sent again unchanged until it is known to be stored.
         var pending: Segment?
+        /// How much may be written before the archive is measured again.
+        var allowanceBytes: Int = 0
     }
 
     private let service: BackupService
     private let source: any ChangeSource
     private var store: (any BackupStore)?
-    /// Nil unless this member leads and knows where the archive ends.
+    /// Nil unless this member archives and knows where the archive ends.
     private var position: Position?
     private var isFollower: Bool = false
 
@@ -53,7 +56,7 @@ final class Archiver {
                 pause = .seconds(1)
                 // Opening it again picks up rotated credentials.
                 store = nil
-                if isLeader { service.failed(.segment, error) }
+                if isActive { service.failed(.segment, error) }
             }
             if isLast { return }
             let rest: Duration = pause - (ContinuousClock.now - start)
@@ -62,20 +65,26 @@ final class Archiver {
     }
 
     // A member that cannot be asked is stopping.
-    private var isLeader: Bool { (try? source.state().isLeader) == true }
+    private var isActive: Bool { (try? service.archives(source.state())) == true }
 
     /// Returns whether more changes are waiting.
     private func step() throws -> Bool {
         let state: BackupSource.State = try source.state()
-        isFollower = state.hasLeader && !state.isLeader
-        if let position, !state.isLeader || state.identity ?? position.cluster != position.cluster {
+        isFollower = state.hasLeader && !service.archives(state)
+        if let position,
+            !service.archives(state) || state.identity ?? position.cluster != position.cluster
+        {
             self.position = nil
+            // A former leader goes on reporting its snapshots, and must not report a growing lag.
+            if service.writers == .leaderArchives {
+                service.report.withLock { $0.archivedMilliseconds = nil }
+            }
             try source.unfollow()
         }
-        guard state.isLeader else { return false }
+        guard service.archives(state) else { return false }
         let store: any BackupStore =
             try self.store
-            ?? service.openStore { [unowned self] in service.isStopped || !isLeader }
+            ?? service.openStore { [unowned self] in service.isStopped || !isActive }
         self.store = store
         guard var position = try self.position ?? resume(store) else { return false }
         defer { self.position = position }
@@ -92,7 +101,10 @@ final class Archiver {
                 throw error
             }
         }
-        if let segment = position.pending { try store.put(segment) }
+        if let segment = position.pending {
+            try makeRoom(for: segment, in: store, &position)
+            try store.put(segment)
+        }
         position.pending = nil
         let archived: Revision = position.next.previous
         service.report.withLock { report in
@@ -102,6 +114,33 @@ final class Archiver {
             }
         }
         return hasBacklog
+    }
+
+    private func makeRoom(
+        for segment: Segment, in store: any BackupStore, _ position: inout Position
+    ) throws {
+        guard let bytesMax = service.settings.archiveBytesMax, store.localDisk != nil else {
+            return
+        }
+        position.allowanceBytes -= ArchiveTrim.diskBytes(segment.bytes.count)
+        guard position.allowanceBytes < 0 else { return }
+        let cluster: String = position.cluster
+        let trim = ArchiveTrim(
+            // Retention may remove a segment meanwhile.
+            segments: try store.segments(of: cluster).map {
+                ($0, (try? store.size(of: $0.text)) ?? 0)
+            },
+            snapshots: try store.scheduledSnapshots().filter { $0.cluster == cluster }.map(
+                \.revision),
+            addedBytes: segment.bytes.count, bytesMax: bytesMax)
+        try store.remove(trim.removed.map(\.text))
+        if trim.needsSnapshot { want(segment.name.last) }
+        position.allowanceBytes = trim.allowanceBytes
+        guard trim.allowanceBytes >= 0 else {
+            throw ArchiveError.failed(
+                "the changes since the last snapshot fill spec.retention.maxLocalArchiveSize: archiving goes on after the next snapshot"
+            )
+        }
     }
 
     /// Makes the collected changes the pending segment; returns their size.

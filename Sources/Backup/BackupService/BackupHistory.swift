@@ -14,6 +14,8 @@ struct ArchiveAccess: Sendable, Equatable {
     var location: String
     var cluster: String
     var resolved: ResolvedBackupPolicy
+    /// Another server archives the changes, perhaps on a disk of its own.
+    var mayLackSegments: Bool = false
 
     /// The policy's status changes often, and does not matter here.
     static func == (left: Self, right: Self) -> Bool {
@@ -80,7 +82,7 @@ package final class BackupHistory: HistoryArchive {
     /// Every response needs it, so it is cached and does not wait behind a replay.
     package func oldest() async throws(APIFailure) -> DatedRevision? {
         guard let access = await currentAccess(),
-            access.resolved.policy.settings.isContinuous
+            access.resolved.policy.settings.isContinuous, !access.mayLackSegments
         else { return nil }
         if let known = start.withLock({ $0 }), known.access == access,
             .now - known.asked < .seconds(30), known.result != .success(nil)

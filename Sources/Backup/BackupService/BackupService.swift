@@ -19,8 +19,7 @@ package final class BackupService: Sendable {
     let member: String
     /// A name under which this member's older snapshots may be.
     let formerMember: String?
-    /// Whether the leader alone takes snapshots, for the whole cluster.
-    let isShared: Bool
+    let writers: BackupWriters
     package let keys: BackupKeys
     let schedule: BackupSchedule
     let log: Logger
@@ -55,7 +54,8 @@ package final class BackupService: Sendable {
             file: settings.keyFile.isEmpty ? nil : settings.keyFile)
         try self.init(
             settings, keys: keys, member: store.name, formerMember: nil,
-            isShared: settings.isContinuous, log: log, openStore: openStore ?? standard)
+            writers: settings.isContinuous ? .leader : .everyMember, log: log,
+            openStore: openStore ?? standard)
     }
 
     /// For a source that is no member.
@@ -64,7 +64,7 @@ package final class BackupService: Sendable {
     ) throws {
         try checkBackupScheme(settings.location)
         try self.init(
-            settings, keys: keys, member: member, formerMember: nil, isShared: true, log: log
+            settings, keys: keys, member: member, formerMember: nil, writers: .leader, log: log
         ) {
             try openBackupStore(settings.location, isPersistent: true, isStopped: $0)
         }
@@ -72,13 +72,13 @@ package final class BackupService: Sendable {
 
     init(
         _ settings: BackupSettings, keys: BackupKeys, member: String, formerMember: String?,
-        isShared: Bool, log: Logger, openStore: @escaping StoreOpener
+        writers: BackupWriters, log: Logger, openStore: @escaping StoreOpener
     ) throws {
         self.settings = settings
         self.keys = keys
         self.member = member
         self.formerMember = formerMember
-        self.isShared = isShared
+        self.writers = writers
         self.log = log
         self.openStore = openStore
         schedule = try BackupSchedule(settings)
@@ -147,6 +147,11 @@ package final class BackupService: Sendable {
     }
 
     package static var now: Int64 { HostClock.unixMilliseconds }
+
+    /// Whether this member archives changes now.
+    func archives(_ state: BackupSource.State) -> Bool {
+        settings.isContinuous && (state.isLeader || (writers == .everyMember && state.hasLeader))
+    }
 
     var isStopping: Bool { phase.load(ordering: .relaxed) >= 1 }
 

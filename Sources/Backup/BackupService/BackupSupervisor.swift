@@ -87,10 +87,13 @@ package actor BackupSupervisor {
 
     /// Nil without a backup.
     func archiveAccess() async -> ArchiveAccess? {
-        guard let running, let cluster = try? await state().identity else { return nil }
+        guard let running, let state = try? await state(), let cluster = state.identity else {
+            return nil
+        }
         return ArchiveAccess(
             location: running.service.settings.location, cluster: cluster,
-            resolved: running.resolved)
+            resolved: running.resolved,
+            mayLackSegments: running.service.writers == .leaderArchives && !state.isLeader)
     }
 
     private func follow() async {
@@ -126,9 +129,9 @@ package actor BackupSupervisor {
             return await stopService()
         }
         var settings: BackupSettings = resolved.policy.settings
-        settings.location = seed.location(
-            under: resolved.policy,
-            record: try await store.document(PolicySeed.recordKey, isLocal: true).value)
+        let record: JSON? = try await store.document(PolicySeed.recordKey, isLocal: true).value
+        settings.location = seed.location(under: resolved.policy, record: record)
+        let writers: BackupWriters = seed.writers(under: resolved.policy, record: record)
         if let old = running, old.service.settings == settings, old.resolved.keys == resolved.keys,
             old.resolved.secret == resolved.secret
         {
@@ -140,7 +143,7 @@ package actor BackupSupervisor {
         let service: BackupService = try await Self.offload { [settings] in
             try BackupService(
                 settings, keys: resolved.keys, member: member, formerMember: former,
-                isShared: settings.isContinuous || resolved.policy.isRemote, log: log
+                writers: writers, log: log
             ) { isStopped in
                 try openBackupStore(
                     location, isPersistent: true, isStopped: isStopped, secret: resolved.secret

@@ -44,7 +44,7 @@ final class SnapshotTaker {
 
     func step() throws {
         let state: BackupSource.State = try source.state()
-        let isActive: Bool = state.isLeader || !service.isShared
+        let isActive: Bool = state.isLeader || service.writers != .leader
         isIdle = !isActive && state.hasLeader
         service.report.withLock { report in
             report.isActive = isActive
@@ -68,7 +68,7 @@ final class SnapshotTaker {
         var own: [SnapshotName] = try store.scheduledSnapshots().filter { isOwn($0, cluster) }
         if try service.forksIfBehind(own.map(\.revision).max() ?? .zero, source) { return }
         // The archiver asks for the first snapshot. An earlier one would be followed by a gap.
-        if service.settings.isContinuous, own.isEmpty, wanted == nil,
+        if service.archives(state), own.isEmpty, wanted == nil,
             service.report.withLock({ $0.archivedMilliseconds == nil })
         {
             return
@@ -102,7 +102,7 @@ final class SnapshotTaker {
 
     private func isOwn(_ name: SnapshotName, _ cluster: String) -> Bool {
         name.cluster == cluster
-            && (service.isShared || name.member == SnapshotName.plain(service.member)
+            && (service.writers == .leader || name.member == SnapshotName.plain(service.member)
                 || name.member == service.formerMember)
     }
 
@@ -185,8 +185,17 @@ final class SnapshotTaker {
                 name: $0.text, state: .success(0), writtenSeconds: $0.milliseconds / 1_000)
         }
         do {
+            // In a shared directory, the snapshots of other members need their segments too.
+            let needed: Revision? =
+                service.writers == .leader || !settings.isContinuous
+                ? nil
+                : try store.scheduledSnapshots().filter {
+                    $0.cluster == cluster && !isOwn($0, cluster)
+                }.map(\.revision).min()
             try RetentionPlan(
-                entries, segments: try store.segments(of: cluster), retention,
+                entries,
+                segments: try store.segments(of: cluster).filter { $0.last <= needed ?? $0.last },
+                retention,
                 nowSeconds: BackupService.now / 1_000
             ).perform(in: store)
             service.succeeded(.retention)

@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import BackupPolicies
 internal import Backups
 internal import EtcdServer
 internal import FoundationEssentials
@@ -73,10 +74,13 @@ final class StatusPublisher {
 
     /// Leaves out the archived revision: publishing it would make another one to archive.
     private func status(_ report: BackupReport) -> JSON {
+        let isContinuous: Bool =
+            service.writers == .leaderArchives
+            ? report.archivedMilliseconds != nil : service.settings.isContinuous
         var data: JSON = [
             "member": .string(service.member), "location": .string(service.settings.location),
             "mode": !report.isActive
-                ? "standby" : service.settings.isContinuous ? "continuous" : "scheduled",
+                ? "standby" : isContinuous ? "continuous" : "scheduled",
         ]
         if report.isActive, let time = report.snapshotMilliseconds {
             data["lastSnapshotTime"] = Self.time(time)

@@ -89,6 +89,8 @@ enum ServerHelp {
           --default-backup-dir DIR     Stands in for --backup-dir, except with --store-endpoints
           --backup-interval DURATION   Time between snapshots (default 1h)
           --backup-continuous          Also archive every change, for point-in-time restore
+                                       (default for a new cluster, within 1 GiB of disk;
+                                       --backup-continuous=false turns it off)
           --encryption-key-file FILE   Encrypt backups with this key
 
         Restoring:

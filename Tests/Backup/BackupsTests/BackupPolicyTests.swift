@@ -12,6 +12,9 @@ import Testing
         var policy: JSON?
         var secret: JSON?
         var record: JSON?
+        var isNew = false
+        /// Of the server that started last.
+        var writers: BackupWriters?
 
         /// - Returns: the server's location, and the flags that the policy overrides.
         @discardableResult
@@ -28,10 +31,12 @@ import Testing
             let keys = try key.map {
                 try BackupKeys(parsing: Bytes(repeating: $0, count: 32), path: "")
             }
-            let seed = try PolicySeed(
+            var seed = try PolicySeed(
                 settings.backups, given: settings.givenFlags, keys: keys ?? BackupKeys(),
                 member: member)
+            seed.isNewCluster = isNew
             let overridden = seed.merge(into: &policy, &secret, &record, nowSeconds: 0)
+            writers = policy.map { seed.writers(under: BackupPolicy($0), record: record) }
             return (
                 policy.map { seed.location(under: BackupPolicy($0), record: record) } ?? "",
                 overridden
@@ -57,6 +62,30 @@ import Testing
         #expect(KindDefinition.backupPolicy.strategy.validate(policy, nil).isEmpty)
         let keys = try ResolvedBackupPolicy(BackupPolicy(policy), secret: cluster.secret).keys
         #expect(keys == (try BackupKeys(parsing: Bytes(repeating: 1, count: 32), path: "")))
+    }
+
+    @Test(
+        arguments: [
+            ("", true, 1 << 30, .everyMember), ("--backup-dir=/b", true, 1 << 30, .leaderArchives),
+            ("--backup-dir=/b --backup-continuous", true, nil, .leader),
+            ("--backup-continuous=false", false, nil, .everyMember),
+        ] as [(String, Bool, Int?, BackupWriters)])
+    func `a new cluster has a bounded continuous backup unless a flag decides`(
+        flags: String, isContinuous: Bool, bytesMax: Int?, writers: BackupWriters
+    ) throws {
+        var cluster = Cluster(isNew: true)
+        try cluster.start("a", flags, default: "/a")
+        let policy = try #require(cluster.policy)
+        #expect(BackupPolicy(policy).settings.isContinuous == isContinuous)
+        #expect(BackupPolicy(policy).settings.archiveBytesMax == bytesMax)
+        #expect(cluster.writers == writers)
+        #expect(KindDefinition.backupPolicy.strategy.validate(policy, nil).isEmpty)
+    }
+
+    @Test func `an existing policy does not become continuous`() throws {
+        var cluster = Cluster(policy: ["spec": ["location": "/a"]])
+        try cluster.start("a", "", default: "/a")
+        #expect(cluster.policy["spec"] == ["location": "/a"])
     }
 
     @Test func `only a flag that is new or has changed overwrites the policy`() throws {

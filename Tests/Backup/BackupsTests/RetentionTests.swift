@@ -43,6 +43,26 @@ import Testing
         #expect(plan { ($0.count, $0.ageSecondsMax) = (nil, 86_400) }.firstSegment == 2_978)
     }
 
+    /// The limit is 16 blocks, and each segment has one revision and occupies one block.
+    @Test(
+        arguments: [
+            (3, [0], 0, false, true), (4, [0], 0, true, true), (14, [0, 5, 12], 5, false, true),
+            (15, [0], 0, true, true), (16, [0], 0, true, false), (16, [0, 17], 16, false, true),
+        ] as [(Int64, [Int64], Int, Bool, Bool)])
+    func `the oldest segments make room, up to a snapshot`(
+        count: Int64, snapshots: [Int64], removed: Int, needsSnapshot: Bool, hasRoom: Bool
+    ) {
+        let names = (1...count).map {
+            SegmentName(cluster: "ab", first: Revision($0), last: Revision($0), milliseconds: 0)
+        }
+        let trim = ArchiveTrim(
+            segments: names.map { ($0, 100) }, snapshots: snapshots.map { Revision($0) },
+            addedBytes: 100, bytesMax: 65_536)
+        #expect(trim.removed == Array(names.prefix(removed)))
+        #expect(trim.needsSnapshot == needsSnapshot)
+        #expect((trim.allowanceBytes >= 0) == hasRoom)
+    }
+
     @Test func `days, weeks and months keep their last snapshot, without segments`() {
         let result = plan { ($0.daily, $0.weekly, $0.monthly) = (2, 3, 3) }
         #expect(

@@ -16,7 +16,7 @@ is_dated() { [ "$(k history -A --limit 1 -o json | grep '"time"')" = "$(sleep 0.
 now() { eventually is_dated; date -u +%Y-%m-%dT%H:%M:%S.%3NZ; sleep 0.01; }
 
 step "without a continuous backup, history ends at the store's compaction"
-must up
+must up --backup-continuous=false
 must k create configmap early --from-literal=a=1
 early=r$(newest)
 must k delete configmap early

@@ -5,7 +5,7 @@ import Testing
 /// Backups, volumes, and the data of earlier releases.
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct BackupScenarioTests {
-    @Test(arguments: ["Backup/restore", "Backup/recovery", "Backup/volumes"])
+    @Test(arguments: ["Backup/restore", "Backup/recovery", "Backup/volumes", "Backup/defaults"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(arguments: ["Node/csi", "Node/nfs"])

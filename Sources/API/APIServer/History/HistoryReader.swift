@@ -114,7 +114,13 @@ final class HistoryReader: Sendable {
         do throws(APIFailure) {
             let revision: Revision = try await revision(of: moment, reach)
             if case .time(let time) = moment {
-                return (DatedRevision(revision, milliseconds: time), true)
+                // The revision may lie in a gap of the backup.
+                let readable: Revision? =
+                    revision >= reach.store.revision
+                    ? revision : try await archive?.state(atOrBefore: .revision(revision))?.revision
+                if readable == revision {
+                    return (DatedRevision(revision, milliseconds: time), true)
+                }
             }
             if revision >= reach.store.revision { return (dated(revision), true) }
         } catch {

@@ -79,6 +79,14 @@ extension Findings {
         for period in ["daily", "weekly", "monthly"] {
             notNegative("spec.retention." + period, spec["retention"][period])
         }
+        // What is no quantity is reported like one that is too small.
+        if let size = spec["retention"]["maxLocalArchiveSize"],
+            (try? Quantity(size))?.roundedUp ?? 0 < 1 << 20
+        {
+            invalid(
+                "spec.retention.maxLocalArchiveSize", size,
+                "must be a quantity such as 500Mi or 2Gi, and at least 1Mi")
+        }
         form("spec.secretName", spec["secretName"], .dns1123Subdomain)
     }
 
@@ -147,6 +155,10 @@ extension ObjectSchema {
             Field(3, "daily", .int32, "Also keeps the last snapshot of this many days."),
             Field(4, "weekly", .int32, "Also keeps the last snapshot of this many weeks."),
             Field(5, "monthly", .int32, "Also keeps the last snapshot of this many months."),
+            Field(
+                6, "maxLocalArchiveSize", .text,
+                "Disk space for the segments of continuous backup in a directory, as in 1Gi; no limit if unset."
+            ),
         ])
 
     private static let backupDrill: ObjectSchema = ObjectSchema(

@@ -13,6 +13,8 @@ package struct BackupSettings: Sendable, Equatable {
     package var monthly: Int = 0
     package var isContinuous: Bool = false
     package var segmentNanoseconds: Int64 = 1_000_000_000
+    /// The disk space of the segments in a directory; nil for no limit.
+    package var archiveBytesMax: Int?
     package var compresses: Bool = true
     package var keyFile: String = ""
 

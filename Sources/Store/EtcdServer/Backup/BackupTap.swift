@@ -22,7 +22,7 @@ struct RevisionTimes {
     private var samples: [Sample] = []
 
     mutating func note(_ revision: Revision) {
-        guard revision != samples.last?.revision else { return }
+        guard revision > samples.last?.revision ?? .zero else { return }
         note(revision, milliseconds: HostClock.unixMilliseconds)
     }
 
@@ -76,7 +76,9 @@ final class ChangeFeed: WatchSink {
         switch delivery.body {
         case .created, .progress: break
         case .events(let events, _):
-            guard !events.isEmpty else { return }
+            guard let last = events.last else { return }
+            // The member's loop dates revisions only if a flag has asked for continuous backup, not if the policy has.
+            node.backupTap.times.note(last.keyValue.modRevision)
             let hadRoom: Bool = bytes < Self.bytesMax
             batches.append(events)
             for event in events {
