@@ -53,13 +53,16 @@ extension ModelRollout {
         pods(of: revision).filter { !$0.isTerminating }.map { Self.crash(of: $0, since: start) }
     }
 
+    /// A container that its node has lost, as in a restore, says nothing about its model.
+    private static func isLost(_ ended: JSON) -> Bool { ended["reason"] == "ContainerStatusUnknown" }
+
     private static func crash(of pod: Pod, since start: WallTime) -> Trouble? {
         for status in pod.json.value(at: "status.containerStatuses").arrayValue ?? [] {
             let last: JSON? = status["lastState"]["terminated"]
             // Times are whole seconds, and the first restart is immediate.
             let isRecent: Bool =
                 status["state"]["running"] == nil || WallTime(last["finishedAt"]) ?? start >= start
-            guard let ended = status["state"]["terminated"] ?? (isRecent ? last : nil) else {
+            guard let ended = status["state"]["terminated"] ?? (isRecent ? last : nil), !isLost(ended) else {
                 continue
             }
             var trouble: Trouble = Self.trouble(of: status["name"].stringValue ?? "", ended)
@@ -96,7 +99,7 @@ extension ModelRollout {
         }
         for status in pod.json.value(at: "status.containerStatuses").arrayValue ?? [] {
             let name = status["name"].stringValue ?? ""
-            if let ended = status["state"]["terminated"] ?? status["lastState"]["terminated"] {
+            if let ended = status["state"]["terminated"] ?? status["lastState"]["terminated"], !isLost(ended) {
                 return trouble(of: name, ended)
             }
             let waiting = status["state"]["waiting"]
