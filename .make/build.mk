@@ -66,8 +66,6 @@ clean: ## Removes everything that was built
 ifeq ($(IS_BUILT),)
 # The package manager knows best whether anything must be built again.
 .PHONY: $(SIMULATE)
-# Its layouts come from modules that it does not import, whose changes go unnoticed: built anew.
 $(SIMULATE):
-	rm -f .build-simulate/release/simulate.build/*.o
 	$(BUILD) $(SIMULATION) --product simulate
 endif

@@ -18,11 +18,11 @@ let importRules: [Rule] = [
         return ["pure", "vocabulary"].contains(imported.kind)
     },
     importRule(
-        "a module declares what it imports",
+        "a module depends on what it imports",
         good: [("Raft", "import Primitives"), ("Storage", "import Glibc")],
         bad: [("Storage", "import NIOCore"), ("Storage", "import Raft")]
-    ) { module, name, _ in
-        module.dependencies.contains(name) || toolchainModules.contains(name)
+    ) { module, name, manifest in
+        manifest.reachable(from: module).contains(name) || toolchainModules.contains(name)
             // For its experimental executors, which nothing that ships may use.
             || (name == "_Concurrency" && module.name == "ClusterSimulator")
             || (module.isTest && ["TestSupport", "TestThreads", "Testing"].contains(name))

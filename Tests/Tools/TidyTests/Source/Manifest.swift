@@ -30,5 +30,15 @@ struct Manifest: Sendable {
         }
     }
 
+    /// A module's dependencies, and theirs.
+    func reachable(from module: Module) -> Set<String> {
+        var found: Set<String> = []
+        var pending = Array(module.dependencies)
+        while let name = pending.popLast() {
+            if found.insert(name).inserted { pending += modules[name]?.dependencies ?? [] }
+        }
+        return found
+    }
+
     func module(of file: SourceFile) -> Module? { file.module.flatMap { modules[$0] } }
 }
