@@ -87,7 +87,7 @@ let optimisedForCluster: Set<String> =
         "BackupService", "Certificates", "ChildProcesses", "ClusterHost", "ClusterRecords",
         "ClusterSimulator", "Controllers", "Encryption", "EtcdAPI", "EtcdClient", "EtcdServer",
         "FlowControl", "HTTPClient", "HostSystem", "Joining", "Leasing", "Manifests", "NodeAgent",
-        "NodeCache", "NodeMetrics", "Objects", "Patching", "Planning", "PodModel", "Quarantine",
+        "NodeCache", "NodeMetrics", "Objects", "Patching", "Planning", "PodModel",
         "Reconciliation", "ServiceModel", "VolumeData",
     ]
 
@@ -127,20 +127,12 @@ let base: [Module] = [
     module(.base, "Environment", .vocabulary, "Primitives"),
     module(.base, "Wire", .vocabulary, "Primitives"),
     module(.base, "JSONModel", .vocabulary, "Primitives"),
-    module(.base, "HostSystem", .library, "CProcess Environment", release: "-Osize"),
+    module(.base, "HostSystem", .library, "CJournal CProcess Environment JSONModel Logging", release: "-Osize"),
     module(.base, "Certificates", .library, "CTLS Primitives"),
-    module(.base, "TimeZones", .pure, "Primitives", release: "-Osize"),
-    module(.base, "ZoneDatabase", .library, "TimeZones", release: "-Osize"),
-    module(.base, "Console", .library),
-    module(.base, "PlantedBugs", .library),
-    module(.base, "Retries", .pure),
     module(.base, "Spelling", .pure, release: "-Osize"),
-    module(.base, "Supervision", .library, "HostSystem Logging Retries", release: "-Osize"),
-    module(.base, "Quarantine", .library, "CJournal JSONModel", release: "-Osize"),
     module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
-    module(.base, "PrometheusText", .pure, release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
-    module(.base, "ObjectStorage", .library, "HTTPClient HostSystem JSONModel Retries"),
+    module(.base, "ObjectStorage", .library, "HTTPClient HostSystem"),
     module(
         .base, "Transport", .library, "CNGHTTP2 CTLS CZLIB NIOCore NIOHTTP1 NIOPosix NIOTLS Wire",
         release: "-enforce-exclusivity=unchecked"),
@@ -149,14 +141,12 @@ let base: [Module] = [
     module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
     module(.base, "JSONModelTests", .tests, "JSONModel"),
     module(.base, "HostSystemTests", .liveTests, "HostSystem"),
-    module(.base, "RetriesTests", .tests, "Retries"),
     module(.base, "PrimitivesTests", .tests, "Primitives"),
     module(.base, "TransportTests", .liveTests, "Certificates NIOEmbedded Transport"),
     module(.base, "HTTPClientTests", .liveTests, "HTTPClient", exclude: ["Support/server.py"]),
     module(.base, "MockS3", .testSupport, "ObjectStorage", exclude: ["s3.py"]),
     module(.base, "ObjectStorageTests", .liveTests, "MockS3"),
     module(.base, "CertificatesTests", .liveTests, "Certificates"),
-    module(.base, "ConsoleTests", .liveTests, "Console"),
     module(.base, "WireTests", .tests, "Wire"),
     module(.base, "TestSupport", .testSupport),
     module(.base, "EndToEndSupport", .testSupport, "TestSupport"),
@@ -177,9 +167,9 @@ let store: [Module] = [
     module(
         .store, "ReplicatedStore", .library, "HostSystem Leasing MVCC Storage Watching WriteAheadLog",
         release: "-enforce-exclusivity=unchecked"),
-    module(.store, "EtcdClient", .library, "EtcdAPI Retries Transport"),
+    module(.store, "EtcdClient", .library, "EtcdAPI Transport"),
     module(
-        .store, "EtcdServer", .library, "CCredentials CMalloc CYAML Certificates Console EtcdAPI EtcdGateway Logging PrometheusText ReplicatedStore Retries Transport",
+        .store, "EtcdServer", .library, "CCredentials CMalloc CYAML Certificates EtcdAPI EtcdGateway ReplicatedStore Transport",
         release: "-enforce-exclusivity=unchecked"),
     module(.store, "RaftTests", .tests, "Raft", exclude: ["Scripts"]),
     module(.store, "StoreModelTests", .tests, "StoreModel"),
@@ -226,19 +216,16 @@ let api: [Module] = [
     module(.api, "Kinds", .pure, "Objects", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "ResourceModel Wire"),
     module(.api, "APIClient", .library, "Kinds"),
-    module(
-        .api, "ClusterConnection", .library, "APIClient Console HTTPClient HostSystem Manifests Retries",
-        release: "-Osize"),
+    module(.api, "ClusterConnection", .library, "APIClient HTTPClient HostSystem Manifests", release: "-Osize"),
     module(.api, "ClusterConnectionTests", .liveTests, "ClusterConnection"),
     module(.api, "Manifests", .library, "CYAML ResourceModel"),
     module(
-        .api, "APIServer", .library, "AdmissionControl Certificates Console CustomResources FlowControl HostSystem Joining Lifecycle Logging Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport ZoneDatabase"),
+        .api, "APIServer", .library, "AdmissionControl Certificates CustomResources FlowControl Joining Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport"),
     module(.api, "Encryption", .library, "ClusterRecords Manifests StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption"),
-    module(.api, "Joining", .library, "APIClient HTTPClient PlantedBugs Retries VolumeProtocol"),
-    module(.api, "Lifecycle", .pure, "ClusterRecords", release: "-Osize"),
+    module(.api, "Joining", .library, "APIClient HTTPClient HostSystem VolumeProtocol"),
     module(.api, "ClusterRecords", .pure, "ResourceModel", release: "-Osize"),
-    module(.api, "LifecycleTests", .tests, "Lifecycle"),
+    module(.api, "LifecycleTests", .tests, "ClusterRecords"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
     module(.api, "AdmissionTests", .tests, "Admission"),
     module(.api, "AuthorizationTests", .tests, "Authorization ModelKinds"),
@@ -256,9 +243,7 @@ let api: [Module] = [
 ]
 
 let cluster: [Module] = [
-    module(
-        .cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix Quarantine Supervision",
-        release: "-Osize"),
+    module(.cluster, "ChildProcesses", .library, "APIClient HostSystem NIOCore NIOPosix", release: "-Osize"),
     module(
         .cluster, "ClusterHost", .library, "APIServer BackupService ChildProcesses Containerd ControllerHost Controllers EtcdClient ModelControllers ModelGateway NodeCache Restoring",
         release: "-Onone"),
@@ -267,16 +252,12 @@ let cluster: [Module] = [
 ]
 
 let controllers: [Module] = [
-    module(.controllers, "Planning", .pure, "Environment Kinds Retries TimeZones", release: "-Osize"),
-    module(
-        .controllers, "Reconciliation", .library, "APIClient Logging Planning PlantedBugs Quarantine",
-        release: "-Osize"),
+    module(.controllers, "Planning", .pure, "Environment Kinds", release: "-Osize"),
+    module(.controllers, "Reconciliation", .library, "APIClient HostSystem Planning", release: "-Osize"),
+    module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
+    module(.controllers, "ControllerHost", .library, "NIOCore NIOHTTP1 NIOPosix Reconciliation"),
     module(.controllers, "Diagnosis", .pure, "Planning Spelling", release: "-Osize"),
     module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests"),
-    module(
-        .controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel ZoneDatabase",
-        release: "-Osize"),
-    module(.controllers, "ControllerHost", .library, "HostSystem NIOCore NIOHTTP1 NIOPosix Reconciliation"),
     module(.controllers, "Operators", .library, "Reconciliation"),
     module(
         .controllers, "KeelsonOperator", .library, "ArgumentParser ClusterConnection ControllerHost HealthPages Operators",
@@ -284,7 +265,7 @@ let controllers: [Module] = [
     module(.controllers, "KeelsonOperatorWebhooks", .library, "Certificates KeelsonOperator Transport"),
     module(.controllers, "KeelsonOperatorTesting", .library, "CustomResources Operators Patching"),
     module(.controllers, "PlanningSupport", .testSupport, "Admission ModelKinds Planning"),
-    module(.controllers, "PlanningTests", .tests, "ModelPlanning PlanningSupport ZoneDatabase"),
+    module(.controllers, "PlanningTests", .tests, "HostSystem ModelPlanning PlanningSupport"),
     module(.controllers, "ReconciliationTests", .liveTests, "APITestSupport copier"),
     module(.controllers, "ControllersTests", .liveTests, "APIServer Controllers EtcdServer ModelKinds"),
     module(
@@ -293,12 +274,12 @@ let controllers: [Module] = [
 ]
 
 let node: [Module] = [
-    module(.node, "PodModel", .pure, "Kinds Retries", release: "-Osize"),
+    module(.node, "PodModel", .pure, "Kinds", release: "-Osize"),
     module(.node, "Runtimes", .library, "HTTPClient HostSystem PodModel Transport", release: "-Osize"),
-    module(.node, "Containerd", .library, "HostNetwork Runtimes Supervision", release: "-Osize"),
+    module(.node, "Containerd", .library, "HostNetwork Runtimes", release: "-Osize"),
     module(.node, "MachineChecks", .pure, "Objects ServiceRules", release: "-Osize"),
     module(.node, "MachineInspection", .library, "HostNetwork MachineChecks Runtimes", release: "-Osize"),
-    module(.node, "NodeMetrics", .pure, "PrometheusText ResourceModel", release: "-Osize"),
+    module(.node, "NodeMetrics", .pure, "ResourceModel", release: "-Osize"),
     module(.node, "NodeMetricsTests", .tests, "NodeMetrics"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks", exclude: ["Recorded"]),
     module(.node, "VolumeData", .library, "ClusterConnection Mounting VolumeProtocol", release: "-Osize"),
@@ -322,7 +303,7 @@ let node: [Module] = [
 
 let network: [Module] = [
     module(.network, "NameService", .pure, "ServiceModel", release: "-Osize"),
-    module(.network, "NameServer", .library, "Console NIOCore NIOPosix NameService"),
+    module(.network, "NameServer", .library, "HostSystem NIOCore NIOPosix NameService"),
     module(.network, "ServiceProxy", .library, "NIOCore NIOPosix ServiceModel"),
     module(.network, "ServiceRules", .pure, "ServiceModel", release: "-Osize"),
     module(.network, "HostNetwork", .library, "HostSystem ServiceRules", release: "-Osize"),
@@ -330,10 +311,10 @@ let network: [Module] = [
     module(.network, "ServiceRulesTests", .tests, "ServiceRules"),
     module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
     module(
-        .network, "Gateway", .library, "Console GatewayModel HostSystem ResourceModel Transport",
+        .network, "Gateway", .library, "GatewayModel HostSystem ResourceModel Transport",
         release: "-enforce-exclusivity=unchecked"),
     module(
-        .network, "NetworkAgent", .library, "Gateway HostNetwork NameServer Reconciliation ServiceProxy Supervision",
+        .network, "NetworkAgent", .library, "Gateway HostNetwork NameServer Reconciliation ServiceProxy",
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
     module(.network, "GatewayTests", .integrationTests, "Gateway", exclude: ["Support/gateway.py"], needs: "keelson"),
@@ -348,7 +329,7 @@ let backup: [Module] = [
     module(.backup, "Backups", .library, "BackupArchive Encryption Kinds ObjectCoding ServiceModel Transport"),
     module(.backup, "Recording", .library, "APIClient BackupService EtcdClient EtcdSnapshots"),
     module(.backup, "BackupPolicies", .library, "BackupArchive ClusterRecords EtcdServer Kinds"),
-    module(.backup, "BackupService", .library, "BackupPolicies Backups ObjectHistory PlantedBugs"),
+    module(.backup, "BackupService", .library, "BackupPolicies Backups ObjectHistory"),
     module(.backup, "VolumeBackups", .library, "APIClient BackupPolicies Backups VolumeProtocol", release: "-Osize"),
     module(.backup, "Restoring", .library, "EtcdSnapshots ObjectHistory VolumeBackups"),
     module(.backup, "VolumeBackupsTests", .tests, "VolumeBackups"),

@@ -1,7 +1,7 @@
 internal import Dispatch
 package import HTTPClient
 internal import HostSystem
-internal import Retries
+internal import Primitives
 internal import Synchronization
 
 /// A token or a client certificate that may be replaced. Without either, the kubeconfig's apply.

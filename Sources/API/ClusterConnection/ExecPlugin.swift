@@ -1,6 +1,6 @@
-internal import Console
 internal import FoundationEssentials
 internal import HTTPClient
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 

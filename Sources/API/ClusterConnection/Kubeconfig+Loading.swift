@@ -1,5 +1,5 @@
-internal import Console
 internal import FoundationEssentials
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 

@@ -1,9 +1,8 @@
 package import APIClient
 internal import HTTPClient
-internal import PlantedBugs
+internal import HostSystem
 internal import Primitives
 package import ResourceModel
-internal import Retries
 internal import Synchronization
 internal import VolumeProtocol
 

@@ -1,7 +1,7 @@
 package import BackupArchive
 package import EtcdServer
+internal import Primitives
 internal import ResourceModel
-internal import Retries
 
 /// When the next snapshot is due. Times are milliseconds since 1970.
 package struct BackupSchedule: Sendable {

@@ -1,8 +1,8 @@
 internal import BackupArchive
 internal import BackupPolicies
 internal import EtcdServer
+internal import HostSystem
 internal import Logging
-internal import PlantedBugs
 internal import Primitives
 internal import StoreModel
 internal import Synchronization

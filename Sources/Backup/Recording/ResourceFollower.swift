@@ -4,7 +4,6 @@ internal import Backups
 internal import Logging
 internal import Primitives
 internal import ResourceModel
-internal import Retries
 internal import Synchronization
 
 /// Keeps one resource of the mirror current, with one watch. Unlike an informer it holds no objects,

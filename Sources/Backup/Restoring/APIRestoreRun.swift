@@ -3,7 +3,6 @@ internal import Backups
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import Retries
 internal import StoreModel
 
 /// One pass of an `APIDestination`. Objects of one kind are sent concurrently.

@@ -2,7 +2,6 @@ internal import Glibc
 internal import HTTPClient
 internal import HostSystem
 package import Primitives
-internal import Retries
 
 /// A blocking S3 client for one thread at a time. It keeps its connection open, and retries
 /// transient failures with exponential back-off.

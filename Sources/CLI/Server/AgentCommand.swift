@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import ClusterHost
-internal import Console
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import StoreCommands
 

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import ClusterHost
-internal import Console
 internal import Containerd
 internal import EtcdClient
 internal import FoundationEssentials

@@ -1,6 +1,5 @@
 internal import APIServer
 internal import ClusterHost
-internal import Console
 internal import EtcdClient
 internal import FoundationEssentials
 internal import Glibc

@@ -1,8 +1,8 @@
 internal import APIServer
 internal import ArgumentParser
 internal import ClusterHost
-internal import Console
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import ServiceModel
 internal import StoreCommands

@@ -1,6 +1,5 @@
 package import ArgumentParser
 internal import ClusterHost
-internal import Console
 internal import Gateway
 internal import Glibc
 internal import HostSystem

@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import BackupService
 internal import ClusterHost
-internal import Console
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import Runtimes
 

@@ -1,6 +1,6 @@
 internal import CMalloc
-internal import Console
 internal import Glibc
+internal import HostSystem
 internal import StoreCommands
 internal import VolumeData
 internal import VolumeProtocol

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Console
+internal import HostSystem
 internal import NIOCore
 internal import NIOPosix
 internal import Wire

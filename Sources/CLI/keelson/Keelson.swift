@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import Commands
-internal import Console
 internal import EtcdServer
 internal import HostSystem
 internal import Server

@@ -1,9 +1,7 @@
 package import APIClient
 package import HostSystem
 package import Logging
-internal import Quarantine
 package import ResourceModel
-package import Supervision
 internal import Synchronization
 
 /// A component that runs in a child process, so that this one outlives its crash, hang or leak.

@@ -5,7 +5,6 @@ internal import HostSystem
 package import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import Quarantine
 internal import ResourceModel
 
 /// A child process of this binary. It has the link as its standard input,

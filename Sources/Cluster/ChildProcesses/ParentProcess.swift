@@ -1,7 +1,6 @@
 internal import CJournal
 internal import Glibc
 internal import HostSystem
-internal import Quarantine
 package import ResourceModel
 
 /// A child's side of `ChildProcess`.

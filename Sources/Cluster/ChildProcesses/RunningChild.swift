@@ -1,4 +1,4 @@
-internal import Quarantine
+internal import HostSystem
 
 /// One child process, from its start to its end.
 package protocol RunningChild: AnyObject, Sendable {

@@ -1,10 +1,10 @@
 package import APIClient
+internal import HostSystem
 internal import Kinds
 package import Logging
 package import Planning
 package import Reconciliation
 package import ResourceModel
-internal import ZoneDatabase
 
 /// The controllers of the control plane: everything that makes the actual state follow the
 /// desired one, save what runs on nodes. One process of all that run them is active at a time.

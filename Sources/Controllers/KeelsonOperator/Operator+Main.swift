@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import ClusterConnection
-internal import Console
 internal import Dispatch
 internal import Glibc
 internal import HealthPages
+internal import HostSystem
 internal import Logging
 internal import Manifests
 internal import NIOCore

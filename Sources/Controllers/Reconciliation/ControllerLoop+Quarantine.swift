@@ -1,5 +1,5 @@
+internal import HostSystem
 internal import Planning
-internal import Quarantine
 internal import ResourceModel
 
 /// Does the work for one object so that a trap, an endless loop or a leak in it is laid to that object.

@@ -1,8 +1,8 @@
 public import APIClient
 internal import Environment
+internal import HostSystem
 public import Logging
 public import Planning
-internal import Quarantine
 public import ResourceModel
 
 /// Runs planners: keeps the caches that they read, plans what may have something to do, performs

@@ -1,6 +1,6 @@
 package import Environment
+internal import HostSystem
 internal import Planning
-internal import PlantedBugs
 internal import Synchronization
 
 /// How the work on a key has ended.

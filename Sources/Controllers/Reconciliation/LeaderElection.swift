@@ -1,8 +1,8 @@
 public import APIClient
 internal import Environment
+internal import HostSystem
 public import Logging
 internal import Planning
-internal import PlantedBugs
 internal import ResourceModel
 
 /// Sees to it that one of several processes is active at a time, by a Lease object, as client-go

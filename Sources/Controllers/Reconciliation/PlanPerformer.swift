@@ -1,6 +1,6 @@
 package import APIClient
+internal import HostSystem
 package import Planning
-internal import PlantedBugs
 package import ResourceModel
 
 /// Does through the API what plans say.

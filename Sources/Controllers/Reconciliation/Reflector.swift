@@ -1,8 +1,8 @@
 package import APIClient
 internal import Environment
 package import Logging
+internal import Primitives
 package import ResourceModel
-internal import Retries
 
 /// Lists one kind, watches it, and resumes after a lost connection. The caches of planners and of
 /// operators are both fed by it.

@@ -1,8 +1,8 @@
-internal import Console
 internal import Dispatch
 internal import FoundationEssentials
 internal import GatewayModel
 internal import Glibc
+internal import HostSystem
 internal import NIOCore
 internal import NIOPosix
 internal import ResourceModel

@@ -1,6 +1,6 @@
-internal import Console
 internal import FoundationEssentials
 internal import Glibc
+internal import HostSystem
 internal import NIOCore
 internal import NIOPosix
 internal import NameService

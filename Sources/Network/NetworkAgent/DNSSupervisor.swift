@@ -6,7 +6,6 @@ internal import NameServer
 internal import Reconciliation
 internal import ServiceModel
 internal import ServiceRules
-internal import Supervision
 
 /// Keeps the pod network's DNS process running, and its configuration current.
 actor DNSSupervisor: SupervisedProcess {

@@ -3,7 +3,6 @@ internal import HostSystem
 internal import Logging
 internal import PodModel
 internal import Runtimes
-internal import Supervision
 
 /// SAFETY: the kernel fills a local.
 extension CRIRuntime {

@@ -2,9 +2,9 @@ internal import Environment
 internal import HostSystem
 internal import Logging
 internal import Planning
+internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
-internal import Retries
 
 /// The task of one volume.
 extension MountManager {

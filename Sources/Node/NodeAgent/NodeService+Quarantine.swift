@@ -1,7 +1,7 @@
 internal import APIClient
+internal import HostSystem
 internal import Mounting
 internal import Planning
-internal import Quarantine
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes

@@ -1,14 +1,13 @@
 package import APIClient
+internal import HostSystem
 package import Logging
 internal import Mounting
 package import NetworkAgent
 internal import NodeMetrics
 internal import Objects
 internal import Planning
-internal import PlantedBugs
 package import PodModel
 internal import Primitives
-internal import Quarantine
 package import Reconciliation
 internal import ResourceModel
 package import Runtimes

@@ -6,7 +6,6 @@ internal import Mounting
 internal import NetworkAgent
 internal import Planning
 internal import PodModel
-internal import Quarantine
 internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes

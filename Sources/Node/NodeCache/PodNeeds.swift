@@ -1,5 +1,5 @@
 internal import Authorization
-internal import PlantedBugs
+internal import HostSystem
 internal import ResourceModel
 
 /// What the cache has to know about a pod.

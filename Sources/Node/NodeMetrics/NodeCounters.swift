@@ -1,4 +1,4 @@
-internal import PrometheusText
+internal import Primitives
 
 /// What a node agent has done since it started, under the kubelet's names. No label has text of a
 /// client, and the probes of a pod leave with it, so the number of series is bounded.

@@ -1,4 +1,4 @@
-internal import PrometheusText
+internal import Primitives
 
 /// `/metrics/cadvisor`: a series for the machine, for each pod and for each container.
 extension NodeSample {

@@ -1,4 +1,4 @@
-internal import PrometheusText
+internal import Primitives
 package import ResourceModel
 
 extension NodeSample {

@@ -1,4 +1,4 @@
-internal import Retries
+internal import Primitives
 
 /// How long a container that keeps ending waits for its next start: nothing at first, then the
 /// base, doubled from start to start up to a bound; from the beginning again once it has run long

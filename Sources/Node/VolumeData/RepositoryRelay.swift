@@ -1,7 +1,6 @@
 internal import APIClient
 internal import Primitives
 internal import ResourceModel
-internal import Retries
 internal import VolumeProtocol
 
 /// restic's REST back end for one run, on top of the node's connection to its servers. The node

@@ -4,9 +4,9 @@ package import Logging
 package import Mounting
 internal import Planning
 package import PodModel
+internal import Primitives
 package import Reconciliation
 package import ResourceModel
-internal import Retries
 package import Runtimes
 internal import VolumeProtocol
 

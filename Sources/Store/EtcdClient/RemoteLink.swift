@@ -1,7 +1,6 @@
 internal import EtcdAPI
 internal import NIOCore
 internal import Primitives
-internal import Retries
 internal import StoreModel
 internal import Transport
 internal import Wire

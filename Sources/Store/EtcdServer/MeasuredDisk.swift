@@ -1,7 +1,6 @@
 internal import Environment
 internal import HostSystem
 internal import Primitives
-internal import PrometheusText
 internal import Synchronization
 
 /// How long syncs of log files took; written where the syncs happen, read for the metrics.

@@ -1,6 +1,5 @@
 internal import Environment
 internal import Primitives
-internal import PrometheusText
 internal import Raft
 
 /// What the server counts. Belongs to the event loop.

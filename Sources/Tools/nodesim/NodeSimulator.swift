@@ -1,10 +1,10 @@
 import APIClient
 import ArgumentParser
 import Certificates
-import Console
 import ControllerHost
 import Dispatch
 import FoundationEssentials
+import HostSystem
 import Joining
 import Logging
 import NodeCache

@@ -1,5 +1,4 @@
 import ClusterRecords
-import Lifecycle
 import Testing
 
 @Suite struct DecisionTests {

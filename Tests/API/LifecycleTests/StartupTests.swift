@@ -1,4 +1,4 @@
-import Lifecycle
+import ClusterRecords
 import Testing
 
 @Suite struct StartupTests {

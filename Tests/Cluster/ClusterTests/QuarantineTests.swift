@@ -1,4 +1,4 @@
-import Quarantine
+import HostSystem
 import ResourceModel
 import Testing
 

@@ -1,6 +1,5 @@
 import HostSystem
 import Logging
-import Supervision
 import Testing
 
 @Suite struct SupervisorTests {

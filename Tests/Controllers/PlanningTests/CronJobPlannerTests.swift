@@ -1,8 +1,8 @@
+import HostSystem
 import Planning
 import Primitives
 import ResourceModel
 import Testing
-import ZoneDatabase
 
 @testable import PlanningSupport
 

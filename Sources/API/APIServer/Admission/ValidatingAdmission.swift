@@ -1,9 +1,9 @@
 internal import AdmissionControl
 internal import FlowControl
+internal import HostSystem
 internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
-internal import ZoneDatabase
 
 /// The stage that may refuse a valid object. Quotas follow, in the transaction that stores it.
 struct ValidatingAdmission: Sendable {

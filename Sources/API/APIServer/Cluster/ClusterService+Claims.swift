@@ -1,5 +1,5 @@
 internal import ClusterRecords
-internal import PlantedBugs
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization

@@ -1,9 +1,8 @@
 internal import Certificates
 internal import ClusterRecords
+internal import HostSystem
 internal import Joining
-internal import Lifecycle
 internal import Logging
-internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 

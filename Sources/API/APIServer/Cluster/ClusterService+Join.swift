@@ -1,10 +1,9 @@
 internal import Authorization
 internal import Certificates
 internal import ClusterRecords
+internal import HostSystem
 internal import Joining
-internal import Lifecycle
 internal import Logging
-internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel

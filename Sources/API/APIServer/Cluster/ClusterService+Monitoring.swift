@@ -1,6 +1,6 @@
 internal import APIClient
 internal import Certificates
-internal import Console
+internal import HostSystem
 internal import Logging
 internal import Primitives
 internal import ResourceModel

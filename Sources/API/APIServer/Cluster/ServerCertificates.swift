@@ -1,6 +1,6 @@
 internal import Certificates
+internal import HostSystem
 internal import Logging
-internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel

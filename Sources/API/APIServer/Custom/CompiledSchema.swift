@@ -1,9 +1,9 @@
 internal import CEL
 internal import CustomResources
+internal import HostSystem
+internal import Primitives
 internal import ResourceModel
 internal import Synchronization
-internal import TimeZones
-internal import ZoneDatabase
 
 /// The schema of a custom resource. Its rules are compiled at the first write, so that a server
 /// with many CRDs starts no slower.

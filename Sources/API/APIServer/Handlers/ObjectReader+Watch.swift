@@ -1,5 +1,5 @@
+internal import HostSystem
 internal import NIOCore
-internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel

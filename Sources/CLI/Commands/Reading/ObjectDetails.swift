@@ -1,6 +1,6 @@
 internal import ClusterAccess
-internal import Console
 internal import Describing
+internal import HostSystem
 internal import ResourceModel
 
 /// Gathers what a description needs.

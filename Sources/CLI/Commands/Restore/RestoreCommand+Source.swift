@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Backups
 internal import ClusterAccess
-internal import Console
+internal import HostSystem
 internal import ModelKinds
 internal import ObjectHistory
 internal import Primitives

@@ -1,4 +1,3 @@
-internal import Console
 internal import Dispatch
 internal import FoundationEssentials
 internal import Glibc

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import Console
+internal import HostSystem
 internal import ResourceModel
 
 /// `keelson describe`.

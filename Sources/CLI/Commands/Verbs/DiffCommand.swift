@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import Console
 internal import FoundationEssentials
 internal import HostSystem
 internal import Manifests

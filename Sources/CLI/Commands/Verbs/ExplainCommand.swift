@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
-internal import Console
 internal import Describing
+internal import HostSystem
 internal import ResourceModel
 
 /// `keelson explain`.

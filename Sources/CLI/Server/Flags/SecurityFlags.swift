@@ -1,7 +1,6 @@
 internal import APIServer
 internal import Authorization
 internal import ClusterHost
-internal import Console
 internal import Encryption
 internal import Glibc
 internal import HostSystem

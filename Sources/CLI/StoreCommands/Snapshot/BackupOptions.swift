@@ -1,7 +1,6 @@
 package import ArgumentParser
 internal import BackupArchive
 internal import Backups
-internal import Console
 package import Encryption
 internal import Environment
 internal import HostSystem

@@ -1,4 +1,4 @@
-internal import Console
+internal import HostSystem
 internal import Synchronization
 
 /// A progress bar on a terminal; nothing elsewhere.

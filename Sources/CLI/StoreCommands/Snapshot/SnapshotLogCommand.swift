@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import Backups
-internal import Console
+internal import HostSystem
 internal import Kinds
 internal import ModelKinds
 internal import Primitives

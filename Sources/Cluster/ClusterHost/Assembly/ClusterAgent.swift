@@ -1,6 +1,5 @@
 internal import APIServer
 internal import Certificates
-internal import Console
 internal import HostSystem
 package import Logging
 internal import ResourceModel

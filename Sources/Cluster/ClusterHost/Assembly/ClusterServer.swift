@@ -3,10 +3,10 @@ internal import BackupArchive
 internal import BackupPolicies
 internal import BackupService
 internal import Certificates
+internal import ClusterRecords
 internal import Encryption
 internal import EtcdClient
 internal import EtcdServer
-internal import Lifecycle
 package import Logging
 internal import Runtimes
 internal import StoreModel

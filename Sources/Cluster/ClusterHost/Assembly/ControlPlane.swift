@@ -6,7 +6,6 @@ internal import HostSystem
 internal import Logging
 internal import ResourceModel
 internal import ServiceModel
-internal import Supervision
 internal import Synchronization
 
 /// Runs a machine's controllers and its node agent, each in a supervised child process.

@@ -1,5 +1,5 @@
 internal import ChildProcesses
-internal import Console
+internal import HostSystem
 internal import Logging
 internal import Runtimes
 internal import Synchronization

@@ -2,13 +2,12 @@ internal import APIClient
 internal import APIServer
 package import ChildProcesses
 internal import FoundationEssentials
+internal import HostSystem
 package import Logging
 internal import NetworkAgent
-internal import Quarantine
 internal import ResourceModel
 internal import Runtimes
 internal import ServiceModel
-internal import Supervision
 internal import Synchronization
 
 /// What runs in a child process of a server or an agent. The raw value is the hidden first argument

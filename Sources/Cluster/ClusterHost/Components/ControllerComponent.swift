@@ -1,13 +1,13 @@
 internal import APIClient
 internal import ControllerHost
 internal import Controllers
+internal import HostSystem
 internal import Logging
 internal import ModelControllers
 internal import ModelGateway
 internal import ModelKinds
 internal import ModelPlanning
 internal import NetworkAgent
-internal import Quarantine
 internal import Reconciliation
 internal import ResourceModel
 internal import Synchronization

@@ -2,7 +2,6 @@ internal import Certificates
 internal import EtcdServer
 internal import HostSystem
 internal import Logging
-internal import PlantedBugs
 internal import ResourceModel
 internal import ServiceModel
 

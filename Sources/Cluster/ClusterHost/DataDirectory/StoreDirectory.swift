@@ -1,6 +1,6 @@
 internal import Certificates
+internal import ClusterRecords
 internal import EtcdServer
-internal import Lifecycle
 internal import Logging
 internal import ResourceModel
 internal import Storage

@@ -1,5 +1,4 @@
 internal import APIServer
-internal import Console
 internal import Glibc
 internal import HostSystem
 internal import Logging

@@ -1,6 +1,6 @@
-internal import Console
 package import EtcdServer
 internal import Glibc
+internal import HostSystem
 package import Logging
 
 /// The destinations of `--log-outputs`. Files are appended to, so they can be truncated in place.

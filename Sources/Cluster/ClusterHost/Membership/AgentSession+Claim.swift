@@ -1,7 +1,6 @@
 internal import ClusterRecords
-internal import Console
+internal import HostSystem
 internal import Joining
-internal import Lifecycle
 internal import Logging
 internal import ResourceModel
 

@@ -1,13 +1,10 @@
 internal import APIServer
 internal import Certificates
 internal import ClusterRecords
-internal import Console
 internal import FoundationEssentials
 internal import HostSystem
 internal import Joining
-internal import Lifecycle
 internal import Logging
-internal import PlantedBugs
 internal import ResourceModel
 internal import ServiceModel
 

@@ -1,8 +1,8 @@
 internal import BackupArchive
+internal import ClusterRecords
 internal import EtcdServer
 internal import HostNetwork
 internal import Joining
-internal import Lifecycle
 internal import Logging
 internal import ResourceModel
 internal import ServiceModel

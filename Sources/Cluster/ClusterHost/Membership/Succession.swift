@@ -4,9 +4,7 @@ internal import EtcdServer
 internal import HTTPClient
 internal import HostSystem
 internal import Joining
-internal import Lifecycle
 internal import Logging
-internal import PlantedBugs
 internal import ResourceModel
 internal import StoreModel
 

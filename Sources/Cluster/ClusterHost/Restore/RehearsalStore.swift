@@ -3,7 +3,6 @@ internal import Backups
 internal import ClusterRecords
 internal import HostSystem
 internal import ModelKinds
-internal import PlantedBugs
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel

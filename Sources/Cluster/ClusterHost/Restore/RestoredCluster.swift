@@ -2,11 +2,10 @@ internal import APIClient
 internal import APIServer
 internal import BackupPolicies
 internal import ClusterRecords
-internal import Console
 internal import EtcdServer
 internal import FoundationEssentials
 internal import HostNetwork
-internal import PlantedBugs
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel

@@ -1,5 +1,5 @@
 package import Environment
-package import Retries
+package import Primitives
 
 /// Which keys are to be worked on next, with client-go's guarantees: a key that is added several
 /// times is handed out once; no key is handed out again before it is done; a key that is added

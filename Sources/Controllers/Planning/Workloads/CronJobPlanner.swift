@@ -1,5 +1,5 @@
+package import Primitives
 package import ResourceModel
-package import TimeZones
 
 /// Starts jobs at the times of a schedule.
 package struct CronJobPlanner: Planner {

@@ -1,5 +1,5 @@
+internal import Primitives
 package import ResourceModel
-internal import Retries
 
 /// Runs pods until enough of them have succeeded, or too many have failed.
 package struct JobPlanner: Planner {

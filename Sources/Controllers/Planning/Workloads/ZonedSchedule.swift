@@ -1,5 +1,5 @@
+import Primitives
 import ResourceModel
-import TimeZones
 
 /// A cron schedule in local time. As in Kubernetes, a time that a clock change skips has no run,
 /// and one that it repeats has two.

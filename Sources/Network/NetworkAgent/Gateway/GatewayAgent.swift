@@ -9,7 +9,6 @@ package import Reconciliation
 internal import ResourceModel
 internal import ServiceModel
 internal import ServiceRules
-internal import Supervision
 internal import Synchronization
 
 /// The node's side of its gateway: keeps the process running while there is something to serve,

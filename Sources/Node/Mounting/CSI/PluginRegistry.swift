@@ -3,9 +3,9 @@ internal import Glibc
 internal import HostSystem
 internal import Logging
 internal import Planning
+internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
-internal import Retries
 internal import Runtimes
 
 /// Finds the CSI drivers that announce themselves with a socket in `plugins_registry`, and lists

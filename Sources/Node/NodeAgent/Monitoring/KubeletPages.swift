@@ -4,7 +4,6 @@ internal import NodeMetrics
 internal import Objects
 internal import PodModel
 internal import Primitives
-internal import PrometheusText
 package import ResourceModel
 internal import Runtimes
 

@@ -1,5 +1,5 @@
+internal import Primitives
 internal import ResourceModel
-internal import Retries
 
 /// What is known of a container beyond what the runtime has.
 struct ContainerLife: Sendable {

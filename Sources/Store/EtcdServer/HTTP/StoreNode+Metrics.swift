@@ -1,6 +1,5 @@
-internal import Console
+internal import HostSystem
 internal import Primitives
-internal import PrometheusText
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport

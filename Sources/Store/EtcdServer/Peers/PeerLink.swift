@@ -2,9 +2,7 @@ internal import Environment
 internal import Logging
 internal import NIOCore
 internal import Primitives
-internal import PrometheusText
 internal import ReplicatedStore
-internal import Retries
 internal import Transport
 
 /// The outgoing connection to one other member: connects, introduces itself, sends, and connects

@@ -5,7 +5,6 @@ internal import HostSystem
 internal import Logging
 internal import NIOCore
 internal import Primitives
-internal import PrometheusText
 internal import ReplicatedStore
 internal import Synchronization
 internal import Transport

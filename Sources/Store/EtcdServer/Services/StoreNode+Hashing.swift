@@ -3,7 +3,6 @@ internal import EtcdAPI
 internal import HostSystem
 internal import NIOCore
 internal import Primitives
-internal import PrometheusText
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport

@@ -2,7 +2,6 @@ internal import Environment
 internal import EtcdAPI
 internal import HostSystem
 internal import Primitives
-internal import PrometheusText
 internal import ReplicatedStore
 internal import StoreModel
 internal import Transport

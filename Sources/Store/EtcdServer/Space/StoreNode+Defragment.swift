@@ -3,7 +3,7 @@ internal import Environment
 internal import HostSystem
 internal import Logging
 internal import NIOCore
-internal import PrometheusText
+internal import Primitives
 internal import ReplicatedStore
 
 extension StoreNode {

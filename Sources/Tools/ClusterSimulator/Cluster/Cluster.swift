@@ -1,6 +1,6 @@
 internal import ClusterHost
 internal import Logging
-internal import Retries
+internal import Primitives
 internal import Server
 
 /// The machines, with the service manager that runs `keelson server` or `keelson agent` on each.

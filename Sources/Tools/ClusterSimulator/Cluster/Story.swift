@@ -1,6 +1,6 @@
 internal import ClusterHost
-internal import Console
 internal import Glibc
+internal import HostSystem
 internal import Logging
 internal import Primitives
 

@@ -6,7 +6,6 @@ internal import HostSystem
 internal import Logging
 internal import NodeAgent
 internal import Server
-internal import Supervision
 
 /// The environment of one simulated process.
 final class SimulatedHost: HostEnvironment {

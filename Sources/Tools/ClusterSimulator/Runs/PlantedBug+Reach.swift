@@ -1,4 +1,4 @@
-internal import PlantedBugs
+internal import HostSystem
 
 extension PlantedBug {
     /// False if the run lacks what this bug needs, which saves the search that seed.

@@ -1,6 +1,5 @@
 internal import ArgumentParser
-internal import Console
-internal import PlantedBugs
+internal import HostSystem
 
 @main
 struct SimulateCluster: ParsableCommand {

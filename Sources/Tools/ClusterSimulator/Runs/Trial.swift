@@ -1,7 +1,6 @@
 internal import CVirtualHost
 internal import FoundationEssentials
 internal import HostSystem
-internal import PlantedBugs
 internal import Runtimes
 
 /// One run. It needs a process of its own, whose clocks and executor it replaces.

@@ -1,5 +1,5 @@
-import Console
 import Dispatch
+import HostSystem
 import Synchronization
 import TestThreads
 import Testing

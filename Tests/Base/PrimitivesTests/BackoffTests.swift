@@ -1,4 +1,4 @@
-import Retries
+import Primitives
 import Testing
 
 @Suite struct BackoffTests {

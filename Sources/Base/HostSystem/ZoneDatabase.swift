@@ -1,6 +1,6 @@
 internal import FoundationEssentials
+package import Primitives
 internal import Synchronization
-package import TimeZones
 
 /// The machine's tzdata.
 package enum ZoneDatabase {

@@ -1,4 +1,3 @@
-package import ClusterRecords
 internal import ResourceModel
 
 /// What a server makes of a join token.

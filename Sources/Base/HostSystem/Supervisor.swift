@@ -1,6 +1,5 @@
-package import HostSystem
 package import Logging
-internal import Retries
+internal import Primitives
 internal import Synchronization
 
 /// A process that a `Supervisor` keeps running.

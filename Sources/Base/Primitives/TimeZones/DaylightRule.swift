@@ -1,5 +1,3 @@
-internal import Primitives
-
 /// The POSIX `TZ` text that ends a TZif file, as in `CET-1CEST,M3.5.0,M10.5.0/3`.
 struct DaylightRule: Sendable {
     /// The `week`th `weekday` of a month (5 is the last), at a local time.
