@@ -1,4 +1,5 @@
 internal import CEL
+internal import Primitives
 internal import ResourceModel
 
 /// How rules see the values of a schema.
@@ -85,10 +86,9 @@ extension SchemaNode {
     /// OpenAPI's `duration` is Go's, or numbers with spelled-out units such as `2 days`.
     private static func duration(_ text: String) -> Value? {
         if let value = Value(duration: text) { return value }
-        let units: [(prefixes: [String], nanoseconds: Int64)] = [
-            (["ns", "nano"], 1), (["us", "\u{B5}s", "micro"], 1_000), (["ms", "milli"], 1_000_000),
-            (["s"], 1_000_000_000), (["m"], 60_000_000_000), (["h"], 3_600_000_000_000),
-            (["d"], 86_400_000_000_000), (["w"], 604_800_000_000_000),
+        let spellings: KeyValuePairs<String, String> = [
+            "ns": "ns", "nano": "ns", "us": "us", "\u{B5}s": "us", "micro": "us", "ms": "ms",
+            "milli": "ms", "s": "s", "m": "m", "h": "h", "d": "d", "w": "w",
         ]
         var rest: Substring = text.lowercased()[...]
         var total: Int128 = 0
@@ -96,9 +96,10 @@ extension SchemaNode {
             let digits: Substring = rest[start...].prefix(while: \.isNumber)
             rest = rest[digits.endIndex...].drop(while: \.isWhitespace)
             guard let count = Int64(digits),
-                let unit = units.first(where: { $0.prefixes.contains { rest.hasPrefix($0) } })
+                let symbol = spellings.first(where: { rest.hasPrefix($0.key) })?.value,
+                let unit = DurationText.units[symbol]
             else { return nil }
-            total += Int128(count) * Int128(unit.nanoseconds)
+            total += Int128(count) * unit
             guard total <= Int64.max else { return nil }
         }
         return .duration(nanoseconds: Int64(total))

@@ -160,18 +160,7 @@ extension CronSchedule {
 
     /// The length of `1h30m` or the like, in whole hours, minutes and seconds; nil if it is none.
     private static func seconds(_ text: Substring) -> Int64? {
-        let units: [Character: Int64] = ["h": 3600, "m": 60, "s": 1]
-        var sum: Int64 = 0
-        var rest = text
-        while !rest.isEmpty {
-            let digits = rest.prefix { $0.isASCII && $0.isNumber }
-            rest = rest.dropFirst(digits.count)
-            // Sums of such numbers do not overflow.
-            guard let number = Int64(digits), number < 1_000_000_000,
-                let unit = rest.popFirst().flatMap({ units[$0] })
-            else { return nil }
-            sum += number * unit
-        }
+        let sum: Int64 = (DurationText.wholeMilliseconds(String(text), units: ["h", "m", "s"]) ?? 0) / 1_000
         return sum > 0 ? sum : nil
     }
 }

@@ -2,6 +2,7 @@ package import BackupArchive
 internal import BackupPolicies
 internal import Dispatch
 internal import Glibc
+internal import HostSystem
 package import Logging
 package import ObjectHistory
 package import Primitives
@@ -172,9 +173,7 @@ package final class BackupHistory: HistoryArchive {
     private func perform<Value: Sendable>(
         on queue: DispatchQueue, _ work: @escaping @Sendable () throws -> Value
     ) async -> Result<Value, APIFailure> {
-        let result: Result<Value, any Error> = await withCheckedContinuation { continuation in
-            queue.async { continuation.resume(returning: Result(catching: work)) }
-        }
+        let result: Result<Value, any Error> = await runBlocking(on: queue) { Result(catching: work) }
         return result.mapError { error in
             if let failure = error as? APIFailure { return failure }
             log.warning("failed to read history from the backup", metadata: ["reason": "\(error)"])

@@ -1,6 +1,5 @@
 internal import BackupArchive
 package import BackupPolicies
-internal import Dispatch
 package import EtcdServer
 internal import HostSystem
 package import Logging
@@ -140,7 +139,7 @@ package actor BackupSupervisor {
         }
         let (location, member, former, log): (String, String, String?, Logger) =
             (settings.location, member, formerMember, log)
-        let service: BackupService = try await Self.offload { [settings] in
+        let service: BackupService = try await runBlocking { [settings] in
             try BackupService(
                 settings, keys: resolved.keys, member: member, formerMember: former,
                 writers: writers, log: log
@@ -154,7 +153,7 @@ package actor BackupSupervisor {
         }
         await stopService()
         guard !isStopped else { return }
-        try await Self.offload { [node] in try service.start(node, publishes: true) }
+        try await runBlocking { [node] in try service.start(node, publishes: true) }
         running = Running(service: service, resolved: resolved)
     }
 
@@ -162,7 +161,7 @@ package actor BackupSupervisor {
         guard let service = running?.service else { return }
         running = nil
         // Fails only if the member has stopped.
-        try? await Self.offload { [node] in
+        try? await runBlocking { [node] in
             service.stop()
             try BackupSource(node).unfollow()
         }
@@ -238,14 +237,6 @@ package actor BackupSupervisor {
     }
 
     private func state() async throws -> BackupSource.State {
-        try await Self.offload { [node] in try BackupSource(node).state() }
-    }
-
-    private static func offload<Value: Sendable>(
-        _ work: @escaping @Sendable () throws -> Value
-    ) async throws -> Value {
-        try await withCheckedThrowingContinuation { continuation in
-            DispatchQueue.global().async { continuation.resume(with: Result { try work() }) }
-        }
+        try await runBlocking { [node] in try BackupSource(node).state() }
     }
 }

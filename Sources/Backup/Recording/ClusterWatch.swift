@@ -1,6 +1,7 @@
 package import APIClient
 internal import BackupService
 internal import Backups
+internal import HostSystem
 internal import Logging
 internal import Primitives
 internal import ResourceModel
@@ -104,7 +105,7 @@ final class ClusterWatch: Sendable {
                 else { continue }
                 last = now
                 // The followers report a server that is away.
-                guard let found = try? await blocking(api.discover) else { continue }
+                guard let found = try? await runBlocking(api.discover) else { continue }
                 note(found)
                 follow(found.resources)
             }
@@ -127,7 +128,7 @@ final class ClusterWatch: Sendable {
 
     /// After a 404: how the resource is served now; nil if it is gone.
     func rediscover(_ resource: RecordedResource) async -> RecordedResource? {
-        guard let found = try? await blocking(api.discover) else { return resource }
+        guard let found = try? await runBlocking(api.discover) else { return resource }
         if let served = found.resources.first(where: { $0.name == resource.name }) { return served }
         // A server that is starting does not know its custom resources yet.
         let isExpected: Bool =

@@ -2,12 +2,12 @@ internal import APIClient
 package import BackupArchive
 internal import BackupService
 internal import Backups
-internal import Dispatch
 internal import Environment
 internal import EtcdAPI
 package import EtcdClient
 package import EtcdServer
 internal import Glibc
+internal import HostSystem
 package import Logging
 package import Primitives
 internal import ResourceModel
@@ -98,7 +98,7 @@ package final class Recorder: Sendable {
             do {
                 let id: UInt64 = try await client.status().header.clusterID
                 let status: RecordingStatus = try await claim("etcd \(id)") { run in
-                    let witness: KeyValue? = try await blocking {
+                    let witness: KeyValue? = try await runBlocking {
                         try self.timeline(of: run).flatMap(self.newestImage).flatMap(
                             EtcdSource.lastWrite)
                     }
@@ -174,7 +174,7 @@ package final class Recorder: Sendable {
             }
             earlier = try await status(of: id)
         }
-        let files: StatusFiles = try await blocking {
+        let files: StatusFiles = try await runBlocking {
             try StatusFiles.of(id, in: try self.openStore())
         }
         var run: Run = Run(files: files, status: RecordingStatus(cluster: earlier?.cluster ?? id))
@@ -191,7 +191,7 @@ package final class Recorder: Sendable {
     }
 
     private func status(of id: String) async throws -> RecordingStatus? {
-        try await blocking { [self] in
+        try await runBlocking { [self] in
             do {
                 let store: any BackupStore = try openStore()
                 return try StatusFiles.of(id, in: store).newest(in: store, keys: keys)
@@ -203,7 +203,7 @@ package final class Recorder: Sendable {
     }
 
     private func record(_ given: RecordedAPI) async throws -> RecordingStatus {
-        let discovery: RecordedAPI.Discovery = try await blocking(given.discover)
+        let discovery: RecordedAPI.Discovery = try await runBlocking(given.discover)
         var scope: RecordingScope = given.scope
         try scope.check(against: discovery.resources)
         do throws(APIFailure) {
@@ -217,7 +217,7 @@ package final class Recorder: Sendable {
         let api: RecordedAPI = RecordedAPI(
             given.transport, metadata: given.metadata, scope: scope, discover: given.discover)
         return try await claim(scope.clusterUID.isEmpty ? name : scope.clusterUID) { run in
-            let mirror: Mirror = try await blocking { try self.mirror(of: run, api.scope) }
+            let mirror: Mirror = try await runBlocking { try self.mirror(of: run, api.scope) }
             let watch: ClusterWatch = ClusterWatch(
                 api, into: mirror, run.coverage, isContinuous: settings.backups.isContinuous,
                 log: log)
@@ -318,13 +318,13 @@ package final class Recorder: Sendable {
     {
         let service: BackupService = try service()
         guard settings.backups.isContinuous else {
-            return try await blocking {
+            return try await runBlocking {
                 try service.takeSnapshot(of: source)
                 return try self.publish(run, source, service, isLast: true)
             }
         }
         // Before the first segment, which is dated after the gap that this names.
-        var status: RecordingStatus = try await blocking {
+        var status: RecordingStatus = try await runBlocking {
             try self.publish(run, source, service, isLast: false)
         }
         var audited: Int64?
@@ -346,7 +346,7 @@ package final class Recorder: Sendable {
                     || service.progress.snapshot != status.snapshotMilliseconds
             else { continue }
             do {
-                status = try await blocking {
+                status = try await runBlocking {
                     try self.publish(run, source, service, isLast: false)
                 }
             } catch {
@@ -354,7 +354,7 @@ package final class Recorder: Sendable {
                 try? await Task.sleep(for: .seconds(5))
             }
         }
-        return try await blocking {
+        return try await runBlocking {
             service.stop()
             return try self.publish(run, source, service, isLast: true)
         }
@@ -400,14 +400,4 @@ package final class Recorder: Sendable {
 extension RecordingStatus {
     /// Whether a resource could not be read for another reason than a lack of permission.
     package var hasFailedLists: Bool { faults.values.contains { $0 != ClusterWatch.forbidden } }
-}
-
-/// Runs work outside the cooperative pool.
-func blocking<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value
-{
-    try await withCheckedThrowingContinuation { continuation in
-        DispatchQueue(label: "keelson.recorder").async {
-            continuation.resume(with: Result(catching: work))
-        }
-    }
 }

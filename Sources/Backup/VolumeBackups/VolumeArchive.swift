@@ -1,7 +1,7 @@
 internal import BackupArchive
 internal import BackupPolicies
 internal import Backups
-internal import Dispatch
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -34,11 +34,7 @@ struct VolumeArchive {
                 VolumeArchive(storage: storage, location: location, isStopped: isStopped))
         }
         let result: Result<Value, any Error> = await withTaskCancellationHandler {
-            await withCheckedContinuation { continuation in
-                DispatchQueue(label: "keelson.volume-archive").async {
-                    continuation.resume(returning: Result(catching: work))
-                }
-            }
+            await runBlocking { Result(catching: work) }
         } onCancel: {
             deadline.withLock { $0 = .now + .seconds(5) }
         }

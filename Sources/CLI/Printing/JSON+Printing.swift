@@ -1,20 +1,6 @@
 package import ResourceModel
 
 extension JSON {
-    /// The same with the members of all objects in the order of their names.
-    package var sorted: JSON {
-        switch self {
-        case .array(let items): .array(items.map(\.sorted))
-        case .object(let object):
-            .object(
-                JSONObject(
-                    uniqueMembers: object.members
-                        .map { JSONObject.Member($0.name, $0.value.sorted) }
-                        .sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }))
-        default: self
-        }
-    }
-
     /// The value on several lines, each level four blanks further in.
     package var indentedText: String {
         var text = ""

@@ -84,7 +84,7 @@ struct DownCommand: ParsableCommand {
             if purges { try await ContainerdHost.purge(nodeDirectory: directory) }
         }
         guard purges else { return }
-        try await HostCommand.offload { try PodNetworkHost(nodeDirectory: directory).purge() }
+        try await runBlocking { try PodNetworkHost(nodeDirectory: directory).purge() }
     }
 
     private static func stopPods(_ directory: String) async throws {

@@ -1,27 +1,12 @@
 package import NIOCore
+internal import Primitives
 
 /// Durations as etcdctl reads and writes them.
 package enum GoDuration {
     /// Reads `5s`, `1m30s`, `1.5h`, `100ms`; nil for other texts and for what is not positive.
     package static func parse(_ text: String) -> TimeAmount? {
-        var rest = Substring(text)
-        var nanoseconds = 0.0
-        while !rest.isEmpty {
-            let number = rest.prefix { $0.isASCII && ($0.isNumber || $0 == ".") }
-            guard let count = Double(number) else { return nil }
-            rest = rest.dropFirst(number.count)
-            let unit = rest.prefix { !($0.isNumber || $0 == ".") }
-            rest = rest.dropFirst(unit.count)
-            guard let factor = units[String(unit)] else { return nil }
-            nanoseconds += count * factor
-        }
-        guard nanoseconds >= 1, nanoseconds < 9e18 else { return nil }
-        return .nanoseconds(Int64(nanoseconds))
+        DurationText.nanoseconds(text).flatMap { 1..<9_000_000_000_000_000_000 ~= $0 ? .nanoseconds($0) : nil }
     }
-
-    private static let units: [String: Double] = [
-        "ns": 1, "us": 1e3, "µs": 1e3, "ms": 1e6, "s": 1e9, "m": 60e9, "h": 3_600e9,
-    ]
 
     /// Writes the largest unit below a minute that fits, as `1.5ms`, `250µs` or `5.000546762s`.
     static func text(_ duration: TimeAmount) -> String {

@@ -1,5 +1,5 @@
 package import APIClient
-internal import Dispatch
+internal import HostSystem
 internal import Logging
 internal import ModelKinds
 internal import ModelSources
@@ -168,12 +168,7 @@ extension UploadService {
     ) async throws {
         let flag: StopFlag = StopFlag()
         try await withTaskCancellationHandler {
-            try await withCheckedThrowingContinuation { continuation in
-                DispatchQueue(label: "keelson.uploads").async {
-                    continuation.resume(
-                        with: Result { try body { flag.isSet.load(ordering: .relaxed) } })
-                }
-            }
+            try await runBlocking { try body { flag.isSet.load(ordering: .relaxed) } }
         } onCancel: {
             flag.isSet.store(true, ordering: .relaxed)
         }

@@ -1,4 +1,3 @@
-internal import Dispatch
 internal import Glibc
 internal import HostSystem
 
@@ -42,15 +41,6 @@ package enum HostCommand {
             throw HostNetworkError("\(arguments.joined(separator: " ")): \(reason)")
         }
         return contents(of: files[1])
-    }
-
-    /// Runs blocking work off the cooperative thread pool.
-    package static func offload<Value: Sendable>(
-        _ work: @escaping @Sendable () throws -> Value
-    ) async throws -> Value {
-        try await withCheckedThrowingContinuation { continuation in
-            DispatchQueue.global().async { continuation.resume(with: Result { try work() }) }
-        }
     }
 
     /// MFD_CLOEXEC, which Glibc hides without _GNU_SOURCE.

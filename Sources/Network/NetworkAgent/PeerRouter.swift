@@ -1,5 +1,6 @@
 internal import Environment
 internal import HostNetwork
+internal import HostSystem
 internal import Kinds
 internal import Logging
 internal import Reconciliation
@@ -46,7 +47,7 @@ actor PeerRouter {
     func install(_ inputs: Inputs, from node: NodeNetwork) async throws -> [String] {
         typealias Peers = [IPv4Range: IPv4Address]
         let host: PodNetworkHost = host
-        let (neighbours, present): (Peers, Peers) = try await HostCommand.offload {
+        let (neighbours, present): (Peers, Peers) = try await runBlocking {
             if inputs.routing != .wireguard { try host.removeWireGuard() }
             return (try host.neighbours(among: inputs.peers), try host.gateways())
         }
@@ -59,7 +60,7 @@ actor PeerRouter {
         let capable: Peers = neighbours.filter { !inputs.directOnly.contains($0.key) }
         let probed: Peers = inputs.routing ?? .auto == .auto ? capable : [:]
         do {
-            try await HostCommand.offload { try host.routeProbes(to: probed, from: node) }
+            try await runBlocking { try host.routeProbes(to: probed, from: node) }
         } catch {
             warnings.append("cannot probe the direct routes to other nodes: \(error)")
         }
@@ -73,7 +74,7 @@ actor PeerRouter {
         let distant: Peers = inputs.peers.filter { neighbours[$0.key] == nil }
         var near: Peers = capable.filter { inputs.routing != .direct && !working.contains($0.key) }
         do {
-            try await HostCommand.offload { [near] in
+            try await runBlocking { [near] in
                 try host.tunnel(
                     to: distant.merging(near) { first, _ in first },
                     fitting: [distant, near].compactMap { $0.values.min() }, from: node)
@@ -83,7 +84,7 @@ actor PeerRouter {
             // A direct route may work, and a missing tunnel cannot.
             (near, tunnelFailure) = ([:], "the VXLAN tunnel cannot be set up: \(error)")
         }
-        warnings += try await HostCommand.offload { [near] in
+        warnings += try await runBlocking { [near] in
             try host.route(
                 neighbours.filter { near[$0.key] == nil },
                 keeping: inputs.unaddressed.union(inputs.peers.keys), present: present)
@@ -92,7 +93,7 @@ actor PeerRouter {
         let isNeeded: Bool =
             !distant.isEmpty || lingersUntil != nil
             || inputs.unaddressed.contains { present[$0] == $0.first }
-        if !isNeeded { try await HostCommand.offload { host.closeTunnel() } }
+        if !isNeeded { await runBlocking { host.closeTunnel() } }
         return warnings + [tunnelFailure].compactMap { $0 }
     }
 
@@ -114,7 +115,7 @@ actor PeerRouter {
         }
         (tunnelledNeighbours, lingersUntil) = ([], nil)
         do {
-            try await HostCommand.offload { [host, encrypted] in
+            try await runBlocking { [host, encrypted] in
                 try host.encrypt(
                     to: encrypted, moved: Set(before.keys.filter { before[$0] != encrypted[$0] }),
                     keeping: inputs.keys.filter { inputs.unaddressed.contains($0.key) }, from: node)
@@ -124,7 +125,7 @@ actor PeerRouter {
             tunnelFailure =
                 "WireGuard cannot be set up, so no other node's pods are reached: \(error)"
         }
-        return try await HostCommand.offload { [host] in
+        return try await runBlocking { [host] in
             host.closeTunnel()
             return try host.route([:], keeping: Set(inputs.keys.keys), present: present)
         } + [tunnelFailure].compactMap { $0 }
@@ -174,8 +175,8 @@ actor PeerRouter {
             // that is sent after those were seen. The closure does not throw.
             answered.subtract(new)
             if !new.isEmpty,
-                (try? await HostCommand.offload { [host] in host.hasProbeRoutes(to: new, from: node)
-                }) == true
+                await runBlocking({ [host] in host.hasProbeRoutes(to: new, from: node)
+                })
             {
                 answered.formUnion(await probe(new, waiting: [20, Self.roundMilliseconds]))
             }

@@ -160,7 +160,7 @@ actor PodNetworkAgent {
         guard let left = await rules.retired[address] else { return }
         await clockwork.wait(min(deadline, left.adding(milliseconds: Self.settleMilliseconds)))
         while hasTime(),
-            (try? await HostCommand.offload { [host] in host.hasConnections(to: address) }) == true
+            await runBlocking({ [host] in host.hasConnections(to: address) })
         {
             await clockwork.pause(milliseconds: 500)
         }
@@ -173,9 +173,9 @@ actor PodNetworkAgent {
         await clockwork.wait(
             min(deadline, clockwork.monotonic().adding(milliseconds: Self.settleMilliseconds)))
         while clockwork.monotonic() < deadline, !Task.isCancelled,
-            (try? await HostCommand.offload { [host] in
+            await runBlocking({ [host] in
                 host.hasConnections(to: address, isDirect: true)
-            }) == true
+            })
         {
             await clockwork.pause(milliseconds: 250)
         }
@@ -219,10 +219,10 @@ actor PodNetworkAgent {
         var round: Int = 0
         while !Task.isCancelled {
             if round % 6 == 0 {
-                let warnings: [String]? = try? await HostCommand.offload {
+                let warnings: [String] = await runBlocking {
                     PodNetworkHost.warnings(for: network)
                 }
-                for warning in warnings ?? [] { report(warning) }
+                for warning in warnings { report(warning) }
                 // The kernel drops routes when their link goes down.
                 routed = nil
             }
@@ -242,7 +242,7 @@ actor PodNetworkAgent {
                 fingerprint = nil
             }
             if let prepared, let known = fingerprint,
-                try await HostCommand.offload({ host.fingerprint(of: prepared) }) != known
+                await runBlocking({ host.fingerprint(of: prepared) }) != known
             {
                 log.warning(
                     "another program changed the pod network's routes or sysctls; restoring them")
@@ -258,7 +258,7 @@ actor PodNetworkAgent {
         if isNew {
             // The tunnel starts from the node's address, and routes went with the old one.
             (routed, fingerprint) = (nil, nil)
-            next.filtersBridge = try await HostCommand.offload { [next] in try host.prepare(next) }
+            next.filtersBridge = try await runBlocking { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next
         if self.isolation != nil, !node.filtersBridge {
@@ -280,7 +280,7 @@ actor PodNetworkAgent {
             report("cannot update the DNS server: \(error)")
         }
         // Only now may pods start: they find DNS and Services at once.
-        if isNew { try await HostCommand.offload { try host.publish(node) } }
+        if isNew { try await runBlocking { try host.publish(node) } }
         prepared = node
         await relay(services, node)
         await serveHealthChecks(services, node)
@@ -288,7 +288,7 @@ actor PodNetworkAgent {
             // First, so that a call of `reroute` meanwhile is not lost.
             routed = routes
             for warning in try await router.install(routes, from: node) { report(warning) }
-            fingerprint = try await HostCommand.offload { host.fingerprint(of: node) }
+            fingerprint = await runBlocking { host.fingerprint(of: node) }
         }
     }
 

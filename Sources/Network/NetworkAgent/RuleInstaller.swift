@@ -1,5 +1,6 @@
 internal import Environment
 internal import HostNetwork
+internal import HostSystem
 internal import Reconciliation
 internal import ServiceModel
 internal import ServiceRules
@@ -44,10 +45,10 @@ actor RuleInstaller {
     /// next `install` writes all of them, which is cheaper than to find out what it has changed.
     func findsRulesRemoved() async throws -> Bool {
         guard installed != nil else { return false }
-        let now: UInt32? = try await HostCommand.offload(PodNetworkHost.rulesGeneration)
+        let now: UInt32? = await runBlocking(PodNetworkHost.rulesGeneration)
         guard now == nil || now != generation else { return false }
         isSuspect = now != nil
-        guard try await !HostCommand.offload({ [host] in host.hasRules() }) else { return false }
+        guard await !runBlocking({ [host] in host.hasRules() }) else { return false }
         installed = nil
         return true
     }
@@ -65,7 +66,7 @@ actor RuleInstaller {
         let update: EndpointMaps.Update = maps.takeUpdate(on: inputs.node, isEmptied: !isKnown)
         leaving.formUnion(update.removed)
         do {
-            generation = try await HostCommand.offload { [host, generation] in
+            generation = try await runBlocking { [host, generation] in
                 let before: UInt32? = isKnown ? generation : PodNetworkHost.rulesGeneration()
                 let present: Ruleset? = isKnown ? old?.ruleset : host.installedRules()
                 let script: String = rules.ruleset.script(replacing: present) + update.script
@@ -76,11 +77,11 @@ actor RuleInstaller {
             // The kernel may not have what was assumed.
             installed = nil
             let all: String = maps.takeUpdate(on: inputs.node, isEmptied: true).script
-            try await HostCommand.offload { [host] in
+            try await runBlocking { [host] in
                 try host.install(rules.ruleset.script(replacing: nil) + all)
             }
         }
-        try await HostCommand.offload { [host] in
+        await runBlocking { [host] in
             host.resetFlows(
                 from: update.udpFlows.old.union(old?.udpFlows ?? []),
                 to: update.udpFlows.new.union(rules.udpFlows))

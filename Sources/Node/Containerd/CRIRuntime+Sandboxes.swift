@@ -30,7 +30,7 @@ extension CRIRuntime {
         try await library.prepare()
         if spec.attempt > 0 { await library.suspect(PauseImage.name) }
         try host { () throws(HostFailure) in try HostFiles.makeFolder(spec.logDirectory) }
-        let cgroup: String = try await offPool { () throws(RuntimeFailure) in
+        let cgroup: String = try await runBlocking { () throws(RuntimeFailure) in
             try engine.cgroups.create(pod: spec.uid, spec.resources)
         }
         let isSteering: Bool = try await steerAddress(to: spec)
@@ -91,7 +91,7 @@ extension CRIRuntime {
             labels: [CRIRequests.uidLabel: uid])
         guard !others.contains(where: { $0.state == .ready }) else { return }
         // What the kernel still counts as in use must not keep a pod from being deleted.
-        try? await offPool { () throws(RuntimeFailure) in try PodCgroups(owning: name).remove(name)
+        try? await runBlocking { () throws(RuntimeFailure) in try PodCgroups(owning: name).remove(name)
         }
     }
 
@@ -109,7 +109,7 @@ extension CRIRuntime {
             .reduce(0) { $0 + min($1, 1 << 32) }
         guard appliedShares.map({ $0 != (allocatable, burstable) }) ?? true else { return }
         let cgroups: PodCgroups = try await engine().cgroups
-        try await offPool { () throws(RuntimeFailure) in
+        try await runBlocking { () throws(RuntimeFailure) in
             try cgroups.limitAll(to: allocatable, burstableCPUThousandths: burstable)
         }
         appliedShares = (allocatable, burstable)
@@ -119,7 +119,7 @@ extension CRIRuntime {
     func cgroup(of sandbox: String, _ spec: SandboxSpec) async throws(RuntimeFailure) -> String? {
         guard let name = try await details(of: sandbox).cgroup else { return nil }
         // It was made with the sandbox, and keeps those limits if it cannot take new ones.
-        _ = try? await offPool { () throws(RuntimeFailure) in
+        _ = try? await runBlocking { () throws(RuntimeFailure) in
             try PodCgroups(owning: name).create(pod: spec.uid, spec.resources)
         }
         return name

@@ -97,7 +97,7 @@ struct MachineMonitor {
         let (modules, port): ([KernelModule], UInt16?) = (unproven, settings.apiPort)
         let isSetUp: Bool = !HostFiles.names(in: settings.dataFolder + "/cni").isEmpty
         // The closure does not throw.
-        let found: ([KernelModule], [MachineProblem])? = try? await HostCommand.offload {
+        let found: ([KernelModule], [MachineProblem])? = await runBlocking {
             let disabled: [MachineProblem] = isSetUp ? KernelInspection.disabledFeatures() : []
             return (
                 KernelInspection.missing(of: modules),
@@ -116,9 +116,7 @@ struct MachineMonitor {
         let addresses: [String] = (list["items"].arrayValue ?? [])
             .flatMap { $0["status"]["addresses"].arrayValue ?? [] }
             .filter { $0["type"] == "InternalIP" }.compactMap { $0["address"].stringValue }
-        return
-            (try? await HostCommand.offload { addresses.contains(where: PodNetworkHost.isRouted) })
-            ?? false
+        return await runBlocking { addresses.contains(where: PodNetworkHost.isRouted) }
     }
 
     /// Servers compare their clocks in `keelson status`.

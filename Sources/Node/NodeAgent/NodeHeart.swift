@@ -144,7 +144,7 @@ struct NodeHeart {
         guard settings.servesLoadBalancers else { return nil }
         let host = PodNetworkHost(nodeDirectory: settings.dataFolder)
         // The pod network reports a missing key once it needs one.
-        return try? await HostCommand.offload { try host.wireGuardKey()?.text }
+        return try? await runBlocking { try host.wireGuardKey()?.text }
     }
 
     private func listeningPorts() -> ReservedPorts? {

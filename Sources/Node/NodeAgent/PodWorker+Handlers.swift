@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import Logging
 internal import NetworkAgent
 internal import PodModel
@@ -42,10 +43,10 @@ extension PodWorker {
                 if case .running(let process, _) = record.state { processes.append(process) }
             }
         }
-        let isForeign: Bool? = try? await offPool { [processes] in
+        let isForeign: Bool = await runBlocking { [processes] in
             WildcardListener.isForeign(address: host, port: port, containers: processes)
         }
-        guard isForeign == true else { return answer }
+        guard isForeign else { return answer }
         var refusal: ProbeAnswer = ProbeAnswer(
             isGood: false,
             message:

@@ -192,7 +192,7 @@ extension NodeCache {
             tokens[name]?.isUnsaved = false
         }
         guard !files.isEmpty else { return }
-        let failure: HostFailure? = try await offPool { [files] in
+        let failure: HostFailure? = await runBlocking { [files] in
             var failure: HostFailure?
             for (name, bytes) in files {
                 do throws(HostFailure) { try disk.write(bytes, as: name) } catch { failure = error }

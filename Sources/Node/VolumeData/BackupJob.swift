@@ -23,13 +23,13 @@ struct BackupJob: Sendable {
         let restic: Restic = job.restic("own", opened, showing: "backing up")
         try await restic.prepare(opened)
         let isRepair: Bool = opened["needsIndex"] == true
-        let path: String = try await blocking { try VolumeFiles.resolved(job.path) }
+        let path: String = try await runBlocking { try VolumeFiles.resolved(job.path) }
         var parent: String? = VolumeBackup(name: opened["backup"].stringValue ?? "")?.snapshot
         for _ in 0..<Self.attemptsMax {
             let uses: Int = job.activity.uses(of: job.name)
             let start: Int64 = HostClock.now() - Self.tickNanoseconds
             // After this, a write through a mapping changes the file's time again.
-            try await blocking { try HostFiles.syncFileSystem(of: path) }
+            try await runBlocking { try HostFiles.syncFileSystem(of: path) }
             let began: ContinuousClock.Instant = .now
             guard try await job.users.containers().contains(where: \.state.isRunning) else {
                 let snapshot: String = try await restic.backUp(path, parent)
@@ -44,7 +44,7 @@ struct BackupJob: Sendable {
             var since: Int64 = start
             if began.duration(to: .now) > Self.longPass {
                 since = HostClock.now() - Self.tickNanoseconds
-                try await blocking {
+                try await runBlocking {
                     try HostFiles.syncFileSystem(of: path)
                     try job.markChanged(in: path, sinceNanoseconds: start)
                 }
@@ -109,7 +109,7 @@ struct BackupJob: Sendable {
         _ snapshot: String, _ restic: Restic, _ path: String, _ method: BackupMethod,
         frozen: Duration?, isRepair: Bool
     ) async throws -> String {
-        let (bytes, dataBytes): (Int64, Int64) = try await blocking { try VolumeFiles.sizes(path) }
+        let (bytes, dataBytes): (Int64, Int64) = try await runBlocking { try VolumeFiles.sizes(path) }
         let backup: VolumeBackup = VolumeBackup(
             milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
         let result: JSON = try await job.client.post(
@@ -191,11 +191,11 @@ private actor Freeze {
             containers = Set(all.filter { $0.state != .created }.map(\.id))
             job.activity.noteFreeze(of: containers, for: job.name)
             began = .now
-            freezer = try await blocking { try Freezer(running, journal: journal) }
-            try await blocking(mark)
+            freezer = try await runBlocking { try Freezer(running, journal: journal) }
+            try await runBlocking(mark)
         case .afterReading:
             // Their mapped pages may still be dirty, so the next backup has to read them too.
-            try await blocking(mark)
+            try await runBlocking(mark)
             guard let began, freezer != nil else { return }
             try thaw()
             let length: Duration = began.duration(to: .now)

@@ -103,7 +103,7 @@ package actor KeptVolumes {
         for entry in entries.filter({ $0.reason == .deleted }).suffix(Self.publishedMax) {
             let path: String = "\(directory)/\(entry.name)"
             if sizes[entry.name] == nil {
-                sizes[entry.name] = try await blocking { VolumeTree.usedBytes(path) }
+                sizes[entry.name] = await runBlocking { VolumeTree.usedBytes(path) }
             }
             summary[entry.volume] = [
                 "time": .string(Timestamp.text(seconds: entry.seconds)),

@@ -53,10 +53,10 @@ struct Restic: Sendable {
         _ backup: VolumeBackup, into staging: String, on disk: String,
         makeRoom: () async -> Bool = { false }
     ) async throws {
-        try await blocking { try HostFiles.makeFolder(staging) }
+        try await runBlocking { try HostFiles.makeFolder(staging) }
         let writesHoles: Bool = backup.isSparse ? try await Self.restoresSparseFiles() : false
         let needed: Int64 = writesHoles ? backup.dataBytes : backup.bytes
-        while let space = try await blocking({ VolumeFiles.space(at: staging) }),
+        while let space = await runBlocking({ VolumeFiles.space(at: staging) }),
             space.available < needed
         {
             if space.capacity > needed, await makeRoom() { continue }
@@ -69,7 +69,7 @@ struct Restic: Sendable {
             // The disk works while restic does, which shortens the last sync.
             group.addTask {
                 while (try? await Task.sleep(for: .milliseconds(500))) != nil {
-                    try await blocking { try HostFiles.syncFileSystem(of: staging) }
+                    try await runBlocking { try HostFiles.syncFileSystem(of: staging) }
                 }
             }
             defer { group.cancelAll() }
@@ -77,7 +77,7 @@ struct Restic: Sendable {
                 ["restore", "--no-lock", "--target", staging, backup.snapshot]
                     + (writesHoles ? ["--sparse"] : []))
         }
-        try await blocking {
+        try await runBlocking {
             if backup.isSparse { try VolumeFiles.digHoles(in: staging) }
             try HostFiles.syncFileSystem(of: staging)
         }

@@ -34,7 +34,7 @@ final class ResticProcess: Sendable {
             throw VolumeError("restic is not installed on the node: run apt-get install restic")
         }
         let result: (Int32, String) = try await withTaskCancellationHandler {
-            try await offPool { () throws(RuntimeFailure) in
+            try await runBlocking { () throws(RuntimeFailure) in
                 do throws(HostFailure) {
                     return try self.block(
                         command[0], command.dropFirst() + arguments, environment, directory)

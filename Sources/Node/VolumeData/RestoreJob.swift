@@ -56,13 +56,13 @@ struct RestoreJob: Sendable {
             await job.show("stopping its pods")
             throw Postponed()
         }
-        try await blocking { try HostFiles.removeTree(place.staging) }
+        try await runBlocking { try HostFiles.removeTree(place.staging) }
         do {
             try await fetch(backup, opened, into: place.staging)
-            try await blocking { try place.install(try Self.directory(in: place.staging)) }
+            try await runBlocking { try place.install(try Self.directory(in: place.staging)) }
         } catch {
             // What is left is removed at the next attempt.
-            try? await blocking { try HostFiles.removeTree(place.staging) }
+            try? await runBlocking { try HostFiles.removeTree(place.staging) }
             throw error
         }
     }

@@ -173,10 +173,3 @@ extension HostFiles {
         _ = keelson_punch_hole(file.number, offset, count)
     }
 }
-
-/// Runs file operations outside the cooperative pool.
-func blocking<Value: Sendable>(
-    _ work: @escaping @Sendable () throws -> Value
-) async throws -> Value {
-    try await offPool { Result(catching: work) }.get()
-}

@@ -31,7 +31,7 @@ struct VolumeJob: Sendable {
     func hasData() async -> Bool {
         guard let mountPoint else { return HostFiles.isFolder(path) }
         // What cannot be read must not be replaced.
-        return (try? await blocking { try RestoreInPlace(root: mountPoint).hasData() }) ?? true
+        return (try? await runBlocking { try RestoreInPlace(root: mountPoint).hasData() }) ?? true
     }
 
     /// Has restic read again what was changed since a moment. Blocks.

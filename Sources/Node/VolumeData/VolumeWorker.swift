@@ -62,7 +62,7 @@ package struct VolumeWorker: Sendable {
         var endpoint = ClusterEndpoint(server: url)
         endpoint.identity.authorities = Bytes((relay["authority"].stringValue ?? "").utf8)
         (endpoint.identity.serverName, endpoint.proxy) = (relay["name"].stringValue, "")
-        return try await blocking { [endpoint] in
+        return await runBlocking { [endpoint] in
             var probe = HTTPRequest("GET", url, timeout: .seconds(3))
             probe.proxy = ""
             return (try? HTTPConnection(endpoint.identity).answer(to: probe)) == nil
@@ -97,16 +97,16 @@ package struct VolumeWorker: Sendable {
             }
             .first { $0["uid"].integerValue ?? 0 != 0 } ?? .null
         case ("fetch", let backup?):
-            try await blocking { try VolumeFiles.remove(place.staging) }
+            try await runBlocking { try VolumeFiles.remove(place.staging) }
             do {
                 try await restic.restore(backup, into: place.staging, on: "volume")
             } catch {
                 // What is left is removed at the next attempt.
-                try? await blocking { try VolumeFiles.remove(place.staging) }
+                try? await runBlocking { try VolumeFiles.remove(place.staging) }
                 throw error
             }
         case ("install", _):
-            try await blocking { try place.install(try RestoreJob.directory(in: place.staging)) }
+            try await runBlocking { try place.install(try RestoreJob.directory(in: place.staging)) }
         default: throw VolumeError("the image is of another release than the command")
         }
         return .null
@@ -117,11 +117,11 @@ package struct VolumeWorker: Sendable {
         // File times lag by up to a tick.
         let start: Int64 = HostClock.now() - 20_000_000
         // After this, a write through a mapping changes the file's time again.
-        try await blocking { try HostFiles.syncFileSystem(of: path) }
+        try await runBlocking { try HostFiles.syncFileSystem(of: path) }
         let snapshot: String = try await restic.backUp(
             path, parent?.snapshot, isLive: isLive,
             options: RestoreInPlace.kept.map { "--exclude=\(path)/\($0)" })
-        return try await blocking {
+        return try await runBlocking {
             let (bytes, dataBytes): (Int64, Int64) = try VolumeFiles.sizes(path)
             let backup = VolumeBackup(
                 milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)

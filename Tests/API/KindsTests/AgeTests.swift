@@ -12,7 +12,7 @@ import Testing
         (-2, "<invalid>"),
     ] as [(Int64, String)])
     func `a duration shows the units that matter`(seconds: Int64, text: String) {
-        #expect(Age.text(seconds: seconds) == text)
+        #expect(HumanDuration.text(seconds: seconds) == text)
     }
 
     @Test func `what has no time has no age`() {

@@ -1,3 +1,4 @@
+internal import Primitives
 internal import ResourceModel
 
 /// Values of parameters, each refused in the words of Kubernetes where it is none.
@@ -45,29 +46,10 @@ extension QueryParameters {
         guard let text = self["timeout"], !text.isEmpty, text != "0" else {
             return Self.patienceMillisecondsMax
         }
-        var rest = text[...]
-        var milliseconds = 0.0
-        while let part = rest.prefixMatch(of: #/(\d{1,9}(?:\.\d{1,9})?)(ns|us|µs|ms|s|m|h)/#),
-            let count = Double(part.1)
-        {
-            milliseconds += count * Self.milliseconds(in: part.2)
-            rest = rest[part.range.upperBound...]
-        }
-        guard rest.isEmpty else {
+        guard let nanoseconds = DurationText.nanoseconds(text), nanoseconds >= 0 else {
             throw .badRequest("invalid value \"\(text)\" of timeout: expected a time as in 1m30s")
         }
-        guard milliseconds > 0 else { return Self.patienceMillisecondsMax }
-        return Int64(min(milliseconds, Double(Self.patienceMillisecondsMax)).rounded(.up))
-    }
-
-    private static func milliseconds(in unit: Substring) -> Double {
-        switch unit {
-        case "h": 3_600_000
-        case "m": 60_000
-        case "s": 1_000
-        case "ms": 1
-        case "ns": 0.000_001
-        default: 0.001
-        }
+        guard nanoseconds > 0 else { return Self.patienceMillisecondsMax }
+        return min((nanoseconds - 1) / 1_000_000 + 1, Self.patienceMillisecondsMax)
     }
 }

@@ -9,54 +9,21 @@ extension Value {
         let digits: ArraySlice<UInt8> =
             rest.first == UInt8(ascii: ".") ? rest.dropFirst().prefix { $0 &- 0x30 < 10 } : []
         let total: Int128 =
-            Int128(seconds) * TimeText.second + TimeText.fraction(digits, of: TimeText.second)
+            Int128(seconds) * TimeText.second + DurationText.fraction(digits, of: TimeText.second)
         guard let value = try? TimeText.timestamp(total) else { return nil }
         self = value
     }
 
     /// Go's syntax, as in `1h30m` or `-1.5s`.
     package init?(duration text: String) {
-        var rest: ArraySlice<UInt8> = Array(text.utf8)[...]
-        let isNegative: Bool = rest.first == UInt8(ascii: "-")
-        if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }
-        func take(_ condition: (UInt8) -> Bool) -> ArraySlice<UInt8> {
-            let taken: ArraySlice<UInt8> = rest.prefix(while: condition)
-            rest = rest.dropFirst(taken.count)
-            return taken
-        }
-        guard !rest.isEmpty else { return nil }
-        if rest == [0x30] { rest = [] }
-        var total: Int128 = 0
-        while !rest.isEmpty {
-            let whole: ArraySlice<UInt8> = take { $0 &- 0x30 < 10 }
-            let points: Int = take { $0 == UInt8(ascii: ".") }.count
-            let fraction: ArraySlice<UInt8> = take { $0 &- 0x30 < 10 }
-            let name: ArraySlice<UInt8> = take { $0 &- 0x30 >= 10 && $0 != UInt8(ascii: ".") }
-            guard points <= 1, whole.count + fraction.count > 0,
-                let unit = TimeText.units[String(decoding: name, as: UTF8.self)],
-                let count = UInt64("0" + String(decoding: whole, as: UTF8.self))
-            else { return nil }
-            total += Int128(count) * unit + TimeText.fraction(fraction, of: unit)
-            guard total <= 1 << 63 else { return nil }
-        }
-        guard let value = try? TimeText.duration(isNegative ? -total : total) else { return nil }
-        self = value
+        guard let nanoseconds = DurationText.nanoseconds(text) else { return nil }
+        self = .duration(nanoseconds: nanoseconds)
     }
 }
 
 /// Timestamps and durations, both counted in nanoseconds.
 enum TimeText {
     static let second: Int128 = 1_000_000_000
-    static let units: [String: Int128] = [
-        "ns": 1, "us": 1_000, "\u{B5}s": 1_000, "\u{3BC}s": 1_000, "ms": 1_000_000,
-        "s": 1_000_000_000, "m": 60_000_000_000, "h": 3_600_000_000_000,
-    ]
-
-    static func fraction(_ digits: ArraySlice<UInt8>, of unit: Int128) -> Int128 {
-        digits.prefix(18).reversed().reduce(0) { (sum: Int128, digit: UInt8) in
-            (sum + Int128(digit - 0x30) * unit) / 10
-        }
-    }
 
     static func duration(_ nanoseconds: Int128) throws -> Value {
         guard let exact = Int64(exactly: nanoseconds) else { throw EvaluationError.overflow }
@@ -124,7 +91,7 @@ extension Library {
             },
         ]
         for (name, symbol) in ["Hours": "h", "Minutes": "m", "Seconds": "s", "Milliseconds": "ms"] {
-            let unit: Int128 = TimeText.units[symbol] ?? 1
+            let unit: Int128 = DurationText.units[symbol] ?? 1
             all.append(
                 Overload(".get\(name) duration int") { .int(Int64($0[0].nanoseconds / unit)) })
         }

@@ -77,6 +77,6 @@ extension JSON {
         let end =
             value(at: "status.completionTime").timeSeconds
             ?? failure["lastTransitionTime"].timeSeconds
-        return Age.text(seconds: (end ?? nowSeconds) - start)
+        return HumanDuration.text(seconds: (end ?? nowSeconds) - start)
     }
 }

@@ -22,29 +22,20 @@ extension KindDefinition {
 
 /// The durations of a BackupPolicy: whole numbers with units, as in `1h30m` or `30d`.
 package enum PolicyDuration {
-    private static let units: [(name: String, milliseconds: Int64)] = [
-        ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1),
-    ]
-
     /// Nil for other texts, and above a hundred years.
     package static func milliseconds(_ text: String) -> Int64? {
-        var (rest, total): (Substring, Int64) = (text[...], 0)
-        repeat {
-            let digits: Substring = rest.prefix { $0.isASCII && $0.isNumber }
-            let name: Substring = rest.dropFirst(digits.count).prefix { !$0.isNumber }
-            guard let count = UInt32(digits), let unit = units.first(where: { $0.name == name })
-            else { return nil }
-            total += Int64(count) * unit.milliseconds
-            guard total <= 36_500 * 86_400_000 else { return nil }
-            rest = rest.dropFirst(digits.count + name.count)
-        } while !rest.isEmpty
-        return total
+        let total: Int64? = DurationText.wholeMilliseconds(text, units: ["d", "h", "m", "s", "ms"])
+        return total.flatMap { $0 <= 36_500 * 86_400_000 ? $0 : nil }
     }
 
     package static func text(milliseconds: Int64) -> String {
-        let unit: (name: String, milliseconds: Int64) =
-            units.dropFirst().first { milliseconds % $0.milliseconds == 0 } ?? ("ms", 1)
-        return "\(milliseconds / unit.milliseconds)\(unit.name)"
+        let nanoseconds: Int128 = Int128(milliseconds) * 1_000_000
+        for name in ["h", "m", "s"] {
+            if let unit = DurationText.units[name], nanoseconds % unit == 0 {
+                return "\(nanoseconds / unit)\(name)"
+            }
+        }
+        return "\(milliseconds)ms"
     }
 }
 

@@ -40,7 +40,7 @@ struct PodSummary {
     /// How often containers were started again, and how long ago the last time was.
     var restarts: String {
         guard restartCount > 0, let lastRestart else { return "\(restartCount)" }
-        return "\(restartCount) (\(Age.text(seconds: nowSeconds - lastRestart)) ago)"
+        return "\(restartCount) (\(HumanDuration.text(seconds: nowSeconds - lastRestart)) ago)"
     }
 
     private func condition(_ type: String) -> JSON? { Conditions(of: pod)[type] }

@@ -1,9 +1,7 @@
+internal import Primitives
+
 /// Times as Go writes them: `500ms`, `30s`, `1m30s`, `2h`.
 enum ShortDuration {
-    private static let units: [(name: String, seconds: Double)] = [
-        ("ns", 1e-9), ("us", 1e-6), ("µs", 1e-6), ("ms", 1e-3), ("h", 3_600), ("m", 60), ("s", 1),
-    ]
-
     /// Reads a time; a bare number counts seconds. Nil for none at all (`0`).
     /// - Throws: if the text is no time.
     static func parse(_ text: String, flag: String) throws -> Duration? {
@@ -16,24 +14,6 @@ enum ShortDuration {
     }
 
     private static func seconds(_ text: String) -> Double? {
-        if let number = Double(text) { return number }
-        var rest = text[...]
-        var isNegative = false
-        if rest.first == "-" {
-            isNegative = true
-            rest.removeFirst()
-        }
-        var total = 0.0
-        guard !rest.isEmpty else { return nil }
-        while !rest.isEmpty {
-            let digits = rest.prefix { $0.isNumber || $0 == "." }
-            rest = rest.dropFirst(digits.count)
-            guard let number = Double(digits),
-                let unit = units.first(where: { rest.hasPrefix($0.name) })
-            else { return nil }
-            rest = rest.dropFirst(unit.name.count)
-            total += number * unit.seconds
-        }
-        return isNegative ? -total : total
+        Double(text) ?? DurationText.nanoseconds(text).map { Double($0) / 1e9 }
     }
 }

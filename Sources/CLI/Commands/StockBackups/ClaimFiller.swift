@@ -1,5 +1,6 @@
 internal import Backups
 internal import ClusterAccess
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
 internal import Restoring
@@ -82,7 +83,7 @@ final class ClaimFiller: VolumeFiller {
                 &record, saved: saved, present: fill == .keep ? present : nil,
                 isRetained: phase == .retained && fill != .replace,
                 find: { [settings, seconds = claims.seconds] claim in
-                    try await Blocking.run {
+                    try await runBlocking {
                         try settings.source.find(
                             claim, atOrBefore: seconds, ClusterClient(quiet: settings.endpoint))?
                             .backup
@@ -129,9 +130,7 @@ final class ClaimFiller: VolumeFiller {
                     outcomes.append(outcome)
                 }
                 tasks.addTask {
-                    do { return try await Blocking.run(group.run) } catch {
-                        return GroupRestore.Outcome(errors: [group.claims[0].name: "\(error)"])
-                    }
+                    await runBlocking(group.run)
                 }
             }
             for await outcome in tasks { outcomes.append(outcome) }

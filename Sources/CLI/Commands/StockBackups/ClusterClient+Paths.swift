@@ -4,7 +4,6 @@ internal import NIOCore
 internal import NIOPosix
 internal import Objects
 internal import ResourceModel
-internal import Runtimes
 
 /// Requests by path, for threads that have no discovery.
 extension ClusterClient {
@@ -80,12 +79,6 @@ enum Blocking {
     /// Another attempt would end the same way.
     struct FinalError: Error, CustomStringConvertible {
         let description: String
-    }
-
-    static func run<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws
-        -> Value
-    {
-        try await offPool { Result(catching: work) }.get()
     }
 
     /// For such a thread.

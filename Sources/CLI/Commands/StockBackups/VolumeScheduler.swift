@@ -72,7 +72,7 @@ final class VolumeScheduler: Sendable {
                 $0.checkAt = min($0.checkAt, .now + .seconds(max(due.waitSeconds, 2)))
             }
             groups = due.groups.filter { $0.allSatisfy { active[$0.identity.uid] == nil } }
-            try await Blocking.run { [context] in
+            try await runBlocking { [context] in
                 let leftovers = Leftovers(
                     client: ClusterClient(quiet: context.endpoint), isActive: active.keys.contains)
                 // An application may be locked, so its hooks come first.
@@ -114,7 +114,7 @@ final class VolumeScheduler: Sendable {
     private func backUp(_ group: [DueClaim]) async {
         var failed = Set(group.map(\.identity.uid))
         do {
-            let reports: [JSON] = try await Blocking.run { [self] in
+            let reports: [JSON] = await runBlocking { [self] in
                 let reports: [JSON] = GroupBackup(group, context) {
                     if self.state.withLock({ $0.isStopping }) { throw CancellationError() }
                 }.run()

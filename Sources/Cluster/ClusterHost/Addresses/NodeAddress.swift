@@ -79,8 +79,8 @@ final class NodeAddress: Sendable {
     private func follow() async {
         let previous: IPv4Address = current
         // The closure does not throw.
-        guard let next = try? await HostCommand.offload({ self.choose(previous) }), next != previous
-        else { return }
+        let next: IPv4Address = await runBlocking { self.choose(previous) }
+        guard next != previous else { return }
         state.withLock { $0.current = next }
         log.info("the node's address changed", metadata: ["from": "\(previous)", "to": "\(next)"])
     }

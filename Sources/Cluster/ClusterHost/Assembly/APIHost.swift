@@ -160,7 +160,7 @@ struct APIHost: Sendable {
         }
         cluster.settings.machine.isRehearsal = isRehearsal
         if isRehearsal, settings.machine.runtime.usesContainerd {
-            try await HostCommand.offload {
+            try await runBlocking {
                 try EgressFilter.set(isBlocking: !settings.allowsRehearsalEgress)
             }
         }
@@ -174,7 +174,7 @@ struct APIHost: Sendable {
         else { return }
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             do {
-                try await HostCommand.offload { try EgressFilter.set(isBlocking: true) }
+                try await runBlocking { try EgressFilter.set(isBlocking: true) }
             } catch {
                 log.error("cannot block the rehearsal's egress", metadata: ["reason": "\(error)"])
             }

@@ -13,7 +13,7 @@ extension ControlPlane {
     /// network, which therefore stays up until this process has exited.
     func stopPodsIfMachineShutsDown() async {
         // Asking does not throw.
-        guard machine.roles.contains(.node), (try? await offPool { Systemd.isShuttingDown }) == true
+        guard machine.roles.contains(.node), await runBlocking({ Systemd.isShuttingDown })
         else { return }
         let bound: Duration = machine.shutdownGracePeriod
         log.info("stopping pods for shutdown", metadata: ["bound": "\(bound)"])

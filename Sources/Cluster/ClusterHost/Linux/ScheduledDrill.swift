@@ -24,7 +24,7 @@ struct ScheduledDrill: Sendable {
         // It would inherit the server's protection; where that fails, the server has none.
         try? HostFiles.append("0", to: "/proc/\(process)/oom_score_adj")
         let code: Int32 = try await withTaskCancellationHandler {
-            try await HostCommand.offload { Spawn.wait(for: process) }
+            await runBlocking { Spawn.wait(for: process) }
         } onCancel: {
             kill(process, SIGKILL)
         }
@@ -44,7 +44,7 @@ struct ScheduledDrill: Sendable {
     }
 
     private func removeDirectory() async throws {
-        try await HostCommand.offload { try HostFiles.removeTree(directory) }
+        try await runBlocking { try HostFiles.removeTree(directory) }
     }
 
     private func start(

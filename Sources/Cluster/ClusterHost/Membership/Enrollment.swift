@@ -2,6 +2,7 @@ internal import BackupArchive
 internal import ClusterRecords
 internal import EtcdServer
 internal import HostNetwork
+internal import HostSystem
 internal import Joining
 internal import Logging
 internal import ResourceModel
@@ -39,7 +40,7 @@ struct Enrollment {
             if startup == .restore, let source = settings.restore {
                 // A location that cannot be listed fails the restore itself, with a better error.
                 settings.original = source.isRehearsal ? nil : try? await OriginalCluster(source)
-                try await HostCommand.offload { try replacement.replace(from: source, keys: keys) }
+                try await runBlocking { try replacement.replace(from: source, keys: keys) }
             }
             try replacement.resetMembership()
         case .join, .rejoin:

@@ -1,5 +1,6 @@
 internal import BackupArchive
 internal import HostNetwork
+internal import HostSystem
 internal import Logging
 
 /// The cluster that this one is restored from, which may still run.
@@ -9,7 +10,7 @@ struct OriginalCluster: Sendable {
     private let written: [String: Int64]
 
     init(_ source: any RestoreSource) async throws {
-        location = try await HostCommand.offload { try source.directory() }
+        location = try await runBlocking { try source.directory() }
         written = try await Self.lastWrites(in: location)
     }
 
@@ -33,7 +34,7 @@ struct OriginalCluster: Sendable {
     }
 
     private static func lastWrites(in location: String) async throws -> [String: Int64] {
-        try await HostCommand.offload {
+        try await runBlocking {
             Dictionary(
                 uniqueKeysWithValues: try Timeline.all(
                     in: try openBackupStore(location, isPersistent: true)

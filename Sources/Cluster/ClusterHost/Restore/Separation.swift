@@ -77,7 +77,7 @@ struct Separation {
         -> Bool
     {
         // What cannot be listed now has just been read, and is the best guess.
-        let found: Bool? = try? await HostCommand.offload {
+        let found: Bool? = try? await runBlocking {
             let store: any BackupStore = try openBackupStore(location)
             return try ancestors.contains {
                 let volumes: String = ClusterLineage.volumeDirectory(of: $0.id)

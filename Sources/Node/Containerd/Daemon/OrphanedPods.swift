@@ -12,7 +12,7 @@ package enum OrphanedPods {
         // A node creates it at its first start, on either runtime.
         guard HostFiles.status(nodeDirectory + "/containers") == nil else { return false }
         let directory: String = resolved(nodeDirectory)
-        return try await offPool { () throws(RuntimeFailure) in
+        return try await runBlocking { () throws(RuntimeFailure) in
             let count: Int = OrphanedProcesses.endAll(ofNode: [nodeDirectory, directory])
             return try removeContainers(ContainerdPaths(nodeDirectory: directory)) || count > 0
         }

@@ -102,7 +102,7 @@ package actor ImageLibrary: ImageStore {
         let note: PendingWrite? = try await begin()
         let imported: Imported
         do throws(RuntimeFailure) {
-            imported = try await offPool { [client, paths] () throws(RuntimeFailure) in
+            imported = try await runBlocking { [client, paths] () throws(RuntimeFailure) in
                 let loaded: ImageImport.Loaded = try read(ImageImport(socket: client.socket))
                 var imported: Imported = Imported(
                     changed: loaded.changed, hasImages: loaded.hasImages)
@@ -124,7 +124,7 @@ package actor ImageLibrary: ImageStore {
 
     private nonisolated func begin() async throws(RuntimeFailure) -> PendingWrite? {
         guard let paths else { return nil }
-        return try await offPool { () throws(RuntimeFailure) in try PendingWrite(beginningIn: paths)
+        return try await runBlocking { () throws(RuntimeFailure) in try PendingWrite(beginningIn: paths)
         }
     }
 
@@ -133,7 +133,7 @@ package actor ImageLibrary: ImageStore {
     {
         let directory: String =
             if let paths { paths.root } else { try await client.imageDirectory() }
-        try await offPool { () throws(RuntimeFailure) in
+        try await runBlocking { () throws(RuntimeFailure) in
             try host { () throws(HostFailure) in
                 // An engine in a container of its own names a directory that we cannot see.
                 if syncs, HostFiles.isFolder(directory) {
@@ -177,7 +177,7 @@ package actor ImageLibrary: ImageStore {
         let abandoned: [PendingWrite] = PendingWrite.abandoned(in: paths)
         guard let oldest = abandoned.map(\.snapshot).min() else { return }
         do throws(RuntimeFailure) {
-            try await offPool { () throws(RuntimeFailure) in
+            try await runBlocking { () throws(RuntimeFailure) in
                 try ImageRepair(paths).releaseInterruptedWrites()
             }
             try await check(snapshots: (oldest + 1)...Int.max) { _ in true }
@@ -219,7 +219,7 @@ package actor ImageLibrary: ImageStore {
     ) async throws(RuntimeFailure) {
         guard let paths else { return }
         let note: PendingWrite? = try await begin()
-        let outcomes: [String: ImageRepair.Outcome] = try await offPool {
+        let outcomes: [String: ImageRepair.Outcome] = try await runBlocking {
             () throws(RuntimeFailure) in
             try ImageRepair(paths).check(snapshots: snapshots, where: isWanted)
         }

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import HostSystem
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
@@ -52,7 +53,7 @@ extension ContainerFactory {
         }
         // Measuring does not throw.
         var usage: EphemeralStorage =
-            (try? await offPool { [folder, logFolder, driven] in
+            await runBlocking { [folder, logFolder, driven] in
                 var usage: EphemeralStorage = EphemeralStorage()
                 for name in volumes {
                     usage.volumeBytes[name] = VolumeTree.usedBytes(
@@ -62,7 +63,7 @@ extension ContainerFactory {
                     usage.containerBytes[name] = VolumeTree.usedBytes("\(logFolder)/\(name)")
                 }
                 return usage
-            }) ?? EphemeralStorage()
+            }
         // While the engine is away the layers count as empty.
         for run in running where !run.imageID.isEmpty {
             let bytes: Int64 = (try? await runtime.stats(run.id).writableLayerBytes) ?? 0

@@ -216,7 +216,7 @@ extension ContainerFactory {
             else { continue }
             let isRootEnough: Bool =
                 !isProjected && security["fsGroupChangePolicy"] == "OnRootMismatch"
-            try await offPool { [isProjected] () throws(RuntimeFailure) in
+            try await runBlocking { [isProjected] () throws(RuntimeFailure) in
                 try host { () throws(HostFailure) in
                     try VolumeTree.own(
                         path, group: group, isReadOnly: isProjected, isRootEnough: isRootEnough)

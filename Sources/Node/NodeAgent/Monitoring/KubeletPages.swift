@@ -45,10 +45,9 @@ package struct KubeletPages: Sendable {
         case ["configz"]: return Self.json(["kubeletconfig": configuration])
         case _ where path.first == "logs":
             // Reading does not throw.
-            let result: Result<Page, APIFailure>? = try? await offPool {
+            return try await runBlocking {
                 Self.log(Array(path.dropFirst()))
-            }
-            return try (result ?? .failure(.pageNotFound)).get()
+            }.get()
         default: throw .pageNotFound
         }
     }

@@ -42,8 +42,7 @@ actor NodeSampler {
         let found: [Found]? = try? await runningPods(workers)
         // Reading does not throw.
         var sample: NodeSample =
-            (try? await offPool { [settings] in Self.read(found ?? [], settings) })
-            ?? NodeSample(name: settings.name, nanoseconds: HostClock.now())
+            await runBlocking { [settings] in Self.read(found ?? [], settings) }
         sample.hasFailed = found == nil
         await completeFromRuntime(&sample)
         rates.fill(&sample)
@@ -118,7 +117,7 @@ actor NodeSampler {
             // What cannot be measured now is left out until the next period.
             guard let claim = volume["persistentVolumeClaim"]["claimName"].stringValue ?? generated,
                 let path = try? await factory.directory(ofClaim: claim),
-                let usage = try? await offPool({ fileSystem(at: path) })
+                let usage = await runBlocking({ fileSystem(at: path) })
             else { continue }
             found.append(VolumeSample(name: name, claim: claim, usage: usage))
         }

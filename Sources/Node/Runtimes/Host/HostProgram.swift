@@ -3,19 +3,7 @@ internal import Glibc
 package import HostSystem
 internal import Primitives
 
-/// Runs work that blocks on a thread outside the cooperative pool.
-package func offPool<Value: Sendable>(
-    _ work: @escaping @Sendable () throws(RuntimeFailure) -> Value
-) async throws(RuntimeFailure) -> Value {
-    let result: Result<Value, RuntimeFailure> = await withCheckedContinuation { continuation in
-        DispatchQueue(label: "keelson.blocking").async {
-            continuation.resume(returning: Result(catching: work))
-        }
-    }
-    return try result.get()
-}
-
-/// As `offPool`, for work that can hang, as on a network file system: a task that is cancelled
+/// As `runBlocking`, for work that can hang, as on a network file system: a task that is cancelled
 /// leaves it behind.
 package func offPoolUntilCancelled<Value: Sendable>(
     _ work: @escaping @Sendable () throws -> Value

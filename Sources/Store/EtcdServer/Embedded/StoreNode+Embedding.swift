@@ -1,4 +1,4 @@
-internal import Dispatch
+internal import HostSystem
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel
@@ -20,22 +20,12 @@ extension StoreNode {
     /// `start`, on a thread of its own: it blocks until the folder is open and the ports are bound.
     /// - Throws: what the operator has to change; nothing runs then.
     package func start() async throws {
-        let result = await withCheckedContinuation { continuation in
-            DispatchQueue(label: "keelson.start").async {
-                continuation.resume(returning: Result { try self.start() })
-            }
-        }
-        try result.get()
+        try await runBlocking { try self.start() }
     }
 
     /// `stop`, on a thread of its own.
     package func stop() async {
-        await withCheckedContinuation { continuation in
-            DispatchQueue(label: "keelson.stop").async {
-                self.stop()
-                continuation.resume()
-            }
-        }
+        await runBlocking { self.stop() }
     }
 }
 

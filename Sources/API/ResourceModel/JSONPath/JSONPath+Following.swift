@@ -1,14 +1,19 @@
-package import ResourceModel
+package import JSONModel
 
 extension JSONPath {
     /// Where steps lead from some values.
     static func follow(_ steps: [Step], from values: [JSON], root: JSON) -> [JSON] {
+        var budget: Int = .max
+        return follow(steps, from: values, root: root, &budget)
+    }
+
+    static func follow(_ steps: [Step], from values: [JSON], root: JSON, _ budget: inout Int) -> [JSON] {
         var values = values
         for step in steps {
             if case .root = step {
                 values = [root]
             } else {
-                values = values.flatMap { follow(step, from: $0, root: root) }
+                values = values.flatMap { follow(step, from: $0, root: root, &budget) }
             }
         }
         return values
@@ -49,19 +54,22 @@ extension JSONPath {
         }
     }
 
-    private static func follow(_ step: Step, from value: JSON, root: JSON) -> [JSON] {
-        switch step {
+    private static func follow(_ step: Step, from value: JSON, root: JSON, _ budget: inout Int) -> [JSON] {
+        budget -= 1 + (value.arrayValue?.count ?? 0)
+        guard budget > 0 else { return [] }
+        return switch step {
         case .root: [root]
         case .member(let name): value[name].map { [$0] } ?? []
         case .everything: children(of: value)
-        case .descendants: [value] + descendants(of: value)
+        case .descendants:
+            [value] + children(of: value).flatMap { follow(step, from: $0, root: root, &budget) }
         case .index(let index): item(index, of: value)
         case .slice(let first, let end, let stride): slice(value, first, end, stride)
-        case .union(let paths): paths.flatMap { follow($0, from: [value], root: root) }
+        case .union(let paths): paths.flatMap { follow($0, from: [value], root: root, &budget) }
         case .text(let text): [.string(text)]
         case .filter(let left, let relation, let right):
             (value.arrayValue ?? []).filter { item in
-                holds(left, relation, right, item, root)
+                holds(left, relation, right, item, root, &budget)
             }
         }
     }
@@ -72,10 +80,6 @@ extension JSONPath {
         case .object(let object): object.members.sorted { $0.name < $1.name }.map(\.value)
         default: []
         }
-    }
-
-    private static func descendants(of value: JSON) -> [JSON] {
-        children(of: value).flatMap { [$0] + descendants(of: $0) }
     }
 
     private static func item(_ index: Int, of value: JSON) -> [JSON] {
@@ -94,11 +98,12 @@ extension JSONPath {
     }
 
     private static func holds(
-        _ left: Operand, _ relation: String, _ right: Operand, _ item: JSON, _ root: JSON
+        _ left: Operand, _ relation: String, _ right: Operand, _ item: JSON, _ root: JSON,
+        _ budget: inout Int
     ) -> Bool {
         func values(_ operand: Operand) -> [JSON] {
             switch operand {
-            case .path(let steps): follow(steps, from: [item], root: root)
+            case .path(let steps): follow(steps, from: [item], root: root, &budget)
             case .value(let value): [value]
             case .nothing: []
             }
@@ -110,7 +115,11 @@ extension JSONPath {
         case "==": return equal(first, second)
         case "!=": return !equal(first, second)
         default:
-            guard let order = first.printedOrder(second) else { return false }
+            guard var order = first.printedOrder(second) else { return false }
+            // Unlike --sort-by, a filter orders texts by their bytes.
+            if order != 0, let one = first.stringValue, let two = second.stringValue {
+                order = one.exact < two.exact ? -1 : 1
+            }
             switch relation {
             case "<": return order < 0
             case "<=": return order <= 0

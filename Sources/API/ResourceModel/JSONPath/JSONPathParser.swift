@@ -1,4 +1,4 @@
-internal import ResourceModel
+internal import JSONModel
 
 /// Reads templates of JSONPath.
 struct JSONPathParser {

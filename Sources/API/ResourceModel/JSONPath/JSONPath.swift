@@ -1,4 +1,4 @@
-package import ResourceModel
+package import JSONModel
 
 /// A template of kubectl's JSONPath: text, and in braces what is looked up, as in
 /// `{range .items[*]}{.metadata.name}{"\n"}{end}`.
@@ -7,6 +7,8 @@ package struct JSONPath: Sendable, Equatable {
     package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
         /// In words.
         package var description: String
+
+        package init(description: String) { self.description = description }
     }
 
     /// A part of a template.
@@ -42,7 +44,9 @@ package struct JSONPath: Sendable, Equatable {
         case nothing
     }
 
-    private let parts: [Part]
+    let parts: [Part]
+    /// The values that `values(in:)` visits at most.
+    var budget: Int = .max
 
     /// Reads a template.
     package init(parsing text: String) throws(Failure) {
@@ -70,7 +74,8 @@ package struct JSONPath: Sendable, Equatable {
     package func values(in object: JSON) -> [JSON] {
         parts.flatMap { part -> [JSON] in
             guard case .path(let steps) = part else { return [] }
-            return Self.follow(steps, from: [object], root: object)
+            var left: Int = budget
+            return Self.follow(steps, from: [object], root: object, &left)
         }
     }
 
@@ -121,6 +126,20 @@ package struct JSONPath: Sendable, Equatable {
 }
 
 extension JSON {
+    /// The same with the members of all objects in the order of their names.
+    package var sorted: JSON {
+        switch self {
+        case .array(let items): .array(items.map(\.sorted))
+        case .object(let object):
+            .object(
+                JSONObject(
+                    uniqueMembers: object.members
+                        .map { JSONObject.Member($0.name, $0.value.sorted) }
+                        .sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }))
+        default: self
+        }
+    }
+
     /// As JSONPath prints a value.
     fileprivate var pathText: String {
         switch self {
