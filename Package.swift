@@ -49,18 +49,14 @@ enum Kind {
     case system
     /// C, optimised in every build: tests must see what the optimiser does around vfork.
     case c
-    /// Tests that need only the processor.
+    /// .make/test.mk lists those that need clocks, sockets, root or a peer.
     case tests
-    /// Tests with real clocks, sockets or processes, which run a few at a time.
-    case liveTests
-    /// Live tests that need root or a peer, and belong to `make test-integration`.
-    case integrationTests
     /// Tests that drive the binary with stock clients. Only the CLI's count as part of their subject.
     case endToEndTests
     case testSupport
     case testC
 
-    var hasTests: Bool { [.tests, .liveTests, .integrationTests, .endToEndTests].contains(self) }
+    var hasTests: Bool { [.tests, .endToEndTests].contains(self) }
 }
 
 /// The modules whose coverage guides libFuzzer in `make fuzz`.
@@ -140,13 +136,13 @@ let base: [Module] = [
     module(.base, "TestThreads", .testSupport),
     module(.base, "RegularExpressionsTests", .tests, "Primitives RegularExpressions"),
     module(.base, "JSONModelTests", .tests, "JSONModel"),
-    module(.base, "HostSystemTests", .liveTests, "HostSystem"),
+    module(.base, "HostSystemTests", .tests, "HostSystem"),
     module(.base, "PrimitivesTests", .tests, "Primitives"),
-    module(.base, "TransportTests", .liveTests, "Certificates NIOEmbedded Transport"),
-    module(.base, "HTTPClientTests", .liveTests, "HTTPClient", exclude: ["Support/server.py"]),
+    module(.base, "TransportTests", .tests, "Certificates NIOEmbedded Transport"),
+    module(.base, "HTTPClientTests", .tests, "HTTPClient", exclude: ["Support/server.py"]),
     module(.base, "MockS3", .testSupport, "ObjectStorage", exclude: ["s3.py"]),
-    module(.base, "ObjectStorageTests", .liveTests, "MockS3"),
-    module(.base, "CertificatesTests", .liveTests, "Certificates"),
+    module(.base, "ObjectStorageTests", .tests, "MockS3"),
+    module(.base, "CertificatesTests", .tests, "Certificates"),
     module(.base, "WireTests", .tests, "Wire"),
     module(.base, "TestSupport", .testSupport),
     module(.base, "EndToEndSupport", .testSupport, "TestSupport"),
@@ -181,10 +177,10 @@ let store: [Module] = [
     module(.store, "StorageTests", .tests, "SimulatedEnvironment Storage"),
     module(.store, "ReplicatedStoreTests", .tests, "ReplicatedStore SimulatedEnvironment"),
     module(.store, "EtcdAPITests", .tests, "EtcdAPI"),
-    module(.store, "EtcdServerTests", .liveTests, "EtcdServer"),
-    module(.store, "EtcdClientTests", .integrationTests, "StoreCommands", needs: "keelson"),
-    module(.store, "EtcdSurfaceTests", .integrationTests, exclude: ["Scripts"], needs: "keelson"),
-    module(.store, "HostileTests", .integrationTests, "CNGHTTP2 Wire", needs: "keelson"),
+    module(.store, "EtcdServerTests", .tests, "EtcdServer"),
+    module(.store, "EtcdClientTests", .tests, "StoreCommands", needs: "keelson"),
+    module(.store, "EtcdSurfaceTests", .tests, exclude: ["Scripts"], needs: "keelson"),
+    module(.store, "HostileTests", .tests, "CNGHTTP2 Wire", needs: "keelson"),
     module(
         .store, "StoreEndToEndTests", .endToEndTests, "CNGHTTP2 EndToEndSupport EtcdAPI Verification",
         needs: "keelson"),
@@ -217,7 +213,7 @@ let api: [Module] = [
     module(.api, "ObjectCoding", .library, "ResourceModel Wire"),
     module(.api, "APIClient", .library, "Kinds"),
     module(.api, "ClusterConnection", .library, "APIClient HTTPClient HostSystem Manifests", release: "-Osize"),
-    module(.api, "ClusterConnectionTests", .liveTests, "ClusterConnection"),
+    module(.api, "ClusterConnectionTests", .tests, "ClusterConnection"),
     module(.api, "Manifests", .library, "CYAML ResourceModel"),
     module(
         .api, "APIServer", .library, "AdmissionControl Certificates CustomResources FlowControl Joining Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport"),
@@ -232,10 +228,10 @@ let api: [Module] = [
     module(.api, "PatchingTests", .tests, "Patching"),
     module(.api, "KindsTests", .tests, "Admission ModelKinds"),
     module(.api, "ObjectCodingTests", .tests, "Kinds ObjectCoding"),
-    module(.api, "APIClientTests", .liveTests, "APIClient"),
+    module(.api, "APIClientTests", .tests, "APIClient"),
     module(.api, "ManifestsTests", .tests, "Manifests"),
     module(
-        .api, "APIServerTests", .liveTests, "APIServer EtcdServer ModelKinds",
+        .api, "APIServerTests", .tests, "APIServer EtcdServer ModelKinds",
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
     module(
         .api, "APIEndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
@@ -248,7 +244,7 @@ let cluster: [Module] = [
         .cluster, "ClusterHost", .library, "APIServer BackupService ChildProcesses Containerd ControllerHost Controllers EtcdClient ModelControllers ModelGateway NodeCache Restoring",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
-    module(.cluster, "ClusterTests", .liveTests, "ChildProcesses"),
+    module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
 ]
 
 let controllers: [Module] = [
@@ -266,8 +262,8 @@ let controllers: [Module] = [
     module(.controllers, "KeelsonOperatorTesting", .library, "CustomResources Operators Patching"),
     module(.controllers, "PlanningSupport", .testSupport, "Admission ModelKinds Planning"),
     module(.controllers, "PlanningTests", .tests, "HostSystem ModelPlanning PlanningSupport"),
-    module(.controllers, "ReconciliationTests", .liveTests, "APITestSupport copier"),
-    module(.controllers, "ControllersTests", .liveTests, "APIServer Controllers EtcdServer ModelKinds"),
+    module(.controllers, "ReconciliationTests", .tests, "APITestSupport copier"),
+    module(.controllers, "ControllersTests", .tests, "APIServer Controllers EtcdServer ModelKinds"),
     module(
         .controllers, "ControllersEndToEndTests", .endToEndTests, "EndToEndSupport KeelsonOperatorWebhooks",
         needs: "keelson copier websites KeelsonOperatorTesting"),
@@ -287,13 +283,13 @@ let node: [Module] = [
     module(
         .node, "NodeCache", .library, "Authorization Encryption Reconciliation Runtimes ServiceModel",
         release: "-Osize"),
-    module(.node, "NodeCacheTests", .liveTests, "APITestSupport ControllerHost NodeCache"),
+    module(.node, "NodeCacheTests", .tests, "APITestSupport ControllerHost NodeCache"),
     module(.node, "NodeAgent", .library, "MachineInspection NetworkAgent NodeMetrics VolumeData", release: "-Osize"),
     module(.node, "PodModelTests", .tests, "PodModel"),
-    module(.node, "RuntimesTests", .liveTests, "Runtimes", needs: "keelson"),
-    module(.node, "NodeAgentTests", .liveTests, "APITestSupport NodeAgent"),
+    module(.node, "RuntimesTests", .tests, "Runtimes", needs: "keelson"),
+    module(.node, "NodeAgentTests", .tests, "APITestSupport NodeAgent"),
     module(
-        .node, "ContainerTests", .integrationTests, "Containerd",
+        .node, "ContainerTests", .tests, "Containerd",
         exclude: ["Support/proto_peer.py"], needs: "keelson"),
     module(.node, "FieldSupportTests", .tests, "Controllers PodModel"),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
@@ -317,10 +313,10 @@ let network: [Module] = [
         .network, "NetworkAgent", .library, "Gateway HostNetwork NameServer Reconciliation ServiceProxy",
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .integrationTests, "Gateway", exclude: ["Support/gateway.py"], needs: "keelson"),
+    module(.network, "GatewayTests", .tests, "Gateway", exclude: ["Support/gateway.py"], needs: "keelson"),
     module(.network, "NameServiceTests", .tests, "NameService"),
-    module(.network, "ServiceProxyTests", .liveTests, "ServiceProxy"),
-    module(.network, "NameServerTests", .liveTests, "NameServer"),
+    module(.network, "ServiceProxyTests", .tests, "ServiceProxy"),
+    module(.network, "NameServerTests", .tests, "NameServer"),
 ]
 
 let backup: [Module] = [
@@ -333,7 +329,7 @@ let backup: [Module] = [
     module(.backup, "VolumeBackups", .library, "APIClient BackupPolicies Backups VolumeProtocol", release: "-Osize"),
     module(.backup, "Restoring", .library, "EtcdSnapshots ObjectHistory VolumeBackups"),
     module(.backup, "VolumeBackupsTests", .tests, "VolumeBackups"),
-    module(.backup, "BackupsTests", .liveTests, "Admission MockS3 Recording SimulatedEnvironment", needs: "keelson"),
+    module(.backup, "BackupsTests", .tests, "Admission MockS3 Recording SimulatedEnvironment", needs: "keelson"),
     module(
         .backup, "BackupEndToEndTests", .endToEndTests, "EndToEndSupport MockS3 ResourceModel",
         exclude: ["Python"], needs: "keelson"),
@@ -361,7 +357,7 @@ let models: [Module] = [
     module(.models, "ModelRoutingTests", .tests, "ModelRouting"),
     module(.models, "ModelPlanningTests", .tests, "ModelPlanning PlanningSupport"),
     module(.models, "ModelSourcesTests", .tests, "ModelStorage"),
-    module(.models, "ModelStorageTests", .liveTests, "ModelStorage", exclude: ["Support/server.py"]),
+    module(.models, "ModelStorageTests", .tests, "ModelStorage", exclude: ["Support/server.py"]),
     module(.models, "ModelsEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
@@ -415,7 +411,7 @@ let tools: [Module] = [
     module(.tools, "VerificationTests", .tests, "Verification"),
     module(.tools, "SimulatedEnvironmentTests", .tests, "SimulatedEnvironment"),
     module(.tools, "SimulatorTests", .tests, "Simulator"),
-    module(.tools, "BenchmarkTests", .liveTests, "benchmark"),
+    module(.tools, "BenchmarkTests", .tests, "benchmark"),
     module(.tools, "fuzz", .executable, "EtcdAPI Gateway Kinds Manifests NameService ObjectCoding"),
     module(.tools, "FuzzTests", .tests, "fuzz"),
     module(
@@ -423,7 +419,7 @@ let tools: [Module] = [
         exclude: ["live.py", "samples.yaml"]),
     module(.tools, "AgreementTests", .tests, "AdmissionControl Describing Planning PodModel"),
     module(.tools, "TidyTests", .tests),
-    module(.scenarios, "ScenarioTests", .integrationTests, "history", needs: "keelson"),
+    module(.scenarios, "ScenarioTests", .tests, "history", needs: "keelson"),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
@@ -500,7 +496,7 @@ func module(
                 name: name, path: path, exclude: exclude,
                 cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []),
                 linkerSettings: name == "CRE2" ? [.linkedLibrary(re2)] : [])
-        case .tests, .liveTests, .integrationTests, .endToEndTests:
+        case .tests, .endToEndTests:
             .testTarget(
                 name: name, path: path, exclude: exclude,
                 swiftSettings: settings)

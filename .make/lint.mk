@@ -7,7 +7,7 @@ tidy: ## Checks imports, purity, unsafe code and docs; builds nothing of the pro
 lint: lint-page lint-types ## Lints Python, shell, JavaScript, and the Swift files added since the first release
 	@files=$$(.ci/new-files) && $(SWIFT) format lint --strict --parallel $$files
 	@$(call install,python3-pip shellcheck)
-	@[ -d $(TOOLS)/ruff ] || $(PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
+	@[ -d $(TOOLS)/ruff ] || $(PINNED_PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
 	@$(TOOLS)/ruff/bin/ruff check --quiet --no-cache $$(git ls-files '*.py')
 	@shellcheck --severity warning --shell bash $$(git ls-files '*.sh')
 	@shellcheck --severity warning $$(git grep -lE '^#!/bin/(ba)?sh' -- ':!*.sh' ':!*.swift' ':!*.py' ':!*.md' ':!*.txt')
@@ -16,7 +16,7 @@ MYPY := PYTHONPATH=$(TOOLS)/mypy /usr/bin/python3 -m mypy --cache-dir .build/myp
 # The benchmarks call the tests' helpers, which have no annotations.
 lint-types: ## Checks all Python outside Tests with mypy
 	@$(call install,python3-pip)
-	@[ -d $(TOOLS)/mypy ] || $(PIP) --target $(TOOLS)/mypy 'mypy~=1.18.0'
+	@[ -d $(TOOLS)/mypy ] || $(PINNED_PIP) --target $(TOOLS)/mypy 'mypy~=1.18.0'
 	@$(MYPY) --strict $$(git ls-files -co --exclude-standard '*.py' ':!Tests' ':!Sources/Tools/Benchmarks')
 	@$(MYPY) --explicit-package-bases Sources/Tools/Benchmarks
 

@@ -1,8 +1,14 @@
 # The parts of `make test`, `make test-integration` and `make test-full`.
 
 TALLY := KEELSON='$(or $(KEELSON),$(CURDIR)/$(TESTED)/keelson)' .ci/tally
-# A pattern for the test modules of one kind in Package.swift.
-of_kind = ^($(shell sed -n 's/.*"\(.*\)", \.$(1)\b.*/\1/p' Package.swift | paste -sd '|'))\.
+# The test modules with real clocks, sockets or processes.
+LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Benchmark Certificates Cluster ClusterConnection Controllers EtcdServer $\
+	HTTPClient HostSystem ModelStorage NameServer NodeAgent NodeCache ObjectStorage Reconciliation $\
+	Runtimes ServiceProxy Transport)
+# Those that also need root or a peer.
+INTEGRATION_MODULES := $(addsuffix Tests,Container EtcdClient EtcdSurface Gateway Hostile Scenario)
+# A pattern for the tests of these modules.
+of_modules = ^($(subst $() ,|,$(strip $(1))))\.
 # Tests with real clocks, sockets and processes run a few at a time, since a processor that is busy
 # with a thousand others makes them late.
 LIVE_WIDTH := --experimental-maximum-parallelization-width 8
@@ -36,7 +42,8 @@ test-build: unit-deps ## Builds all tests, and the programs that they run
 	$(call build_only,tests keelson simulate ClusterSimulator copier websites)
 
 # Only a subject or module with such tests needs the peers.
-CHECK_TOOLS = $(shell grep -qiE '(\.$(AREA), "\w+|"$(AREA))", \.(integration|endToEnd)Tests' Package.swift && echo tools)
+CHECK_TOOLS = $(if $(filter $(INTEGRATION_MODULES) EndToEndTests,$(notdir $(shell find Tests -maxdepth 2 -ipath 'Tests/$(AREA)/*')))$\
+	$(filter $(INTEGRATION_MODULES) $(END_TO_END_MODULES),$(AREA)),tools)
 check: unit-deps $(if $(AREA),$(CHECK_TOOLS)) ## Builds and tests one module or subject (AREA=PlanningTests, or store|api|node|...; FILTER=pattern)
 	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
 	@$(call build_only,$(AREA))
@@ -46,12 +53,13 @@ test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/intern
 
 test-cores: unit-deps ## Runs those that need nothing but the processor (FILTER=pattern)
 	@$(call build_only,tests)
-	$(TEST) $(foreach kind,live integration endToEnd,--skip '$(call of_kind,$(kind)Tests)') \
+	$(TEST) --skip '$(call of_modules,$(LIVE_MODULES) $(INTEGRATION_MODULES) $(END_TO_END_MODULES))' \
 	    --skip '$(FULL_TESTS)' $(if $(FILTER),--filter '$(FILTER)')
 
 test-live: unit-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
 	@$(call build_only,tests keelson)
-	.ci/watchdog $(TEST) $(LIVE_WIDTH) --filter '$(call of_kind,liveTests)$(FILTER)' --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
+	.ci/each-module '$(LIVE_MODULES)' '$(FILTER)' $(TEST) --experimental-maximum-parallelization-width 4 \
+	    --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
 
 test-smoke: clients ## Runs each main job once on the binary
 	@$(call build_only,$(END_TO_END_MODULES))
@@ -59,7 +67,7 @@ test-smoke: clients ## Runs each main job once on the binary
 
 test-peers: tools ## Runs the tests with containerd, etcd, Kubernetes and a browser; as root (FILTER=pattern)
 	@$(call build_only,tests keelson)
-	$(TEST) $(LIVE_WIDTH) --filter '($(call of_kind,integrationTests)|$(ROOT_TESTS))$(FILTER)' \
+	$(TEST) $(LIVE_WIDTH) --filter '($(call of_modules,$(INTEGRATION_MODULES))|$(ROOT_TESTS))$(FILTER)' \
 	    --skip '$(FULL_TESTS)' --skip '$(CLUSTER_SCENARIOS)'
 
 test-scenarios: tools ## Runs the scenarios of joined clusters; as root (FILTER=pattern)

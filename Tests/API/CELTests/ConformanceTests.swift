@@ -7,7 +7,7 @@ private let directory = ProcessInfo.processInfo.environment["CEL_CONFORMANCE"] ?
 
 /// Runs the `simple` test files of the CEL specification. docs/reference/CUSTOM-RESOURCES.md has
 /// the count.
-@Suite struct ConformanceTests {
+@Suite struct FullConformanceTests {
     /// Tests in which Kubernetes' CEL differs from the specification.
     private static let differences: Set<String> = [
         "ipv4/ipv4_equals_ipv6", "ipv4/ipv4_not_equals_ipv6",

@@ -8,8 +8,6 @@ import Testing
 @testable import Backups
 
 @Suite struct StorageVersionTests {
-    private static let fixtures = ProcessInfo.processInfo.environment["KUBERNETES_FIXTURES"] ?? ""
-
     private func field(_ number: UInt8, _ content: some Collection<UInt8>) -> Bytes {
         [number << 3 | 2, UInt8(content.count)] + content
     }
@@ -30,6 +28,10 @@ import Testing
                 ["name": "a", "exactly": ["deviceClassName": "gpu"]]
             ])
     }
+}
+
+@Suite struct FullStorageVersionTests {
+    private static let fixtures = ProcessInfo.processInfo.environment["KUBERNETES_FIXTURES"] ?? ""
 
     /// Without the levels that later versions of devices have added or dropped.
     private func leaves(_ value: JSON, _ path: String = "") -> [String] {

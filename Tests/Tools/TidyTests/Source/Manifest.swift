@@ -7,7 +7,7 @@ struct Manifest: Sendable {
         var dependencies: Set<String>
 
         var isTest: Bool {
-            ["tests", "liveTests", "integrationTests", "endToEndTests", "testSupport", "testC"]
+            ["tests", "endToEndTests", "testSupport", "testC"]
                 .contains(kind)
         }
         /// The subject is in lower case.
