@@ -204,7 +204,7 @@ let api: [Module] = [
     module(.api, "Admission", .pure, "RegularExpressions ResourceModel"),
     module(.api, "AdmissionControl", .pure, "CEL Objects", release: "-Osize"),
     module(.api, "Authorization", .pure, "ResourceModel"),
-    module(.api, "FlowControl", .pure, "Authorization"),
+    module(.api, "FlowControl", .pure, "Authorization Objects"),
     module(.api, "FlowControlTests", .tests, "FlowControl"),
     module(.api, "OpenIDConnect", .pure, "Authorization CEL", release: "-Osize"),
     module(.api, "OpenIDConnectTests", .tests, "Manifests OpenIDConnect"),
@@ -288,9 +288,7 @@ let node: [Module] = [
     module(.node, "PodModelTests", .tests, "PodModel"),
     module(.node, "RuntimesTests", .tests, "Runtimes", needs: "keelson"),
     module(.node, "NodeAgentTests", .tests, "APITestSupport NodeAgent"),
-    module(
-        .node, "ContainerTests", .tests, "Containerd",
-        exclude: ["Support/proto_peer.py"], needs: "keelson"),
+    module(.node, "ContainerTests", .tests, "Containerd", exclude: ["Support/proto_peer.py"], needs: "keelson"),
     module(.node, "FieldSupportTests", .tests, "Controllers PodModel"),
     // Apart from RuntimesTests, whose leftover children confuse exit tests.
     module(.node, "OpenFilesTests", .tests, "Runtimes"),

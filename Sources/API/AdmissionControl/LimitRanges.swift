@@ -3,9 +3,9 @@ package import ResourceModel
 
 /// The LimitRanges of one namespace.
 package struct LimitRanges: Sendable {
-    private let limits: [JSON]
+    private let limits: [CoreV1.LimitRangeItem]
 
-    package init(_ objects: [JSON]) { limits = objects.flatMap { $0["spec"]["limits"].items } }
+    package init(_ objects: [JSON]) { limits = objects.flatMap { CoreV1.LimitRange($0).spec.limits } }
 
     /// Gives containers the default requests and limits that they lack.
     package func setDefaults(in pod: inout JSON) {
@@ -16,7 +16,7 @@ package struct LimitRanges: Sendable {
                     for (field, source) in [("request", "defaultRequest"), ("limit", "default")] {
                         let names: [String] = fill(&containers[index], field + "s", from: source)
                         guard !names.isEmpty else { continue }
-                        let owner: String = "\(noun) \(containers[index]["name"].text)"
+                        let owner: String = "\(noun) \(Container(containers[index]).name)"
                         notes.append("\(names.joined(separator: ", ")) \(field) for \(owner)")
                     }
                 }
@@ -30,8 +30,8 @@ package struct LimitRanges: Sendable {
 
     private func fill(_ container: inout JSON, _ field: String, from source: String) -> [String] {
         var names: [String] = []
-        for limit in limits where limit["type"] == "Container" {
-            for member in limit[source].members
+        for limit in limits where limit.type == "Container" {
+            for member in limit.json[source].members
             where container["resources"][field][member.name] == nil {
                 container["resources", default: .emptyObject][field, default: .emptyObject][
                     member.name] =
@@ -43,33 +43,29 @@ package struct LimitRanges: Sendable {
     }
 
     package func problems(ofPod pod: JSON) -> [String] {
-        let spec: JSON? = pod["spec"]
+        let spec: PodSpec = Pod(pod).spec
         return limits.flatMap { limit -> [String] in
-            if limit["type"] == "Pod" {
-                return Self.problems(limit, Pod(pod).spec.requests, Pod(pod).spec.limits)
-            }
-            guard limit["type"] == "Container" else { return [] }
-            return (spec["containers"].items + spec["initContainers"].items).flatMap {
-                Self.problems(
-                    limit, ResourceAmounts($0["resources"]["requests"]),
-                    ResourceAmounts($0["resources"]["limits"]))
+            if limit.type == "Pod" { return Self.problems(limit, spec.requests, spec.limits) }
+            guard limit.type == "Container" else { return [] }
+            return (spec.containers + spec.initContainers).flatMap {
+                Self.problems(limit, $0.resources.requests, $0.resources.limits)
             }
         }
     }
 
     package func problems(ofClaim claim: JSON) -> [String] {
-        limits.filter { $0["type"] == "PersistentVolumeClaim" }.flatMap {
-            Self.problems($0, ResourceAmounts(claim["spec"]["resources"]["requests"]), nil)
+        limits.filter { $0.type == "PersistentVolumeClaim" }.flatMap {
+            Self.problems($0, PersistentVolumeClaim(claim).spec.resources.requests, nil)
         }
     }
 
     /// - Parameter limits: nil for a claim, which is judged by its requests alone.
     private static func problems(
-        _ item: JSON, _ requests: ResourceAmounts, _ limits: ResourceAmounts?
+        _ item: CoreV1.LimitRangeItem, _ requests: ResourceAmounts, _ limits: ResourceAmounts?
     ) -> [String] {
         var found: [String] = []
-        let type: String = item["type"].text
-        for (name, least) in ResourceAmounts(item["min"]).sorted {
+        let type: String = item.type
+        for (name, least) in item.min.sorted {
             let rule: String = "minimum \(name) usage per \(type) is \(least)"
             if requests[name] == nil {
                 found.append("\(rule).  No request is specified")
@@ -79,7 +75,7 @@ package struct LimitRanges: Sendable {
                 found.append("\(rule), but limit is \(limit)")
             }
         }
-        for (name, most) in ResourceAmounts(item["max"]).sorted {
+        for (name, most) in item.max.sorted {
             let rule: String = "maximum \(name) usage per \(type) is \(most)"
             if (limits ?? requests)[name] == nil {
                 found.append("\(rule).  No \(limits == nil ? "request" : "limit") is specified")
@@ -89,7 +85,7 @@ package struct LimitRanges: Sendable {
                 found.append("\(rule), but request is \(request)")
             }
         }
-        for (name, most) in ResourceAmounts(item["maxLimitRequestRatio"]).sorted {
+        for (name, most) in item.maxLimitRequestRatio.sorted {
             let rule: String = "\(name) max limit to request ratio per \(type) is \(most)"
             let request: Double = Double(requests[name]?.billionths ?? 0)
             let limit: Double = Double(limits?[name]?.billionths ?? 0)

@@ -3,7 +3,7 @@ package import ResourceModel
 
 /// A ResourceQuota: what it counts, and whether there is room.
 package struct ResourceQuota: Sendable {
-    package private(set) var json: JSON
+    private var quota: CoreV1.ResourceQuota
     private let hard: ResourceAmounts
     private let uploads: GroupName?
 
@@ -15,16 +15,18 @@ package struct ResourceQuota: Sendable {
 
     /// - Parameter uploads: the resource whose `spec.sizeBytes` counts as `requests.storage`.
     package init(_ json: JSON, uploads: GroupName? = nil) {
-        (self.json, self.uploads) = (json, uploads)
-        hard = ResourceAmounts(json["spec"]["hard"])
+        quota = CoreV1.ResourceQuota(json)
+        self.uploads = uploads
+        hard = quota.spec.hard
     }
 
-    private var name: String { json["metadata"]["name"].text }
-    private var used: ResourceAmounts { ResourceAmounts(json["status"]["used"]) }
+    package var json: JSON { quota.json }
+    private var name: String { quota.name }
+    private var used: ResourceAmounts { quota.status.used }
 
     /// Whether the status was computed for the present limits.
     package var isCurrent: Bool {
-        ResourceAmounts(json["status"]["hard"]) == hard
+        quota.status.hard == hard
             && Set(used.amounts.keys) == Set(hard.amounts.keys)
     }
 
@@ -59,7 +61,6 @@ package struct ResourceQuota: Sendable {
 
     private static func usage(of object: JSON, _ resource: GroupName) -> ResourceAmounts {
         var usage: ResourceAmounts = ResourceAmounts()
-        let spec: JSON? = object["spec"]
         usage["count/\(resource)"] = Quantity(Int64(1))
         guard resource.group.isEmpty, countedByName.contains(resource.name) else { return usage }
         if resource.name == "pods", Pod(object).isFinished { return usage }
@@ -74,16 +75,18 @@ package struct ResourceQuota: Sendable {
                 usage["limits.\(name)"] = amount
             }
         case "services":
-            let isBalancer: Bool = spec["type"] == "LoadBalancer"
-            let takesAll: Bool = !isBalancer || spec["allocateLoadBalancerNodePorts"] != false
-            let ports: Int = spec["ports"].items.count { takesAll || $0["nodePort"] != nil }
+            let spec: CoreV1.ServiceSpec = CoreV1.Service(object).spec
+            let isBalancer: Bool = spec.type == "LoadBalancer"
+            let takesAll: Bool = !isBalancer || spec.allocateLoadBalancerNodePorts != false
+            let ports: Int = spec.ports.count { takesAll || $0.nodePort != 0 }
             if isBalancer { usage["services.loadbalancers"] = Quantity(Int64(1)) }
-            if isBalancer || spec["type"] == "NodePort" {
+            if isBalancer || spec.type == "NodePort" {
                 usage["services.nodeports"] = Quantity(Int64(ports))
             }
         case "persistentvolumeclaims":
-            usage["requests.storage"] = ResourceAmounts(spec["resources"]["requests"])["storage"]
-            let prefix: String = spec["storageClassName"].text + classSuffix
+            let spec: PersistentVolumeClaimSpec = PersistentVolumeClaim(object).spec
+            usage["requests.storage"] = spec.resources.requests["storage"]
+            let prefix: String = (spec.storageClassName ?? "") + classSuffix
             for name in ["requests.storage", resource.name] { usage[prefix + name] = usage[name] }
         default: break
         }
@@ -91,39 +94,40 @@ package struct ResourceQuota: Sendable {
     }
 
     private func isInScope(_ object: JSON, _ resource: GroupName) -> Bool {
-        let scopes: [JSON] =
-            json["spec"]["scopes"].items.map { ["scopeName": $0, "operator": "Exists"] }
-            + json["spec"]["scopeSelector"]["matchExpressions"].items
+        var scopes: [CoreV1.ScopedResourceSelectorRequirement] = quota.spec.scopeSelector?.matchExpressions ?? []
+        scopes += quota.spec.scopes.map { name in .with { $0.scopeName = name } }
         return scopes.allSatisfy { scope in
             let wanted: String =
-                scope["scopeName"] == "VolumeAttributesClass" ? "persistentvolumeclaims" : "pods"
+                scope.scopeName == "VolumeAttributesClass" ? "persistentvolumeclaims" : "pods"
             return resource == GroupName(wanted, group: "") && Self.matches(scope, object)
         }
     }
 
-    private static func matches(_ scope: JSON, _ object: JSON) -> Bool {
-        let spec: JSON? = object["spec"]
-        let name: String = scope["scopeName"].text
+    /// A scope without an operator stands for `Exists`.
+    private static func matches(_ scope: CoreV1.ScopedResourceSelectorRequirement, _ object: JSON) -> Bool {
+        let spec: PodSpec = Pod(object).spec
+        let name: String = scope.scopeName
         switch name {
         case "Terminating", "NotTerminating":
-            return (spec["activeDeadlineSeconds"] != nil) == (name == "Terminating")
+            return (spec.activeDeadlineSeconds != nil) == (name == "Terminating")
         case "BestEffort", "NotBestEffort":
             return (Pod(object).qosClass == .bestEffort) == (name == "BestEffort")
         case "CrossNamespacePodAffinity":
-            return ["podAffinity", "podAntiAffinity"].map { spec["affinity"][$0] }.flatMap {
-                affinity in
-                affinity["requiredDuringSchedulingIgnoredDuringExecution"].items
-                    + affinity["preferredDuringSchedulingIgnoredDuringExecution"].items.compactMap {
-                        $0["podAffinityTerm"]
-                    }
-            }.contains { !$0["namespaces"].items.isEmpty || $0["namespaceSelector"] != nil }
+            var terms: [CoreV1.PodAffinityTerm] = []
+            if let rules = spec.affinity?.podAffinity {
+            terms += rules.requiredDuringSchedulingIgnoredDuringExecution
+            terms += rules.preferredDuringSchedulingIgnoredDuringExecution.map(\.podAffinityTerm)
+            }
+            if let rules = spec.affinity?.podAntiAffinity {
+            terms += rules.requiredDuringSchedulingIgnoredDuringExecution
+            terms += rules.preferredDuringSchedulingIgnoredDuringExecution.map(\.podAffinityTerm)
+            }
+            return terms.contains { !$0.namespaces.isEmpty || $0.namespaceSelector != nil }
         default:
-            let value: String = spec[
-                name == "PriorityClass" ? "priorityClassName" : "volumeAttributesClassName"
-            ].text
-            switch scope["operator"].text {
-            case "In": return scope["values"].texts.containsExactly(value)
-            case "NotIn": return !scope["values"].texts.containsExactly(value)
+            let value: String = name == "PriorityClass" ? spec.priorityClassName : PersistentVolumeClaim(object).spec.volumeAttributesClassName ?? ""
+            switch scope.operator {
+            case "In": return scope.values.containsExactly(value)
+            case "NotIn": return !scope.values.containsExactly(value)
             case "DoesNotExist": return value.isEmpty
             default: return !value.isEmpty
             }
@@ -133,8 +137,10 @@ package struct ResourceQuota: Sendable {
     package mutating func setStatus(used total: ResourceAmounts) {
         var all: ResourceAmounts = hard
         for name in hard.amounts.keys { all[name] = total[name] ?? Quantity(Int64(0)) }
-        json["status"] =
-            hard.amounts.isEmpty ? .emptyObject : ["hard": hard.json, "used": all.json]
+        quota.status = .init(.emptyObject)
+        guard !hard.isEmpty else { return }
+        quota.status.hard = hard
+        quota.status.used = all
     }
 
     /// Adds to the status what a write takes beyond what the object took before.

@@ -1,4 +1,5 @@
 internal import Authorization
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -11,12 +12,12 @@ struct FlowSchema: Sendable {
     private let rules: [Rule]
 
     init(_ object: JSON) {
-        let spec: JSON? = object["spec"]
+        let spec: FlowcontrolV1.FlowSchemaSpec = FlowcontrolV1.FlowSchema(object).spec
         name = object.name
-        level = spec["priorityLevelConfiguration"]["name"].stringValue ?? ""
-        precedence = spec["matchingPrecedence"].integerValue ?? 1_000
-        distinguisher = spec["distinguisherMethod"]["type"].stringValue ?? ""
-        rules = (spec["rules"].arrayValue ?? []).map(Rule.init)
+        level = spec.priorityLevelConfiguration.name
+        precedence = spec.matchingPrecedence == 0 ? 1_000 : Int64(spec.matchingPrecedence)
+        distinguisher = spec.distinguisherMethod?.type ?? ""
+        rules = spec.rules.map(Rule.init)
     }
 
     func matches(_ request: AccessAttributes, user: String, groups: [String]) -> Bool {
@@ -34,10 +35,10 @@ private struct Rule: Sendable {
     let resources: [ResourceRule]
     let paths: [PathRule]
 
-    init(_ json: JSON) {
-        subjects = (json["subjects"].arrayValue ?? []).map(Subject.init)
-        resources = (json["resourceRules"].arrayValue ?? []).map(ResourceRule.init)
-        paths = (json["nonResourceRules"].arrayValue ?? []).map(PathRule.init)
+    init(_ rule: FlowcontrolV1.PolicyRulesWithSubjects) {
+        subjects = rule.subjects.map(Subject.init)
+        resources = rule.resourceRules.map(ResourceRule.init)
+        paths = rule.nonResourceRules.map(PathRule.init)
     }
 }
 
@@ -46,14 +47,13 @@ private enum Subject: Sendable {
     case userPrefix(String)
     case group(String)
 
-    init(_ json: JSON) {
-        let account: JSON? = json["serviceAccount"]
-        let name: String = (json["user"] ?? json["group"] ?? account)["name"].stringValue ?? ""
-        let prefix: String =
-            account["namespace"].stringValue.map { "system:serviceaccount:\($0):" } ?? ""
+    init(_ subject: FlowcontrolV1.Subject) {
+        let account: FlowcontrolV1.ServiceAccountSubject? = subject.serviceAccount
+        let name: String = subject.user?.name ?? subject.group?.name ?? account?.name ?? ""
+        let prefix: String = account.map { "system:serviceaccount:\($0.namespace):" } ?? ""
         self =
             name == "*"
-            ? .userPrefix(prefix) : json["kind"] == "Group" ? .group(name) : .user(prefix + name)
+            ? .userPrefix(prefix) : subject.kind == "Group" ? .group(name) : .user(prefix + name)
     }
 
     func matches(_ user: String, _ groups: [String]) -> Bool {
@@ -70,8 +70,8 @@ private struct Choice: Sendable {
     let names: [String]
     private let isAll: Bool
 
-    init(_ json: JSON?) {
-        names = (json.arrayValue ?? []).compactMap(\.stringValue)
+    init(_ names: [String]) {
+        self.names = names
         isAll = names.contains("*")
     }
 
@@ -85,12 +85,12 @@ private struct ResourceRule: Sendable {
     let namespaces: Choice
     let isClusterScope: Bool
 
-    init(_ json: JSON) {
-        verbs = Choice(json["verbs"])
-        groups = Choice(json["apiGroups"])
-        resources = Choice(json["resources"])
-        namespaces = Choice(json["namespaces"])
-        isClusterScope = json["clusterScope"] == true
+    init(_ rule: FlowcontrolV1.ResourcePolicyRule) {
+        verbs = Choice(rule.verbs)
+        groups = Choice(rule.apiGroups)
+        resources = Choice(rule.resources)
+        namespaces = Choice(rule.namespaces)
+        isClusterScope = rule.clusterScope
     }
 
     func matches(_ request: AccessAttributes) -> Bool {
@@ -104,9 +104,9 @@ private struct PathRule: Sendable {
     let verbs: Choice
     let paths: Choice
 
-    init(_ json: JSON) {
-        verbs = Choice(json["verbs"])
-        paths = Choice(json["nonResourceURLs"])
+    init(_ rule: FlowcontrolV1.NonResourcePolicyRule) {
+        verbs = Choice(rule.verbs)
+        paths = Choice(rule.nonResourceURLs)
     }
 
     /// A path covers those below it, with or without a final `/*`.

@@ -23,16 +23,13 @@ struct LoadBalancerPlanner: Planner {
     func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan {
         var plan: Plan = Plan()
         guard let service = observed.object(reference), !service.isTerminating else { return plan }
-        let spec: JSON? = service.json["spec"]
-        let ports: [JSON] = spec["ports"].arrayValue ?? []
-        if spec["type"] == "NodePort",
-            ports.contains(where: { $0["nodePort"].integerValue ?? 0 == 0 })
-        {
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
+        if spec.type == "NodePort", spec.ports.contains(where: { $0.nodePort == 0 }) {
             // Stored before node ports were allocated. The API server fills them in on any write.
             plan.append(.guardedPatch(of: service, .emptyObject))
             return plan
         }
-        let present: [JSON] = Self.ingress(of: service)
+        let present: [String] = Self.ingress(of: service).map(\.ip)
         var wanted: [String] = []
         if Self.isOurs(service) {
             let problem: String?
@@ -40,15 +37,16 @@ struct LoadBalancerPlanner: Planner {
             if let problem {
                 plan.append(.warning("PortInUse", problem, about: service, by: Self.name))
             }
-        } else if spec["type"] == "LoadBalancer" {
+        } else if spec.type == "LoadBalancer" {
             return plan
         }
-        guard present.map({ $0["ip"].stringValue ?? "" }) != wanted else { return plan }
-        var status: JSON = service.json["status"] ?? .emptyObject
-        let ingress: [JSON] = wanted.map { ["ip": .string($0)] }
-        status["loadBalancer"] = wanted.isEmpty ? .emptyObject : ["ingress": .array(ingress)]
+        guard present != wanted else { return plan }
+        var status: CoreV1.ServiceStatus = CoreV1.Service(service.json).status
+        status.loadBalancer = .with { balancer in
+        for address in wanted { balancer.ingress.append(.with { $0.ip = address }) }
+        }
         plan.append(
-            .updateStatus(reference, status: status, resourceVersion: service.resourceVersion))
+            .updateStatus(reference, status: status.json, resourceVersion: service.resourceVersion))
         return plan
     }
 
@@ -83,18 +81,16 @@ struct LoadBalancerPlanner: Planner {
     }
 
     private static func ports(of service: Resource) -> [String] {
-        (service.json["spec"]["ports"].arrayValue ?? []).map {
-            ReservedPorts.name($0["port"].integerValue ?? 0, $0["protocol"].stringValue ?? "TCP")
-        }
+        CoreV1.Service(service.json).spec.ports.map { ReservedPorts.name(Int64($0.port), $0.transport) }
     }
 
     private static func isOurs(_ service: Resource) -> Bool {
-        service.json["spec"]["type"] == "LoadBalancer"
-            && service.json["spec"]["loadBalancerClass"].stringValue == nil
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
+        return spec.type == "LoadBalancer" && spec.loadBalancerClass == nil
     }
 
-    private static func ingress(of service: Resource) -> [JSON] {
-        service.json["status"]["loadBalancer"]["ingress"].arrayValue ?? []
+    private static func ingress(of service: Resource) -> [CoreV1.LoadBalancerIngress] {
+        CoreV1.Service(service.json).status.loadBalancer.ingress
     }
 
     /// The Service that has one of this one's ports. One that is already served keeps its ports;
@@ -117,10 +113,9 @@ struct LoadBalancerPlanner: Planner {
     }
 
     private static func address(of node: Resource) -> String? {
-        let status: JSON? = node.json["status"]
-        let entry: JSON? = status["addresses"].arrayValue?.first { $0["type"] == "InternalIP" }
+        let entry: CoreV1.NodeAddress? = Node(node.json).status.addresses.first { $0.type == "InternalIP" }
         guard Node(node.json).isReady, node.labels[exclusionLabel] == nil,
-            let address = IPv4Address(entry["address"].stringValue ?? ""), !address.isLoopback
+            let address = IPv4Address(entry?.address ?? ""), !address.isLoopback
         else { return nil }
         return "\(address)"
     }

@@ -42,15 +42,14 @@ extension NetworkPolicies {
 
     /// Nil unless a policy isolates all pods of the namespace.
     private func rules(ofClosed namespace: String) -> [ClientPolicy.Rule]? {
-        let specs: [JSON?] = policies.all { $0.namespace == namespace && Self.has("Ingress", $0) }
-            .map { $0.json["spec"] }
+        let specs: [NetworkingV1.NetworkPolicySpec] = policies.all { $0.namespace == namespace && Self.has("Ingress", $0) }
+            .map { NetworkingV1.NetworkPolicy($0.json).spec }
         let isClosed: Bool = specs.contains {
-            ($0["podSelector"]["matchLabels"].objectValue?.members ?? []).isEmpty
-                && ($0["podSelector"]["matchExpressions"].arrayValue ?? []).isEmpty
+            $0.podSelector.matchLabels.isEmpty && $0.podSelector.matchExpressions.isEmpty
         }
         guard isClosed else { return nil }
-        return specs.flatMap { $0["ingress"].arrayValue ?? [] }.compactMap {
-            Self.rule(PodIsolation.Allowance(peers: peers($0["from"], in: namespace), ports: nil))
+        return specs.flatMap(\.ingress).compactMap {
+            Self.rule(PodIsolation.Allowance(peers: peers($0.from, in: namespace), ports: nil))
         }
     }
 

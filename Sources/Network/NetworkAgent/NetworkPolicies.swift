@@ -26,7 +26,7 @@ struct NetworkPolicies: Sendable {
     /// What the policies allow the pods of a node; nil if there are no policies.
     func isolation(on node: String) -> PodIsolation? {
         guard policies.count > 0 else { return nil }
-        return isolation(of: subjects { $0.json["spec"]["nodeName"].stringValue == node })
+        return isolation(of: subjects { Pod($0).nodeName == node })
     }
 
     /// The pods that have an address of their own and meet a condition.
@@ -47,27 +47,22 @@ struct NetworkPolicies: Sendable {
     func neededScopes(routed: Set<String>) -> Set<Scope> {
         var names: Set<String> = routed
         for policy in policies.all {
-            let spec: JSON? = policy.json["spec"]
-            let selector: LabelSelector? = try? LabelSelector(
-                object: spec["podSelector"] ?? .emptyObject)
+            let spec: NetworkingV1.NetworkPolicySpec = NetworkingV1.NetworkPolicy(policy.json).spec
+            let selector: LabelSelector? = Self.selector(spec.podSelector)
             let own: [Resource]? = selector.flatMap {
                 pods[.node]?.matching($0, in: policy.namespace)
             }
             guard routed.contains(policy.namespace) || own?.isEmpty == false else { continue }
-            var entries: [JSON] = (spec["ingress"].arrayValue ?? []).flatMap {
-                $0["from"].arrayValue ?? []
-            }
-            for rule in spec["egress"].arrayValue ?? [] {
-                let targets: [JSON] = rule["to"].arrayValue ?? []
-                let namesPort: Bool = (rule["ports"].arrayValue ?? []).contains {
-                    $0["port"].stringValue != nil
-                }
-                if namesPort, targets.isEmpty || targets.contains(where: { $0["ipBlock"] != nil }) {
+            var entries: [NetworkingV1.NetworkPolicyPeer] = spec.ingress.flatMap(\.from)
+            for rule in spec.egress {
+                let targets: [NetworkingV1.NetworkPolicyPeer] = rule.to
+                let namesPort: Bool = rule.ports.contains { $0.port.stringValue != nil }
+                if namesPort, targets.isEmpty || targets.contains(where: { $0.ipBlock != nil }) {
                     return [.cluster]
                 }
                 entries += targets
             }
-            for entry in entries where entry["ipBlock"] == nil {
+            for entry in entries where entry.ipBlock == nil {
                 names.formUnion(namespaces(of: entry, in: policy.namespace))
             }
         }
@@ -75,30 +70,35 @@ struct NetworkPolicies: Sendable {
     }
 
     /// Those in which an entry of `from` or `to` selects pods.
-    private func namespaces(of entry: JSON, in namespace: String) -> [String] {
-        guard let given = entry["namespaceSelector"] else { return [namespace] }
-        let chosen: LabelSelector? = try? LabelSelector(object: given)
+    private func namespaces(of entry: NetworkingV1.NetworkPolicyPeer, in namespace: String) -> [String] {
+        guard let given = entry.namespaceSelector else { return [namespace] }
+        let chosen: LabelSelector? = Self.selector(given)
         return namespaces.all { chosen?.matches($0.labels) ?? false }.map(\.name)
     }
 
-    static func has(_ type: JSON, _ policy: Resource) -> Bool {
-        (policy.json["spec"]["policyTypes"].arrayValue ?? ["Ingress"]).contains(type)
+    /// An absent selector matches everything. Nil for a malformed one, which the API refuses.
+    private static func selector(_ given: MetaV1.LabelSelector?) -> LabelSelector? {
+    try? LabelSelector(object: .object(given?.json.objectValue ?? JSONObject()))
+    }
+    
+    static func has(_ type: String, _ policy: Resource) -> Bool {
+        let types: [String] = NetworkingV1.NetworkPolicy(policy.json).spec.policyTypes
+        return types.isEmpty ? type == "Ingress" : types.contains(type)
     }
 
     func isolation(of candidates: [Subject]) -> PodIsolation {
         var isolation: PodIsolation = PodIsolation()
         isolation.pods = Set(candidates.map(\.address))
         for policy in policies.all {
-            let spec: JSON? = policy.json["spec"]
-            guard let selector = try? LabelSelector(object: spec["podSelector"] ?? .emptyObject)
-            else { continue }
+            let spec: NetworkingV1.NetworkPolicySpec = NetworkingV1.NetworkPolicy(policy.json).spec
+            guard let selector = Self.selector(spec.podSelector) else { continue }
             let subjects: [Subject] = candidates.filter {
                 $0.pod.namespace == policy.namespace && selector.matches($0.pod.labels)
             }
             guard !subjects.isEmpty else { continue }
             if Self.has("Ingress", policy) {
-                let rules: [(AddressSet?, JSON)] = (spec["ingress"].arrayValue ?? []).map {
-                    (peers($0["from"], in: policy.namespace), $0)
+                let rules: [(AddressSet?, [NetworkingV1.NetworkPolicyPort])] = spec.ingress.map {
+                    (peers($0.from, in: policy.namespace), $0.ports)
                 }
                 for (address, pod) in subjects {
                     isolation.ingress[address, default: []] += rules.flatMap {
@@ -107,9 +107,8 @@ struct NetworkPolicies: Sendable {
                 }
             }
             if Self.has("Egress", policy) {
-                let allowances: [PodIsolation.Allowance] = (spec["egress"].arrayValue ?? []).flatMap
-                {
-                    egress($0, to: peers($0["to"], in: policy.namespace))
+                let allowances: [PodIsolation.Allowance] = spec.egress.flatMap {
+                    egress($0.ports, to: peers($0.to, in: policy.namespace))
                 }
                 for (address, _) in subjects {
                     isolation.egress[address, default: []] += allowances
@@ -126,23 +125,21 @@ struct NetworkPolicies: Sendable {
 
     /// Nil for a pod on the host's network, and for one that has ended and released its address.
     private static func address(of pod: Resource) -> IPv4Address? {
-        guard pod.json["spec"]["hostNetwork"] != true, !Pod(pod).isFinished else { return nil }
+        guard !Pod(pod).spec.hostNetwork, !Pod(pod).isFinished else { return nil }
         return Pod(pod).address.flatMap { IPv4Address($0) }
     }
 
     /// The addresses of a rule's `from` or `to`; nil for any.
-    func peers(_ list: JSON?, in namespace: String) -> AddressSet? {
-        guard let entries = list.arrayValue, !entries.isEmpty else { return nil }
+    func peers(_ entries: [NetworkingV1.NetworkPolicyPeer], in namespace: String) -> AddressSet? {
+        guard !entries.isEmpty else { return nil }
         var set: AddressSet = AddressSet()
         for entry in entries {
-            if let block = entry["ipBlock"] {
-                guard let range = Self.range(block["cidr"]) else { continue }
-                set.insert(
-                    range, except: (block["except"].arrayValue ?? []).compactMap { Self.range($0) })
+            if let block = entry.ipBlock {
+                guard let range = Self.range(block.cidr) else { continue }
+                set.insert(range, except: block.except.compactMap(Self.range))
                 continue
             }
-            guard let selector = try? LabelSelector(object: entry["podSelector"] ?? .emptyObject)
-            else { continue }
+            guard let selector = Self.selector(entry.podSelector) else { continue }
             let names: [String] = namespaces(of: entry, in: namespace)
             if names.contains(IngressContract.service.namespace),
                 selector.matches(IngressContract.peerLabels)
@@ -165,8 +162,8 @@ struct NetworkPolicies: Sendable {
     }
 
     /// Nil for IPv6. As in Kubernetes, host bits and leading zeros are allowed.
-    private static func range(_ cidr: JSON?) -> IPv4Range? {
-        let parts: [Substring] = (cidr.stringValue ?? "").split { $0 == "." || $0 == "/" }
+    private static func range(_ cidr: String) -> IPv4Range? {
+        let parts: [Substring] = cidr.split { $0 == "." || $0 == "/" }
         let numbers: [UInt8] = parts.compactMap { UInt8($0) }
         guard parts.count == 5, numbers.count == 5 else { return nil }
         return IPv4Range(
@@ -174,10 +171,10 @@ struct NetworkPolicies: Sendable {
         )
     }
 
-    private static func ingress(_ rule: JSON, from peers: AddressSet?, to pod: Resource)
+    private static func ingress(_ entries: [NetworkingV1.NetworkPolicyPort], from peers: AddressSet?, to pod: Resource)
         -> [PodIsolation.Allowance]
     {
-        guard let entries = rule["ports"].arrayValue, !entries.isEmpty else {
+        guard !entries.isEmpty else {
             return [PodIsolation.Allowance(peers: peers, ports: nil)]
         }
         return entries.compactMap { ports($0, at: pod) }.map {
@@ -186,8 +183,8 @@ struct NetworkPolicies: Sendable {
     }
 
     /// A port name may stand for another number at each destination pod.
-    private func egress(_ rule: JSON, to peers: AddressSet?) -> [PodIsolation.Allowance] {
-        guard let entries = rule["ports"].arrayValue, !entries.isEmpty else {
+    private func egress(_ entries: [NetworkingV1.NetworkPolicyPort], to peers: AddressSet?) -> [PodIsolation.Allowance] {
+        guard !entries.isEmpty else {
             return [PodIsolation.Allowance(peers: peers, ports: nil)]
         }
         return entries.flatMap { entry -> [PodIsolation.Allowance] in
@@ -206,18 +203,18 @@ struct NetworkPolicies: Sendable {
     }
 
     /// Nil for a name that the pod does not have.
-    private static func ports(_ entry: JSON, at pod: Resource?) -> PodIsolation.Ports? {
-        let name: String = entry["protocol"].stringValue ?? "TCP"
+    private static func ports(_ entry: NetworkingV1.NetworkPolicyPort, at pod: Resource?) -> PodIsolation.Ports? {
+        let name: String = entry.protocol ?? "TCP"
         guard let transport = PodIsolation.Ports.Transport(rawValue: name.lowercased()) else {
             return nil
         }
-        guard let port = entry["port"] else { return PodIsolation.Ports(transport, 0...65_535) }
+        guard let port = entry.port else { return PodIsolation.Ports(transport, 0...65_535) }
         var number: Int64? = port.integerValue
         if let pod, let named = port.stringValue {
             number = Pod(pod.json).spec.port(named: named, transport: name).map { Int64($0) }
         }
         guard let low = number.flatMap({ UInt16(exactly: $0) }) else { return nil }
-        let high: UInt16 = entry["endPort"].integerValue.flatMap { UInt16(exactly: $0) } ?? low
+        let high: UInt16 = entry.endPort.flatMap { UInt16(exactly: $0) } ?? low
         return PodIsolation.Ports(transport, low...max(low, high))
     }
 }

@@ -5,87 +5,78 @@ internal import ServiceModel
 extension ServiceRecord {
     /// A Service as it is to be served; nil while it has no address.
     init?(service: Resource, slices: ObjectCache, node: Resource? = nil) {
-        let spec: JSON? = service.json["spec"]
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
         let form: Form
-        if spec["type"] == "ExternalName" {
-            form = .external(spec["externalName"].stringValue ?? "")
-        } else if spec["clusterIP"] == "None" {
+        if spec.type == "ExternalName" {
+            form = .external(spec.externalName)
+        } else if spec.clusterIP == "None" {
             form = .headless
-        } else if let address = IPv4Address(spec["clusterIP"].stringValue ?? "") {
+        } else if let address = IPv4Address(spec.clusterIP) {
             form = .virtual(address)
         } else {
             return nil
         }
-        let ports: [ServicePort] = (spec["ports"].arrayValue ?? []).compactMap { port in
-            guard let number = Self.port(port["port"]) else { return nil }
+        let ports: [ServicePort] = spec.ports.compactMap { port in
+            guard let number = Self.port(port.port) else { return nil }
             return ServicePort(
-                name: port["name"].stringValue ?? "",
-                protocol: PortProtocol(rawValue: port["protocol"].stringValue ?? "TCP") ?? .tcp,
+                name: port.name, protocol: PortProtocol(rawValue: port.transport) ?? .tcp,
                 number: number)
         }
         self.init(
             namespace: service.namespace, name: service.name, form: form, ports: ports,
             endpoints: Self.endpoints(of: service, in: slices), shares: Self.shares(of: service))
-        if spec["sessionAffinity"] == "ClientIP" {
-            let timeout: JSON? = spec["sessionAffinityConfig"]["clientIP"]["timeoutSeconds"]
-            affinitySeconds = Int(min(timeout.integerValue ?? 10_800, 86_400))
+        if spec.sessionAffinity == "ClientIP" {
+            let timeout: Seconds? = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds
+            affinitySeconds = min(timeout?.count ?? 10_800, 86_400)
         }
         exposure = Self.exposure(of: service)
         // Traffic shares come before distance.
-        if let node, spec["trafficDistribution"] != nil, shares.isEmpty {
+        if let node, spec.trafficDistribution != nil, shares.isEmpty {
             exposure.preferred = Self.preferred(
                 in: Self.slices(of: service, in: slices), from: node)
         }
     }
 
     /// Hints count if every ready endpoint has them, and some name this node, or else its zone.
-    private static func preferred(in slices: [Resource], from node: Resource) -> Set<IPv4Address> {
-        let ready: [JSON] = slices.flatMap { $0.json["endpoints"].arrayValue ?? [] }.filter {
-            $0["conditions"]["ready"] != false
-        }
-        let places: [(String, JSON?)] = [("forNodes", .string(node.name)), ("forZones", node.zone)]
-        for (hint, place) in places where ready.allSatisfy({ $0["hints"][hint] != nil }) {
-            let near: [JSON] = ready.filter {
-                $0["hints"][hint].arrayValue?.contains { $0["name"] == place } == true
-            }
+    private static func preferred(in slices: [DiscoveryV1.EndpointSlice], from node: Resource) -> Set<IPv4Address> {
+        let ready: [DiscoveryV1.Endpoint] = slices.flatMap(\.endpoints).filter { $0.conditions.ready != false }
+        let places: [(String?, (DiscoveryV1.Endpoint) -> [String])] = [
+        (node.name, { $0.hints?.forNodes.map(\.name) ?? [] }),
+        (node.zone.stringValue, { $0.hints?.forZones.map(\.name) ?? [] }),
+        ]
+        for case (let place?, let hints) in places where !ready.contains(where: { hints($0).isEmpty }) {
+            let near: [DiscoveryV1.Endpoint] = ready.filter { hints($0).contains(place) }
             if !near.isEmpty { return Set(near.compactMap(address)) }
         }
         return []
     }
 
-    private static func address(of endpoint: JSON) -> IPv4Address? {
-        IPv4Address((endpoint["addresses"].arrayValue ?? []).first.stringValue ?? "")
+    private static func address(of endpoint: DiscoveryV1.Endpoint) -> IPv4Address? {
+        IPv4Address(endpoint.addresses.first ?? "")
     }
 
-    private static func slices(of service: Resource, in slices: ObjectCache) -> [Resource] {
+    private static func slices(of service: Resource, in slices: ObjectCache) -> [DiscoveryV1.EndpointSlice] {
         slices.matching(
             LabelSelector([.init("kubernetes.io/service-name", .equals, [service.name])]),
-            in: service.namespace)
+            in: service.namespace).map { DiscoveryV1.EndpointSlice($0.json) }
     }
 
-    private static func port(_ number: JSON?) -> UInt16? {
-        number.integerValue == 0 ? nil : number.integerValue.flatMap { UInt16(exactly: $0) }
+    private static func port(_ number: Int?) -> UInt16? {
+        number == 0 ? nil : number.flatMap { UInt16(exactly: $0) }
     }
 
-    private static func exposure(of service: Resource) -> ServiceExposure {
-        let spec: JSON? = service.json["spec"]
+    private static func exposure(of object: Resource) -> ServiceExposure {
+    let service = CoreV1.Service(object.json)
+    let spec: CoreV1.ServiceSpec = service.spec
         var exposure: ServiceExposure = ServiceExposure()
-        for entry in spec["ports"].arrayValue ?? [] {
-            exposure.nodePorts[entry["name"].stringValue ?? ""] = port(entry["nodePort"])
-        }
-        exposure.externalIPs = (spec["externalIPs"].arrayValue ?? []).compactMap {
-            IPv4Address($0.stringValue ?? "")
-        }
-        exposure.isExternalLocal = spec["externalTrafficPolicy"] == "Local"
-        exposure.isInternalLocal = spec["internalTrafficPolicy"] == "Local"
-        guard spec["type"] == "LoadBalancer" else { return exposure }
-        let ingress: [JSON] = service.json["status"]["loadBalancer"]["ingress"].arrayValue ?? []
-        exposure.loadBalancerIPs = ingress.filter { $0["ipMode"] != "Proxy" }.compactMap {
-            IPv4Address($0["ip"].stringValue ?? "")
-        }
-        var ranges: [String] = (spec["loadBalancerSourceRanges"].arrayValue ?? []).compactMap {
-            $0.stringValue
-        }
+        for entry in spec.ports { exposure.nodePorts[entry.name] = port(entry.nodePort) }
+        exposure.externalIPs = spec.externalIPs.compactMap { IPv4Address($0) }
+        exposure.isExternalLocal = spec.externalTrafficPolicy == "Local"
+        exposure.isInternalLocal = spec.internalTrafficPolicy == "Local"
+        guard spec.type == "LoadBalancer" else { return exposure }
+        exposure.loadBalancerIPs = service.status.loadBalancer.ingress
+        .filter { $0.ipMode != "Proxy" }.compactMap { IPv4Address($0.ip) }
+        var ranges: [String] = spec.loadBalancerSourceRanges
         if ranges.isEmpty,
             let text = service.annotation("service.beta.kubernetes.io/load-balancer-source-ranges")
         {
@@ -103,22 +94,19 @@ extension ServiceRecord {
     }
 
     private static func endpoints(of service: Resource, in slices: ObjectCache) -> [Endpoint] {
-        let publishesAll: Bool = service.json["spec"]["publishNotReadyAddresses"] == true
+        let publishesAll: Bool = CoreV1.Service(service.json).spec.publishNotReadyAddresses
         var endpoints: Set<Endpoint> = []
         for slice in Self.slices(of: service, in: slices) {
             let group: String = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
             var ports: [String: UInt16] = [:]
-            for entry in slice.json["ports"].arrayValue ?? [] {
-                ports[entry["name"].stringValue ?? ""] = port(entry["port"])
-            }
-            for endpoint in slice.json["endpoints"].arrayValue ?? [] {
-                guard publishesAll || endpoint["conditions"]["ready"] != false,
+            for entry in slice.ports { ports[entry.name ?? ""] = port(entry.port) }
+            for endpoint in slice.endpoints {
+                guard publishesAll || endpoint.conditions.ready != false,
                     let address = address(of: endpoint)
                 else { continue }
                 endpoints.insert(
                     Endpoint(
-                        address: address, hostname: endpoint["hostname"].stringValue,
-                        ports: ports, group: group))
+                        address: address, hostname: endpoint.hostname, ports: ports, group: group))
             }
         }
         return endpoints.sorted { $0.address < $1.address }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -8,8 +9,9 @@ package struct TokenProjection: Sendable, Hashable {
     package var expirationSeconds: Int64
 
     package init(_ source: JSON) {
-        audience = source["audience"].stringValue ?? ""
-        expirationSeconds = source["expirationSeconds"].integerValue ?? 3_600
+        let projection = CoreV1.ServiceAccountTokenProjection(source)
+        audience = projection.audience
+        expirationSeconds = Int64(projection.expirationSeconds?.count ?? 3_600)
     }
 
     package static func all(of pod: JSON) -> Set<TokenProjection> {
@@ -43,15 +45,13 @@ package enum InClusterAccess {
     package static let volumeName: String = "kube-api-access.auto"
 
     package static func accountName(of pod: JSON) -> String {
-        let name: String = pod.value(at: "spec.serviceAccountName").stringValue ?? ""
+        let name: String = Pod(pod).spec.serviceAccountName
         return name.isEmpty ? "default" : name
     }
 
     /// Whether a container has its own mount at the token's place.
     package static func isMounted(in container: JSON) -> Bool {
-        (container["volumeMounts"].arrayValue ?? []).contains {
-            BytePath("/" + ($0["mountPath"].stringValue ?? "")).isSame(as: mountPath)
-        }
+        Container(container).volumeMounts.contains { BytePath("/" + $0.mountPath).isSame(as: mountPath) }
     }
 
     /// The pod with `automountServiceAccountToken` in place of the volume that admission added.
@@ -64,12 +64,12 @@ package enum InClusterAccess {
         else { return pod }
         let isAsAdmitted: Bool = PodContainers.all(of: pod).allSatisfy { container in
             isMounted(in: container)
-                && (container["volumeMounts"].arrayValue ?? []).allSatisfy {
-                    $0["name"].stringValue != name || $0 == TokenVolume.mount(of: name)
+                && Container(container).volumeMounts.allSatisfy {
+                    $0.name != name || $0.json == TokenVolume.mount(of: name)
                 }
         }
         let isMountedLater: Bool = PodContainers.ephemeral(of: pod).contains {
-            ($0["volumeMounts"].arrayValue ?? []).contains { $0["name"].stringValue == name }
+            CoreV1.EphemeralContainer($0).volumeMounts.contains { $0.name == name }
         }
         guard isAsAdmitted, !isMountedLater else { return pod }
         TokenVolume.remove(name, from: &spec)
@@ -103,22 +103,21 @@ package enum InClusterAccess {
     package static func variables(of services: [JSON]) -> [String: String] {
         func variable(_ name: String) -> String { name.uppercased().replacing("-", with: "_") }
         var variables: [String: String] = [:]
-        for service in services {
-            guard let address = service["spec"]["clusterIP"].stringValue, !address.isEmpty,
-                address != "None"
-            else { continue }
-            let name: String = variable(service.metadata("name"))
+        for service in services.map(CoreV1.Service.init) {
+            let address: String = service.spec.clusterIP
+            guard !address.isEmpty, address != "None" else { continue }
+            let name: String = variable(service.name)
             variables["\(name)_SERVICE_HOST"] = address
-            for (index, port) in (service["spec"]["ports"].arrayValue ?? []).enumerated() {
-                let number: String = String(port["port"].integerValue ?? 0)
-                let transport: String = port["protocol"].stringValue ?? "TCP"
+            for (index, port) in service.spec.ports.enumerated() {
+                let number = String(port.port)
+                let transport: String = port.transport
                 let url: String = "\(transport.lowercased())://\(address):\(number)"
                 if index == 0 {
                     variables["\(name)_SERVICE_PORT"] = number
                     variables["\(name)_PORT"] = url
                 }
-                if let portName = port["name"].stringValue, !portName.isEmpty {
-                    variables["\(name)_SERVICE_PORT_\(variable(portName))"] = number
+                if !port.name.isEmpty {
+                    variables["\(name)_SERVICE_PORT_\(variable(port.name))"] = number
                 }
                 let link: String = "\(name)_PORT_\(number)_\(transport)"
                 variables[link] = url

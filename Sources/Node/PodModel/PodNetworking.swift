@@ -1,3 +1,4 @@
+package import Objects
 package import ResourceModel
 
 /// The content of a resolv.conf.
@@ -26,11 +27,11 @@ package struct ResolverConfiguration: Sendable, Equatable {
     /// A pod's, by its `dnsPolicy` and `dnsConfig`. Without a cluster DNS server the cluster
     /// policies fall back to the host's.
     package init(of pod: JSON, host: ResolverConfiguration, clusterDNS: String?) {
-        let spec: JSON? = pod["spec"]
-        let policy: String = spec["dnsPolicy"].stringValue ?? "ClusterFirst"
+        let spec: PodSpec = Pod(pod).spec
+        let policy: String = spec.dnsPolicy.isEmpty ? "ClusterFirst" : spec.dnsPolicy
         let isClusterFirst: Bool =
             policy == "ClusterFirstWithHostNet"
-            || policy == "ClusterFirst" && spec["hostNetwork"].boolValue != true
+            || policy == "ClusterFirst" && !spec.hostNetwork
         if isClusterFirst, let clusterDNS {
             let domain: String = Self.clusterDomain
             servers = [clusterDNS]
@@ -40,12 +41,10 @@ package struct ResolverConfiguration: Sendable, Equatable {
         } else if policy != "None" {
             self = host
         }
-        let given: JSON? = spec["dnsConfig"]
-        servers += (given["nameservers"].arrayValue ?? []).compactMap(\.stringValue)
-        searches += (given["searches"].arrayValue ?? []).compactMap(\.stringValue)
-        options += (given["options"].arrayValue ?? []).map { option in
-            let name: String = option["name"].stringValue ?? ""
-            return option["value"].stringValue.map { "\(name):\($0)" } ?? name
+        servers += spec.dnsConfig?.nameservers ?? []
+        searches += spec.dnsConfig?.searches ?? []
+        options += (spec.dnsConfig?.options ?? []).map { option in
+            option.value.map { "\(option.name):\($0)" } ?? option.name
         }
         // Of options with one name the last counts.
         var names: Set<Substring> = []
@@ -77,8 +76,8 @@ private func isWord(_ text: String) -> Bool { !text.isEmpty && text.utf8.allSati
 package enum PodHosts {
     /// At most 63 bytes, as the kubelet cuts it.
     package static func shortName(of pod: JSON) -> String {
-        if let name = pod["spec"]["hostnameOverride"].stringValue { return name }
-        let given: String = pod.value(at: "spec.hostname").stringValue ?? ""
+        if let name = Pod(pod).spec.hostnameOverride { return name }
+        let given: String = Pod(pod).spec.hostname
         var name: Substring = (given.isEmpty ? pod.metadata("name") : given).prefix(63)
         while name.last == "-" || name.last == "." { name.removeLast() }
         return String(name)
@@ -86,16 +85,15 @@ package enum PodHosts {
 
     /// Nil without a `subdomain`.
     private static func fullName(of pod: JSON) -> String? {
-        guard let subdomain = pod.value(at: "spec.subdomain").stringValue, !subdomain.isEmpty,
-            pod["spec"]["hostnameOverride"] == nil
-        else { return nil }
+        let subdomain: String = Pod(pod).spec.subdomain
+        guard !subdomain.isEmpty, Pod(pod).spec.hostnameOverride == nil else { return nil }
         return "\(shortName(of: pod)).\(subdomain).\(pod.metadata("namespace")).svc."
             + ResolverConfiguration.clusterDomain
     }
 
     /// What `hostname` prints in the pod.
     package static func kernelName(of pod: JSON) -> String {
-        let isFull: Bool = pod.value(at: "spec.setHostnameAsFQDN").boolValue == true
+        let isFull: Bool = Pod(pod).spec.setHostnameAsFQDN == true
         return (isFull ? fullName(of: pod) : nil) ?? shortName(of: pod)
     }
 
@@ -109,10 +107,8 @@ package enum PodHosts {
             let names: [String] = [fullName(of: pod), shortName(of: pod)].compactMap { $0 }
             lines.append(([address] + names).joined(separator: "\t"))
         }
-        for alias in pod.value(at: "spec.hostAliases").arrayValue ?? [] {
-            let words: [String] =
-                [alias["ip"].stringValue ?? ""]
-                + (alias["hostnames"].arrayValue ?? []).compactMap(\.stringValue)
+        for alias in Pod(pod).spec.hostAliases {
+            let words: [String] = [alias.ip] + alias.hostnames
             if words.allSatisfy(isWord) { lines.append(words.joined(separator: "\t")) }
         }
         return lines.map { $0 + "\n" }.joined()
@@ -135,12 +131,10 @@ package struct HostPort: Sendable, Equatable {
     }
 
     package static func all(of pod: JSON) -> [HostPort] {
-        PodContainers.all(of: pod).flatMap { $0["ports"].arrayValue ?? [] }.compactMap { port in
-            guard let number = port["hostPort"].integerValue, number > 0 else { return nil }
+        PodContainers.all(of: pod).flatMap { Container($0).ports }.compactMap { port in
+            guard port.hostPort > 0 else { return nil }
             return HostPort(
-                transport: port["protocol"].stringValue ?? "TCP",
-                containerPort: port["containerPort"].integerValue ?? number, hostPort: number,
-                hostAddress: port["hostIP"].stringValue ?? "")
+                transport: port.transport, containerPort: Int64(port.containerPort == 0 ? port.hostPort : port.containerPort), hostPort: Int64(port.hostPort), hostAddress: port.hostIP)
         }
     }
 }
@@ -172,35 +166,32 @@ package struct PodIsolation: Sendable, Equatable {
     package init() {}
 
     /// User, role, type and level of `seLinuxOptions`; empty if none is given.
-    package static func seLinuxLabel(_ options: JSON?) -> [String] {
-        let parts: [String] = ["user", "role", "type", "level"].map {
-            options[$0].stringValue ?? ""
-        }
+    package static func seLinuxLabel(_ options: CoreV1.SELinuxOptions?) -> [String] {
+        let parts: [String] = options.map { [$0.user, $0.role, $0.type, $0.level] } ?? []
         return parts.allSatisfy(\.isEmpty) ? [] : parts
     }
 
     package init(of pod: JSON) throws(ConfigurationFailure) {
-        let spec: JSON? = pod["spec"]
-        hasHostNetwork = spec["hostNetwork"].boolValue == true
-        hasHostPID = spec["hostPID"].boolValue == true
-        hasHostIPC = spec["hostIPC"].boolValue == true
-        hasUserNamespace = spec["hostUsers"] == false
-        sharesPID = spec["shareProcessNamespace"].boolValue == true
-        isPrivileged = PodContainers.includingEphemeral(of: pod).contains {
-            $0["securityContext"]["privileged"].boolValue == true
-        }
-        let labels: [[String]] = ([spec ?? .null] + PodContainers.includingEphemeral(of: pod)).map {
-            Self.seLinuxLabel($0["securityContext"]["seLinuxOptions"])
-        }
+        let spec: PodSpec = Pod(pod).spec
+        hasHostNetwork = spec.hostNetwork
+        hasHostPID = spec.hostPID
+        hasHostIPC = spec.hostIPC
+        hasUserNamespace = spec.hostUsers == false
+        sharesPID = spec.shareProcessNamespace == true
+        let contexts: [CoreV1.SecurityContext] = PodContainers.includingEphemeral(of: pod)
+        .compactMap { Container($0).securityContext }
+        isPrivileged = contexts.contains { $0.privileged == true }
+        let options: [CoreV1.SELinuxOptions?] = [spec.securityContext?.seLinuxOptions] + contexts.map(\.seLinuxOptions)
+        let labels: [[String]] = options.map(Self.seLinuxLabel)
         seLinux = labels.allSatisfy(\.isEmpty) ? nil : labels[0]
-        for sysctl in spec["securityContext"]["sysctls"].arrayValue ?? [] {
-            let name: String = (sysctl["name"].stringValue ?? "").replacing("/", with: ".")
+        for sysctl in spec.securityContext?.sysctls ?? [] {
+            let name: String = sysctl.name.replacing("/", with: ".")
             let isShared: Bool = name.hasPrefix("net.") ? hasHostNetwork : hasHostIPC
             guard Self.safeSysctls.contains(name[...]), !isShared else {
                 throw ConfigurationFailure(
                     "forbidden sysctl: \(GoText.quoted(name)) not allowlisted")
             }
-            sysctls[name] = sysctl["value"].stringValue ?? ""
+            sysctls[name] = sysctl.value
         }
     }
 }

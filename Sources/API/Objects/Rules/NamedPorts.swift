@@ -3,6 +3,11 @@ extension ContainerPort {
     public var transport: String { self.protocol.isEmpty ? "TCP" : self.protocol }
 }
 
+extension CoreV1.ServicePort {
+    /// `protocol` with its default.
+    package var transport: String { self.protocol.isEmpty ? "TCP" : self.protocol }
+}
+
 extension Container {
     /// The number behind a port's name.
     /// - Parameter transport: nil for any, as in a probe.

@@ -69,7 +69,7 @@ package struct AttachmentPlanner: Planner {
             case .lasts(nil): break
             }
         }
-        let modes: [JSON] = volume.json["spec"]["accessModes"].arrayValue ?? []
+        let modes: [String] = volume.spec.accessModes
         let isShared: Bool = modes.contains("ReadWriteMany") || modes.contains("ReadOnlyMany")
         var nodes: Set<String> = Set(attachments.map(\.attachedNode))
         for pod in users where !pod.isTerminating {
@@ -100,8 +100,7 @@ package struct AttachmentPlanner: Planner {
     private func users(of volume: PersistentVolume, _ handle: CSIHandle, in observed: Observed)
         -> [Pod]
     {
-        let driver: Resource? = observed[.csiDriver][ObjectKey("", handle.driver)]
-        guard driver?.json["spec"]["attachRequired"] != false, !volume.claimUID.isEmpty,
+        guard observed.spec(ofDriver: handle.driver)?.attachRequired != false, !volume.claimUID.isEmpty,
             let claim = observed[.persistentVolumeClaim].object(uid: volume.claimUID)
                 .map({ VolumeClaim($0.json) }), volume.isBound(to: claim)
         else { return [] }
@@ -118,12 +117,9 @@ package struct AttachmentPlanner: Planner {
 
     private func hold(on handle: CSIHandle, of node: Resource?, at now: WallTime) -> Hold {
         guard let node, !node.isOutOfService,
-            node.json["status"]["volumesInUse"].arrayValue?.contains(.string(handle.uniqueName))
-                == true
+            Node(node.json).status.volumesInUse.containsExactly(handle.uniqueName)
         else { return .over }
-        let conditions: Conditions = Conditions(node)
-        guard !conditions.isTrue("Ready"),
-            let since = WallTime(conditions["Ready"]["lastTransitionTime"])
+        guard let ready = Node(node.json).status.conditions.first(where: { $0.type == "Ready" }), ready.status != "True", let since = ready.lastTransitionTime
         else { return .lasts(seconds: nil) }
         let left: Int64 = Self.unmountSecondsMax - now.seconds(since: since)
         return left > 0 ? .lasts(seconds: left) : .over
@@ -134,14 +130,14 @@ package struct AttachmentPlanner: Planner {
         // The administrator says that the machine is off: its pods have ended, and may move.
         if node.isOutOfService {
             for pod in observed[.pod].pods(on: node.name)
-            where pod.isTerminating && pod.metadata["deletionGracePeriodSeconds"] != 0 {
+            where pod.isTerminating && pod.metadata.deletionGracePeriodSeconds != 0 {
                 plan.append(.remove(pod.reference, uid: pod.uid))
             }
         }
         // A kubelet waits for this list.
         let attached: [JSON] = observed[.volumeAttachment].all {
             $0.attachedNode == node.name && !$0.isTerminating
-                && $0.json["status"]["attached"] == true
+                && StorageV1.VolumeAttachment($0.json).status.attached
         }
         .compactMap { observed.object($0.attachedVolume).flatMap { PersistentVolume($0.json).csi } }
         .map { ["name": .string($0.uniqueName), "devicePath": ""] }
@@ -157,10 +153,10 @@ package struct AttachmentPlanner: Planner {
 }
 
 extension Resource {
-    fileprivate var attachedNode: String { json["spec"]["nodeName"].stringValue ?? "" }
+    fileprivate var attachedNode: String { StorageV1.VolumeAttachment(json).spec.nodeName }
 
     fileprivate var attachedVolume: ObjectReference {
-        let name: String? = json["spec"]["source"]["persistentVolumeName"].stringValue
+        let name: String? = StorageV1.VolumeAttachment(json).spec.source.persistentVolumeName
         return ObjectReference(.persistentVolume, "", name ?? "")
     }
 

@@ -38,10 +38,7 @@ package struct CSIHandle: Hashable, Sendable {
 
 extension PersistentVolume {
     package var csi: CSIHandle? {
-        guard let source = json["spec"]["csi"] else { return nil }
-        return CSIHandle(
-            driver: source["driver"].stringValue ?? "",
-            id: source["volumeHandle"].stringValue ?? "")
+        spec.csi.map { CSIHandle(driver: $0.driver, id: $0.volumeHandle) }
     }
 }
 
@@ -57,22 +54,20 @@ extension Observed {
 
     /// How many volumes each driver can have on a node; drivers without a limit are left out.
     func volumeLimits(of node: String) -> [(driver: String, limit: Int)] {
-        let drivers: JSON? = self[.csiNode][ObjectKey("", node)]?.json["spec"]["drivers"]
-        return (drivers.arrayValue ?? []).compactMap { driver in
-            driver["allocatable"]["count"].integerValue.map {
-                (driver["name"].stringValue ?? "", Int(clamping: $0))
-            }
+        drivers(on: node).compactMap { driver in driver.allocatable?.count.map { (driver.name, $0) } }
         }
+        
+        private func drivers(on node: String) -> [StorageV1.CSINodeDriver] {
+        self[.csiNode][ObjectKey("", node)].map { StorageV1.CSINode($0.json).spec.drivers } ?? []
+        }
+        
+        func spec(ofDriver name: String) -> StorageV1.CSIDriverSpec? {
+        self[.csiDriver][ObjectKey("", name)].map { StorageV1.CSIDriver($0.json).spec }
     }
 
     /// Whether a driver with `preventPodSchedulingIfMissing` has yet to register on a node.
     func awaitsDriver(_ driver: String, on node: String) -> Bool {
-        guard
-            self[.csiDriver][ObjectKey("", driver)]?.json["spec"]["preventPodSchedulingIfMissing"]
-                == true
-        else { return false }
-        let drivers: JSON? = self[.csiNode][ObjectKey("", node)]?.json["spec"]["drivers"]
-        return !(drivers.arrayValue ?? []).contains { $0["name"] == .string(driver) }
+        spec(ofDriver: driver)?.preventPodSchedulingIfMissing == true && !drivers(on: node).contains { $0.name == driver }
     }
 
     /// The names of a driver's volumes that the pods of a node use.
@@ -86,14 +81,13 @@ extension Observed {
     /// Whether a driver that publishes its capacity has room for a claim where a node can reach it.
     func hasCapacity(for claim: VolumeClaim, on node: Resource) -> Bool {
         guard let storageClass = storageClass(of: claim),
-            let driver = self[.csiDriver][ObjectKey("", storageClass.provisioner)],
-            driver.json["spec"]["storageCapacity"] == true
+            spec(ofDriver: storageClass.provisioner)?.storageCapacity == true
         else { return true }
         let wanted: Quantity = PersistentVolume.amount(claim.storage)
         let suitable: [Resource] = self[.csiStorageCapacity].all { object in
-            let room: JSON? = object.json["maximumVolumeSize"] ?? object.json["capacity"]
-            guard object.json["storageClassName"].stringValue == storageClass.name,
-                PersistentVolume.amount(room) >= wanted, let topology = object.json["nodeTopology"]
+            let offer = StorageV1.CSIStorageCapacity(object.json)
+            let size: Quantity = offer.maximumVolumeSize ?? offer.capacity ?? Quantity(Int64(0))
+            guard offer.storageClassName == storageClass.name, size >= wanted, let topology = offer.nodeTopology?.json
             else { return false }
             // Admission refuses what is no selector.
             return (try? LabelSelector(object: topology))?.matches(node.labels) ?? false

@@ -9,34 +9,28 @@ struct PodFailure {
     /// The first rule that matches decides.
     init(of pod: Pod, in job: Job) {
         guard pod.phase == .failed || pod.isTerminating && !pod.isFinished else { return }
-        for (index, rule) in (job.json.value(at: "spec.podFailurePolicy.rules").arrayValue ?? [])
-            .enumerated()
-        {
+        for (index, rule) in (job.spec.podFailurePolicy?.rules ?? []).enumerated() {
             guard let cause = Self.cause(matching: rule, pod) else { continue }
-            action = rule["action"].stringValue ?? action
+            action = rule.action
             message = "\(cause) matching \(action) rule at index \(index)"
             return
         }
     }
 
-    private static func cause(matching rule: JSON, _ pod: Pod) -> String? {
-        for pattern in rule["onPodConditions"].arrayValue ?? [] {
-            let type: String = pattern["type"].stringValue ?? ""
-            if Conditions(pod)[type]["status"] == pattern["status"] ?? "True" {
-                return "Pod \(pod.key) has condition \(type)"
+    private static func cause(matching rule: BatchV1.PodFailurePolicyRule, _ pod: Pod) -> String? {
+        for pattern in rule.onPodConditions {
+            let wanted: String = pattern.status.isEmpty ? "True" : pattern.status
+            if pod.status.conditions.first(where: { $0.type == pattern.type })?.status == wanted {
+                return "Pod \(pod.key) has condition \(pattern.type)"
             }
         }
-        guard let codes = rule["onExitCodes"] else { return nil }
-        for list in ["containerStatuses", "initContainerStatuses"] {
-            for status in pod.json["status"][list].arrayValue ?? [] {
-                guard let code = status["state"]["terminated"]["exitCode"].integerValue, code != 0,
-                    codes["containerName"] == nil || codes["containerName"] == status["name"],
-                    (codes["values"].arrayValue ?? []).contains(.integer(code))
-                        == (codes["operator"] == "In")
+        guard let codes = rule.onExitCodes else { return nil }
+        for status in pod.status.containerStatuses + pod.status.initContainerStatuses {
+                guard let code = status.state.terminated?.exitCode, code != 0,
+                    codes.containerName == nil || codes.containerName == status.name,
+                    codes.values.contains(code) == (codes.operator == "In")
                 else { continue }
-                return
-                    "Container \(status["name"].stringValue ?? "") for pod \(pod.key) failed with exit code \(code)"
-            }
+                return "Container \(status.name) for pod \(pod.key) failed with exit code \(code)"
         }
         return nil
     }
@@ -112,37 +106,38 @@ struct JobIndexes {
 
     /// The first rule of `successPolicy` that is met.
     var metSuccessRule: Int? {
-        (job.json.value(at: "spec.successPolicy.rules").arrayValue ?? []).firstIndex { rule in
+        job.spec.successPolicy?.rules.firstIndex { rule in
             let named: RangeSet<Int> =
-                rule["succeededIndexes"] == nil
-                ? RangeSet(all) : RangeSet(indexes: rule["succeededIndexes"])
-            let needed: Int = rule["succeededCount"].integerValue.map { Int($0) } ?? named.total
+                rule.succeededIndexes.map { RangeSet(indexes: .string($0)) } ?? RangeSet(all)
+            let needed: Int = rule.succeededCount ?? named.total
             return !completed.isEmpty && named.intersection(completed).total >= needed
         }
     }
 
     /// Gives a pod its index: as annotation, label, variable and hostname.
-    func assign(_ index: Int, to pod: inout JSON) {
-        pod["metadata"]["annotations"][Self.indexKey] = .string("\(index)")
-        pod["metadata"]["labels"][Self.indexKey] = .string("\(index)")
+    func assign(_ index: Int, to object: inout JSON) {
+    var pod = Pod(object)
+    pod.metadata.annotations[Self.indexKey] = "\(index)"
+    pod.metadata.labels[Self.indexKey] = "\(index)"
         if job.backoffLimitPerIndex != nil {
-            pod["metadata"]["annotations"][Self.failuresKey] = .string("\(failures[index] ?? 0)")
+            pod.metadata.annotations[Self.failuresKey] = "\(failures[index] ?? 0)"
         }
         let hostname: String = "\(job.name)-\(index)"
-        if NameRule.dns1123Label.allows(hostname) { pod["spec"]["hostname"] = .string(hostname) }
-        let field: JSON = [
-            "apiVersion": "v1", "fieldPath": .string("metadata.labels['\(Self.indexKey)']"),
-        ]
-        let variable: JSON = ["name": "JOB_COMPLETION_INDEX", "valueFrom": ["fieldRef": field]]
-        for list in ["initContainers", "containers"] {
-            pod["spec"]?[list]?.withItems { containers in
-                for place in containers.indices {
-                    let variables: [JSON] = containers[place]["env"].arrayValue ?? []
-                    if variables.contains(where: { $0["name"] == variable["name"] }) { continue }
-                    containers[place]["env"] = .array(variables + [variable])
-                }
-            }
+        if NameRule.dns1123Label.allows(hostname) { pod.spec.hostname = hostname }
+        let field = CoreV1.ObjectFieldSelector.with {
+        $0.apiVersion = "v1"
+        $0.fieldPath = "metadata.labels['\(Self.indexKey)']"
         }
+        let variable = CoreV1.EnvVar.with {
+        $0.name = "JOB_COMPLETION_INDEX"
+        $0.valueFrom = .with { $0.fieldRef = field }
+        }
+        for list in [\PodSpec.initContainers, \PodSpec.containers] {
+        for (place, container) in pod.spec[keyPath: list].enumerated() where !container.env.contains(where: { $0.name == variable.name }) {
+        pod.spec[keyPath: list][place].env.append(variable)
+        }
+        }
+        object = pod.json
     }
 }
 
@@ -171,17 +166,17 @@ extension RangeSet<Int> {
 }
 
 extension Job {
-    var backoffLimitPerIndex: Int? { integer("spec.backoffLimitPerIndex") }
+    var backoffLimitPerIndex: Int? { spec.backoffLimitPerIndex }
 
     /// Whether a terminating pod counts, and is replaced, only once its node reports its end. No
     /// report comes of a pod that has no node or was deleted by force.
     func awaitsEnd(of pod: Pod) -> Bool {
         waitsForTermination && pod.isTerminating && !pod.isFinished && pod.nodeName != nil
-            && pod.metadata["deletionGracePeriodSeconds"] != 0
+            && pod.metadata.deletionGracePeriodSeconds != 0
     }
 
     private var waitsForTermination: Bool {
-        json.value(at: "spec.podReplacementPolicy") == "Failed"
+        spec.podReplacementPolicy == "Failed"
             || json.value(at: "spec.podFailurePolicy") != nil
     }
 }

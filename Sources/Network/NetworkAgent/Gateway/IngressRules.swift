@@ -39,23 +39,23 @@ struct IngressRules {
         of ingress: Resource, _ services: ObjectCache, _ routes: inout GatewayRoutes
     ) {
         let isServed: Bool = checkAnnotations(of: ingress)
-        let spec: JSON? = ingress.json["spec"]
-        var wanted: [(host: String, path: JSON?, backend: JSON?)] = []
-        for rule in spec["rules"].arrayValue ?? [] {
-            let host: String = rule["host"].stringValue ?? ""
+        let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
+        var wanted: [(String, NetworkingV1.HTTPIngressPath?, NetworkingV1.IngressBackend)] = []
+        for rule in spec.rules {
+            let host: String = rule.host
             guard mayServe(host, ingress) else { continue }
-            wanted += (rule["http"]["paths"].arrayValue ?? []).map { (host, $0, $0["backend"]) }
-            if let backend = spec["defaultBackend"] { wanted.append((host, nil, backend)) }
+            wanted += (rule.http?.paths ?? []).map { (host, $0, $0.backend) }
+            if let backend = spec.defaultBackend { wanted.append((host, nil, backend)) }
         }
-        if let backend = spec["defaultBackend"] { wanted.append(("", nil, backend)) }
+        if let backend = spec.defaultBackend { wanted.append(("", nil, backend)) }
         for (host, path, backend) in wanted {
-            let text: String = path["path"].stringValue ?? ""
+            let text: String = path?.path ?? ""
             var rule: IngressTable.Rule = IngressTable.Rule(
                 host: host, path: text.isEmpty && path != nil ? "/" : text,
-                isExact: path["pathType"] == "Exact",
+                isExact: path?.pathType == "Exact",
                 target: isServed ? target(backend, of: ingress, services, &routes) : Self.nowhere)
             rule.namespace = ingress.namespace
-            if !isServed { rule.withhold(isPattern: path["pathType"] == "ImplementationSpecific") }
+            if !isServed { rule.withhold(isPattern: path?.pathType == "ImplementationSpecific") }
             if path == nil { table.rules.append(rule) } else { add(rule, of: ingress) }
         }
     }
@@ -63,13 +63,13 @@ struct IngressRules {
     private mutating func addCertificates(
         of ingress: Resource, _ certificates: [ObjectKey: IngressCertificates.Entry]
     ) {
-        let spec: JSON? = ingress.json["spec"]
-        let served: [String] = (spec["rules"].arrayValue ?? []).map { $0["host"].stringValue ?? "" }
-        for entry in spec["tls"].arrayValue ?? [] {
-            guard let name = entry["secretName"].stringValue, !name.isEmpty else { continue }
+        let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
+        let served: [String] = spec.rules.map(\.host)
+        for entry in spec.tls where !entry.secretName.isEmpty {
+            let name: String = entry.secretName
             switch certificates[ObjectKey(ingress.namespace, name)] {
             case .file(let path):
-                let named: [String] = (entry["hosts"].arrayValue ?? []).compactMap(\.stringValue)
+                let named: [String] = entry.hosts
                 for host in !named.isEmpty ? named : !served.isEmpty ? served : [""] {
                     guard mayServe(host, ingress) else { continue }
                     table.certificates[host] = table.certificates[host] ?? path
@@ -102,16 +102,16 @@ struct IngressRules {
     /// A backend that is missing keeps its rule, which answers 503: its requests must not fall
     /// through to a shorter path.
     private mutating func target(
-        _ backend: JSON?, of ingress: Resource, _ services: ObjectCache,
+        _ backend: NetworkingV1.IngressBackend, of ingress: Resource, _ services: ObjectCache,
         _ routes: inout GatewayRoutes
     ) -> GatewayListener.Target {
-        let name: String = backend["service"]["name"].stringValue ?? ""
-        let wanted: JSON? = backend["service"]["port"]
+        let name: String = backend.service?.name ?? ""
+        let wanted: NetworkingV1.ServiceBackendPort = backend.service?.port ?? .init(.null)
         var service: Resource? = services[ObjectKey(ingress.namespace, name)]
         // An alias of a Service in the same namespace leads nowhere that the Ingress could not name.
-        let alias: [Substring] =
-            service?.json["spec"]["externalName"].stringValue?.split(separator: ".") ?? []
-        if service?.json["spec"]["type"] == "ExternalName",
+        let named: CoreV1.ServiceSpec? = service.map { CoreV1.Service($0.json).spec }
+        let alias: [Substring] = named?.externalName.split(separator: ".") ?? []
+        if named?.type == "ExternalName",
             alias.dropFirst() == [ingress.namespace[...], "svc", "cluster", "local"]
         {
             service = services[ObjectKey(ingress.namespace, String(alias[0]))] ?? service
@@ -120,16 +120,15 @@ struct IngressRules {
         if name.isEmpty {
             problem = "Only Services are supported as backends"
         } else if let service {
-            let port: JSON? = GatewayRoutes.ports(of: service).first {
-                wanted["name"] != nil
-                    ? $0["name"] == wanted["name"] : $0["port"] == wanted["number"]
+            let port: CoreV1.ServicePort? = GatewayRoutes.ports(of: service).map(CoreV1.ServicePort.init).first {
+                wanted.name.isEmpty ? $0.port == wanted.number : $0.name == wanted.name
             }
-            if service.json["spec"]["type"] == "ExternalName" || IngressContract.isEntry(service) {
+            if CoreV1.Service(service.json).spec.type == "ExternalName" || IngressContract.isEntry(service) {
                 problem = "Service \(name) has no endpoints of its own, so it cannot be a backend"
             } else if let port {
-                return routes.target(of: service, port: port["name"].stringValue ?? "")
+                return routes.target(of: service, port: port.name)
             } else {
-                let text: String = (wanted["name"] ?? wanted["number"])?.encodedText ?? ""
+                let text: String = wanted.name.isEmpty ? "\(wanted.number)" : GoText.quoted(wanted.name)
                 problem = "Service \(name) has no TCP port \(text)"
             }
         } else {
@@ -142,8 +141,8 @@ struct IngressRules {
     /// - Returns: false if an annotation for another controller restricts access. Serving the
     ///   Ingress without it would open what was meant to be closed.
     private mutating func checkAnnotations(of ingress: Resource) -> Bool {
-        let foreign: [String] = (ingress.metadata["annotations"].objectValue?.members ?? [])
-            .map(\.name).filter { name in
+        let foreign: [String] = ingress.metadata.annotations.entries
+            .map(\.key).filter { name in
                 ["ingress.kubernetes.io/", "nginx.org/", "haproxy.org/"].contains {
                     name.contains($0)
                 }

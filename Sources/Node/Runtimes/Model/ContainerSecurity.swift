@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Objects
 package import PodModel
 internal import Primitives
 package import ResourceModel
@@ -30,26 +31,25 @@ package struct ContainerSecurity: Sendable, Equatable {
     package init() {}
 
     package init(_ container: JSON, of pod: JSON) throws(ConfigurationFailure) {
-        let own: JSON? = container["securityContext"]
-        let shared: JSON? = pod.value(at: "spec.securityContext")
-        supplementalGroups = (shared["supplementalGroups"].arrayValue ?? [])
-            .compactMap(\.integerValue)
-        if let group = shared["fsGroup"].integerValue { supplementalGroups.append(group) }
-        addedCapabilities = try Self.capabilities(own["capabilities"]["add"])
-        droppedCapabilities = try Self.capabilities(own["capabilities"]["drop"])
-        isPrivileged = own["privileged"].boolValue == true
-        hasNoNewPrivileges = own["allowPrivilegeEscalation"].boolValue == false
-        hasReadOnlyRoot = own["readOnlyRootFilesystem"].boolValue == true
-        hasUnmaskedProc = own["procMount"].stringValue == "Unmasked"
-        seccomp = try SecurityProfile(own["seccompProfile"] ?? shared["seccompProfile"])
-        appArmor = try SecurityProfile(own["appArmorProfile"] ?? shared["appArmorProfile"])
-        seLinux = PodIsolation.seLinuxLabel(own["seLinuxOptions"] ?? shared["seLinuxOptions"])
+        let own: CoreV1.SecurityContext? = Container(container).securityContext
+        let shared: CoreV1.PodSecurityContext? = Pod(pod).spec.securityContext
+        supplementalGroups = shared?.supplementalGroups.map { Int64($0) } ?? []
+        if let group = shared?.fsGroup { supplementalGroups.append(Int64(group)) }
+        addedCapabilities = try Self.capabilities(own?.capabilities?.add ?? [])
+        droppedCapabilities = try Self.capabilities(own?.capabilities?.drop ?? [])
+        isPrivileged = own?.privileged == true
+        hasNoNewPrivileges = own?.allowPrivilegeEscalation == false
+        hasReadOnlyRoot = own?.readOnlyRootFilesystem == true
+        hasUnmaskedProc = own?.procMount == "Unmasked"
+        seccomp = try SecurityProfile((own?.seccompProfile ?? shared?.seccompProfile)?.json)
+        appArmor = try SecurityProfile((own?.appArmorProfile ?? shared?.appArmorProfile)?.json)
+        seLinux = PodIsolation.seLinuxLabel(own?.seLinuxOptions ?? shared?.seLinuxOptions)
     }
 
     /// Engines skip a name that they do not know, which would leave a misspelt drop undone.
-    private static func capabilities(_ list: JSON?) throws(ConfigurationFailure) -> [String] {
+    private static func capabilities(_ list: [String]) throws(ConfigurationFailure) -> [String] {
         var names: [String] = []
-        for given in (list.arrayValue ?? []).compactMap(\.stringValue) {
+        for given in list {
             let name: Substring = given.uppercased().trimmingPrefix("CAP_")
             guard name == "ALL" || capabilityNames.contains(name) else {
                 throw ConfigurationFailure("unknown capability \(GoText.quoted(given))")
