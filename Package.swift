@@ -28,7 +28,7 @@ enum Subject: String {
         case .cluster: [.base, .store, .api, .controllers, .node, .network, .backup, .models]
         case .controllers: [.base, .api]
         case .network: [.base, .api, .controllers]
-        case .node: [.base, .api, .controllers, .network]
+        case .node: [.base, .store, .api, .controllers, .network]
         case .backup: [.base, .store, .api]
         case .models: [.base, .api, .controllers, .node, .network]
         case .dashboard: [.base, .api]
@@ -82,7 +82,7 @@ let optimisedForCluster: Set<String> =
         "APIClient", "APIServer", "AdmissionControl", "Authorization", "BackupPolicies",
         "BackupService", "Certificates", "ChildProcesses", "ClusterHost", "ClusterRecords",
         "ClusterSimulator", "Controllers", "Encryption", "EtcdAPI", "EtcdClient", "EtcdServer",
-        "FlowControl", "HTTPClient", "HostSystem", "Joining", "Leasing", "Manifests", "NodeAgent",
+        "FlowControl", "HTTPClient", "HostSystem", "Joining", "Leasing", "Manifests", "MembershipAPI", "NodeAgent",
         "NodeCache", "NodeMetrics", "Objects", "Patching", "Planning", "PodModel",
         "Reconciliation", "ServiceModel", "VolumeData",
     ]
@@ -187,7 +187,7 @@ let store: [Module] = [
 ]
 
 let api: [Module] = [
-    module(.api, "APITestSupport", .testSupport, "APIServer EtcdServer"),
+    module(.api, "APITestSupport", .testSupport, "EtcdServer MembershipAPI"),
     module(.api, "ResourceModel", .vocabulary, "JSONModel"),
     module(.api, "ObjectModel", .pure, "ResourceModel", release: "-Osize"),
     module(.api, "Types", .pure, "ObjectModel", release: "-Onone"),
@@ -216,7 +216,7 @@ let api: [Module] = [
     module(.api, "ClusterConnectionTests", .tests, "ClusterConnection"),
     module(.api, "Manifests", .library, "CYAML ResourceModel"),
     module(
-        .api, "APIServer", .library, "AdmissionControl Certificates CustomResources FlowControl Joining Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport"),
+        .api, "APIServer", .library, "APIClient AdmissionControl Certificates CustomResources FlowControl HTTPClient HostSystem Manifests ObjectCoding OpenIDConnect Patching ServiceModel StoreModel Transport VolumeProtocol"),
     module(.api, "Encryption", .library, "ClusterRecords Manifests StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption"),
     module(.api, "Joining", .library, "APIClient HTTPClient HostSystem VolumeProtocol"),
@@ -231,7 +231,7 @@ let api: [Module] = [
     module(.api, "APIClientTests", .tests, "APIClient"),
     module(.api, "ManifestsTests", .tests, "Manifests"),
     module(
-        .api, "APIServerTests", .tests, "APIServer EtcdServer ModelKinds",
+        .api, "APIServerTests", .tests, "EtcdServer MembershipAPI ModelKinds",
         exclude: ["Recorded", "Support/backend_server.py", "Support/extension_server.py"]),
     module(
         .api, "APIEndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
@@ -239,9 +239,10 @@ let api: [Module] = [
 ]
 
 let cluster: [Module] = [
+    module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Osize"),
     module(.cluster, "ChildProcesses", .library, "APIClient HostSystem NIOCore NIOPosix", release: "-Osize"),
     module(
-        .cluster, "ClusterHost", .library, "APIServer BackupService ChildProcesses Containerd ControllerHost Controllers EtcdClient ModelControllers ModelGateway NodeCache Restoring",
+        .cluster, "ClusterHost", .library, "BackupService ChildProcesses Containerd ControllerHost Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeCache Restoring",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
@@ -270,6 +271,7 @@ let controllers: [Module] = [
 ]
 
 let node: [Module] = [
+    module(.node, "Streaming", .library, "APIServer", release: "-Osize"),
     module(.node, "PodModel", .pure, "Kinds", release: "-Osize"),
     module(.node, "Runtimes", .library, "HTTPClient HostSystem PodModel Transport", release: "-Osize"),
     module(.node, "Containerd", .library, "HostNetwork Runtimes", release: "-Osize"),
@@ -318,6 +320,7 @@ let network: [Module] = [
 ]
 
 let backup: [Module] = [
+    module(.backup, "HistoryAPI", .library, "APIServer ObjectHistory", release: "-Osize"),
     module(.backup, "EtcdSnapshots", .library, "EtcdAPI MVCC Storage"),
     module(.backup, "BackupArchive", .library, "CZstd MVCC ObjectStorage ResourceModel Storage"),
     module(.backup, "Backups", .library, "BackupArchive Encryption Kinds ObjectCoding ServiceModel Transport"),

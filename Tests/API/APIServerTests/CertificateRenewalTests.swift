@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import APIServer
+@testable import MembershipAPI
 
 @Suite struct CertificateRenewalTests {
     private final class Calendar: Sendable {

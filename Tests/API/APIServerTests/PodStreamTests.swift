@@ -5,6 +5,7 @@ import ResourceModel
 import Testing
 
 @testable import APIServer
+@testable import Streaming
 @testable import Transport
 
 /// Clients that talk to what runs in pods.
@@ -237,7 +238,7 @@ import Testing
                 let client = try await Self.upgrade(server, target, to: router)
                 try await client.hangUp()
                 let exchange = try #require(await exchanges.next())
-                await service.answer(exchange)
+                await service.answer(exchange, server.parts.routes)
                 let inFlight = try await loop.submit { router.value.inFlight }.get()
                 #expect(inFlight == 0)
             }

@@ -5,6 +5,7 @@ import ResourceModel
 import Testing
 
 @testable import APIServer
+@testable import Streaming
 
 /// What Kubernetes' conformance tests and ordinary clients expect of the API.
 @Suite(.timeLimit(.minutes(15))) struct StockClientTests {

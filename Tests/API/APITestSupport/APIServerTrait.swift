@@ -4,6 +4,7 @@ import APIServer
 import EtcdServer
 import Foundation
 import Logging
+import MembershipAPI
 import Storage
 import Testing
 

@@ -19,7 +19,7 @@ package struct Authentication: Sendable {
     /// Seconds since 1970, by which certificates end.
     var now: (@Sendable () -> Int64)?
 
-    var identityProviders: IdentityProviders = IdentityProviders(AuthenticationConfiguration())
+    package var identityProviders: IdentityProviders = IdentityProviders(AuthenticationConfiguration())
 
     /// Knows certificates only.
     package init() {}
@@ -49,7 +49,7 @@ package struct Authentication: Sendable {
     }
 
     /// Lets whoever shows a token in as an administrator: what runs in the server's own process.
-    mutating func admit(localToken: String, as name: String = "system:keelson") {
+    package mutating func admit(localToken: String, as name: String = "system:keelson") {
         tokens.append(
             Token(
                 token: Bytes(localToken.utf8),
@@ -67,7 +67,7 @@ package struct Authentication: Sendable {
     }
 
     /// Who makes the request; nil if it shows something that is not valid.
-    func user(of request: HTTPRequest) -> UserInfo? {
+    package func user(of request: HTTPRequest) -> UserInfo? {
         if let certificate = request.peerCertificate {
             guard let (user, end) = certificates.facts(of: certificate) else { return nil }
             // It was good when the connection began, which may be long ago.
@@ -86,7 +86,7 @@ package struct Authentication: Sendable {
     }
 
     /// Who shows a token; nil if it is none, or needs a key that is not known yet.
-    func user(showing token: String) -> UserInfo? {
+    package func user(showing token: String) -> UserInfo? {
         if let user = listedUser(showing: token) { return user }
         let providers: [IdentityProvider] = identityProviders.all
         guard !providers.isEmpty, let time = now?() else { return accounts?.user(of: token) }

@@ -88,7 +88,7 @@ extension Authenticator {
 }
 
 /// A service account as users are named: `system:serviceaccount:NAMESPACE:NAME`.
-struct ServiceAccountName: Sendable, Equatable {
+package struct ServiceAccountName: Sendable, Equatable {
     var namespace: String
     var name: String
 

@@ -4,8 +4,8 @@ internal import Primitives
 internal import ResourceModel
 
 /// The first stage of a request: who makes it. Credentials of what has been deleted do not count.
-struct Authenticator: Sendable {
-    let authentication: Authentication
+package struct Authenticator: Sendable {
+    package let authentication: Authentication
     let accounts: AccountTokens
     let authorizer: Authorizer
     let store: ObjectStore

@@ -1,16 +1,16 @@
-internal import Authorization
+package import Authorization
 internal import NIOCore
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// Decides who may do what. Members of `system:masters` may do everything, and what everybody may
 /// do is said at once; for all else there are the roles and bindings of the cluster (RBAC). They
 /// are asked as the server's caches show them: a request does not wait for the store.
-struct Authorizer: Sendable {
+package struct Authorizer: Sendable {
     let loop: any EventLoop
     let caches: NIOLoopBound<CacheDirectory>
     /// Another cluster decides instead.
-    var delegate: (@Sendable (AccessAttributes) async throws(APIFailure) -> Bool)?
+    package var delegate: (@Sendable (AccessAttributes) async throws(APIFailure) -> Bool)?
 
     private static let openPaths: Set = ["healthz", "livez", "readyz", "version"]
     private static let discoveryPaths: Set = ["api", "apis", "openapi"]
@@ -21,7 +21,7 @@ struct Authorizer: Sendable {
     private static let attemptsMax = 8
 
     /// Whether the user may do it, and why or why not.
-    func decide(
+    package func decide(
         _ attributes: AccessAttributes, by user: UserInfo
     ) async throws(APIFailure) -> AccessDecision {
         if let delegate { return AccessDecision(isAllowed: try await delegate(attributes)) }
@@ -36,7 +36,7 @@ struct Authorizer: Sendable {
     }
 
     /// Lets a request through or says that it is forbidden, as Kubernetes words it.
-    func require(
+    package func require(
         _ attributes: AccessAttributes, _ user: UserInfo
     ) async throws(APIFailure) {
         let decision = try await decide(attributes, by: user)

@@ -2,7 +2,7 @@ internal import Primitives
 internal import ResourceModel
 
 /// The Pod, Secret or Node without which a ServiceAccount token is no longer valid.
-struct BoundObject: Sendable, Equatable {
+package struct BoundObject: Sendable, Equatable {
     enum Kind: String, CaseIterable {
         case pod = "Pod"
         case secret = "Secret"

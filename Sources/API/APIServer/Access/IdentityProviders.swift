@@ -1,11 +1,11 @@
 internal import Logging
-internal import OpenIDConnect
+package import OpenIDConnect
 internal import ResourceModel
 internal import Synchronization
 
 /// The AuthenticationConfiguration in force. A change of its file takes effect without a restart;
 /// while the file is invalid or missing, the last valid one stays.
-final class IdentityProviders: Sendable {
+package final class IdentityProviders: Sendable {
     private struct State {
         var configuration: AuthenticationConfiguration
         var providers: [IdentityProvider]
@@ -18,7 +18,7 @@ final class IdentityProviders: Sendable {
     private let state: Mutex<State>
     private let reread: (@Sendable () throws -> AuthenticationConfiguration)?
 
-    init(
+    package init(
         _ configuration: AuthenticationConfiguration,
         reread: (@Sendable () throws -> AuthenticationConfiguration)? = nil
     ) {

@@ -7,11 +7,11 @@ internal import Synchronization
 
 extension UserInfo {
     /// Begins the group that ties an agent's certificate to one registration of its node.
-    static let registrationPrefix: String = "keelson:registration:"
+    package static let registrationPrefix: String = "keelson:registration:"
 
-    var node: String? { NodeRules.node(ofUser: name, groups: groups) }
+    package var node: String? { NodeRules.node(ofUser: name, groups: groups) }
 
-    var registration: String? {
+    package var registration: String? {
         groups.first { $0.hasPrefix(Self.registrationPrefix) }
             .map { String($0.dropFirst(Self.registrationPrefix.count)) }
     }

@@ -3,11 +3,11 @@ internal import NIOCore
 internal import ResourceModel
 
 /// The stage that authorizes: a request by its address, and a write by what its object grants.
-struct RequestAuthorizer: Sendable {
-    let authorizer: Authorizer
+package struct RequestAuthorizer: Sendable {
+    package let authorizer: Authorizer
     let store: ObjectStore
     let caches: NIOLoopBound<CacheDirectory>
-    let decoder: RequestDecoder
+    package let decoder: RequestDecoder
     let added: KindExtension
     let nodePods = NodePods()
 

@@ -1,13 +1,13 @@
-internal import ResourceModel
+package import ResourceModel
 
 /// Who makes a request.
-struct UserInfo: Sendable, Equatable {
+package struct UserInfo: Sendable, Equatable {
     /// The user's name.
-    var name: String
+    package var name: String
     /// A stable identifier; empty if there is none.
-    var uid = ""
+    package var uid = ""
     /// All groups, the server's own ones included.
-    var groups: [String]
+    package var groups: [String]
     /// Of who has shown the token of a service account: it counts as long as that is there.
     var account: ServiceAccountName?
     /// What that token is bound to.
@@ -15,15 +15,27 @@ struct UserInfo: Sendable, Equatable {
     /// From an identity provider: lists of strings by key.
     var extra: JSON?
 
+    package init(
+        name: String, uid: String = "", groups: [String], account: ServiceAccountName? = nil,
+        bound: BoundObject? = nil, extra: JSON? = nil
+    ) {
+        self.name = name
+        self.uid = uid
+        self.groups = groups
+        self.account = account
+        self.bound = bound
+        self.extra = extra
+    }
+
     /// May do everything.
-    static let mastersGroup = "system:masters"
+    package static let mastersGroup = "system:masters"
     /// Whoever has shown who they are.
-    static let authenticatedGroup = "system:authenticated"
+    package static let authenticatedGroup = "system:authenticated"
     /// Whoever has not.
     static let unauthenticatedGroup = "system:unauthenticated"
     /// A request without a certificate or a token.
     static let anonymous = UserInfo(name: "system:anonymous", groups: [unauthenticatedGroup])
 
     /// Whether the user may do everything.
-    var isMaster: Bool { groups.contains(Self.mastersGroup) }
+    package var isMaster: Bool { groups.contains(Self.mastersGroup) }
 }

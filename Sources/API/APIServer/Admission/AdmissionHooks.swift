@@ -1,9 +1,9 @@
-internal import AdmissionControl
+package import AdmissionControl
 internal import Logging
-internal import ResourceModel
+package import ResourceModel
 
 /// What objects configure of admission: webhooks and admission policies.
-struct AdmissionHooks: Sendable {
+package struct AdmissionHooks: Sendable {
     let admission: AdmissionState
     let store: ObjectStore
     let registry: ResourceRegistry
@@ -15,7 +15,7 @@ struct AdmissionHooks: Sendable {
 
     /// Both phases for a request that stores no object of its own: a deletion, a connection to a
     /// pod, an eviction, a binding or a token.
-    func admit(
+    package func admit(
         _ operation: AdmissionRequest.Operation, _ call: ResourceCall, _ object: JSON?,
         old: JSON? = nil,
         isDryRun: Bool = false
@@ -35,7 +35,7 @@ struct AdmissionHooks: Sendable {
     }
 
     /// Admits the subresources that do not go through `modify`.
-    func admit(subresource: String, _ call: ResourceCall, _ verb: String) async throws(APIFailure) {
+    package func admit(subresource: String, _ call: ResourceCall, _ verb: String) async throws(APIFailure) {
         guard !hooks(for: call).isEmpty else { return }
         let query: QueryParameters = call.request.query
         let options: [String: String] = [

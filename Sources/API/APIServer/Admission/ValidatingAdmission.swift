@@ -103,7 +103,7 @@ struct ValidatingAdmission: Sendable {
                 throw request.forbidden("violates \(complaint)")
             }
         case "CertificateSigningRequest":
-            if request.oldObject == nil { try CertificateSigner.check(object, call.kind) }
+            if request.oldObject == nil { try SigningRequestAdmission.check(object, call.kind) }
         case "FlowSchema", "PriorityLevelConfiguration":
             errors = DefaultFlows.problems(of: object)
             if let level = object["spec"]["priorityLevelConfiguration"]["name"].stringValue,

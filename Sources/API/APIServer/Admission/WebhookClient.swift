@@ -13,7 +13,7 @@ struct CallFailure: Error, CustomStringConvertible {
 }
 
 /// Reaches the HTTPS servers that a `clientConfig` names, by URL or by Service.
-final class WebhookClient: Sendable {
+package final class WebhookClient: Sendable {
     struct Endpoint: Sendable {
         /// Scheme, host and port to connect to.
         var origin: String

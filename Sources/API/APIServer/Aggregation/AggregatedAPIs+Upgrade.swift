@@ -7,8 +7,7 @@ extension AggregatedAPIs {
     /// Relays a request for an upgrade, such as a virtual machine's console.
     /// - Parameter path: with its query.
     func tunnel(
-        _ exchange: Exchange, to service: JSON, path: String, as user: UserInfo,
-        _ connections: PodConnections
+        _ exchange: Exchange, to service: JSON, path: String, as user: UserInfo
     ) async throws(APIFailure) {
         let spec: JSON = service["spec"] ?? .emptyObject
         let endpoint: WebhookClient.Endpoint
@@ -29,12 +28,12 @@ extension AggregatedAPIs {
         (target.path, target.mutualTLS) = (path, trust)
         target.backend = RequestRelay.Backend(usesTLS: true, body: [], location: { $0 })
         // The other server believes whatever X-Remote-* says.
-        var headers: [(name: String, value: String)] = PodConnections.relayedHeaders(
+        var headers: [(name: String, value: String)] = Exchange.relayedHeaders(
             of: exchange.request
         ).filter { !$0.name.hasPrefix("x-remote-") }
         headers += [("host", address), ("content-length", "0"), ("x-remote-user", user.name)]
         headers += user.groups.map { ("x-remote-group", $0) }
-        try await connections.relay(
-            exchange, to: target, headers: headers, failure: "error trying to reach service")
+        try await exchange.relay(
+            to: target, headers: headers, failure: "error trying to reach service")
     }
 }

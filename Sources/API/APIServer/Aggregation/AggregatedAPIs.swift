@@ -27,7 +27,7 @@ struct AggregatedAPIs: Sendable {
 
     /// Proxies a request that is authorized already.
     /// - Returns: false if it is not for an aggregated API.
-    func proxy(_ exchange: Exchange, for user: UserInfo, through connections: PodConnections)
+    func proxy(_ exchange: Exchange, for user: UserInfo)
         async throws(APIFailure) -> Bool
     {
         let request: HTTPRequest = exchange.request
@@ -59,7 +59,7 @@ struct AggregatedAPIs: Sendable {
             },
             body: ["GET", "HEAD"].contains(request.method) ? nil : request.body)
         if request.header("upgrade") != nil {
-            try await tunnel(exchange, to: service, path: outgoing.address, as: user, connections)
+            try await tunnel(exchange, to: service, path: outgoing.address, as: user)
             return true
         }
         let isEndless: Bool =

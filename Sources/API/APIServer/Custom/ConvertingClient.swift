@@ -1,11 +1,11 @@
-internal import Primitives
+package import Primitives
 internal import ResourceModel
-internal import StoreModel
+package import StoreModel
 
 /// A view of the store in which the objects of one custom resource all have one version: they are
 /// converted on their way out, and to the storage version on their way in. Handlers and watch
 /// caches work on it as on the store itself.
-struct ConvertingClient: KeyValueClient {
+package struct ConvertingClient: KeyValueClient {
     let base: any KeyValueClient
     let prefix: Bytes
     let conversion: WebhookConversion
@@ -48,7 +48,7 @@ struct ConvertingClient: KeyValueClient {
         return results
     }
 
-    func served(_ keyValues: [KeyValue]) async throws(KeyValueFailure) -> [KeyValue] {
+    package func served(_ keyValues: [KeyValue]) async throws(KeyValueFailure) -> [KeyValue] {
         var results: [KeyValue] = keyValues
         let values: [Bytes] = try await converted(
             keyValues.map { ($0.key, $0.value) }, to: conversion.apiVersion)
@@ -56,7 +56,7 @@ struct ConvertingClient: KeyValueClient {
         return results
     }
 
-    func range(_ request: RangeRequest, isSerializable: Bool) async throws(KeyValueFailure)
+    package func range(_ request: RangeRequest, isSerializable: Bool) async throws(KeyValueFailure)
         -> Revised<RangeResponse>
     {
         var response: Revised<RangeResponse> = try await base.range(
@@ -65,7 +65,7 @@ struct ConvertingClient: KeyValueClient {
         return response
     }
 
-    func transaction(_ given: TransactionRequest) async throws(KeyValueFailure) -> Revised<
+    package func transaction(_ given: TransactionRequest) async throws(KeyValueFailure) -> Revised<
         TransactionResponse
     > {
         var request: TransactionRequest = given
@@ -84,23 +84,23 @@ struct ConvertingClient: KeyValueClient {
         return response
     }
 
-    func watch(_ request: WatchRequest) -> any KeyValueWatch {
+    package func watch(_ request: WatchRequest) -> any KeyValueWatch {
         ConvertingWatch(base: base.watch(request), client: self)
     }
 
-    func compact(_ revision: Revision) async throws(KeyValueFailure) {
+    package func compact(_ revision: Revision) async throws(KeyValueFailure) {
         try await base.compact(revision)
     }
 
-    func grantLease(ttlSeconds: Int64) async throws(KeyValueFailure) -> LeaseID {
+    package func grantLease(ttlSeconds: Int64) async throws(KeyValueFailure) -> LeaseID {
         try await base.grantLease(ttlSeconds: ttlSeconds)
     }
 
-    func keepAlive(_ lease: LeaseID) async throws(KeyValueFailure) -> Int64 {
+    package func keepAlive(_ lease: LeaseID) async throws(KeyValueFailure) -> Int64 {
         try await base.keepAlive(lease)
     }
 
-    func revokeLease(_ lease: LeaseID) async throws(KeyValueFailure) {
+    package func revokeLease(_ lease: LeaseID) async throws(KeyValueFailure) {
         try await base.revokeLease(lease)
     }
 }
@@ -128,7 +128,7 @@ private struct ConvertingWatch: KeyValueWatch {
 
 extension ObjectStore {
     /// The store for requests to a resource.
-    func converting(_ resource: ServedResource, _ webhooks: WebhookClient) -> ObjectStore {
+    package func converting(_ resource: ServedResource, _ webhooks: WebhookClient) -> ObjectStore {
         guard resource.conversion != nil else { return self }
         return ObjectStore(client: ConvertingClient.client(client, for: resource.keys, webhooks))
     }

@@ -2,7 +2,7 @@ internal import ResourceModel
 
 /// How one version of a custom resource is converted from and to the others
 /// (`spec.conversion.strategy: Webhook`).
-struct WebhookConversion: Sendable, Hashable {
+package struct WebhookConversion: Sendable, Hashable {
     /// The version that clients see.
     let apiVersion: String
     let storedAPIVersion: String
@@ -12,7 +12,7 @@ struct WebhookConversion: Sendable, Hashable {
     private static let timeoutSeconds: Int64 = 30
     private static let batchMax: Int = 100
 
-    func hash(into hasher: inout Hasher) { hasher.combine(apiVersion) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(apiVersion) }
 
     /// The objects in a version. Those that have it already are not sent.
     func convert(_ objects: [JSON], to target: String, _ client: WebhookClient)

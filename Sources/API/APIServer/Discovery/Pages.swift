@@ -12,12 +12,11 @@ struct Pages: Sendable {
     let store: ObjectStore
     let surroundings: Surroundings
     let aggregation: AggregatedAPIs
-    let cluster: ClusterService
     let accounts: AccountTokens
     let swagger: SwaggerCache = SwaggerCache()
 
     /// Answers a page.
-    func page(_ request: HTTPRequest) async throws(APIFailure) -> Answer {
+    func page(_ request: HTTPRequest, _ routes: [any APIRoutes]) async throws(APIFailure) -> Answer {
         guard ["GET", "HEAD"].contains(request.method) else {
             throw .methodNotAllowed(GroupName("", group: ""), request.method)
         }
@@ -25,10 +24,12 @@ struct Pages: Sendable {
         switch path.first {
         case "version" where path.count == 1: return Answer(body: facts.version.encoded)
         case "metrics" where path.count == 1:
+            var added: String = ""
+            for each in routes { added += await each.metrics() }
             let watches = try await caches.onLoop { $0.sessionCount }
             return Answer(
                 contentType: "text/plain; version=0.0.4; charset=utf-8",
-                body: Bytes((metrics.text(watches: watches) + limiter.metrics + (await cluster.clusterMetrics())).utf8))
+                body: Bytes((metrics.text(watches: watches) + limiter.metrics + added).utf8))
         case "healthz", "livez", "readyz":
             guard path.count <= 2 else { throw .pageNotFound }
             return try await health(request, page: path[0], only: path.dropFirst().first)

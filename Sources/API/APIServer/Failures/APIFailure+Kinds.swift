@@ -1,10 +1,10 @@
-internal import ResourceModel
-internal import StoreModel
+package import ResourceModel
+package import StoreModel
 
 /// Refusals that speak of a kind.
 extension APIFailure {
     /// The object does not exist.
-    static func notFound(_ kind: KindDefinition, _ name: String) -> APIFailure {
+    package static func notFound(_ kind: KindDefinition, _ name: String) -> APIFailure {
         notFound(kind.groupVersionResource.groupResource, name)
     }
 
@@ -26,7 +26,7 @@ extension APIFailure {
     }
 
     /// The resource does not do this.
-    static func methodNotAllowed(_ kind: KindDefinition, _ verb: String) -> APIFailure {
+    package static func methodNotAllowed(_ kind: KindDefinition, _ verb: String) -> APIFailure {
         methodNotAllowed(kind.groupVersionResource.groupResource, verb)
     }
 
@@ -38,7 +38,7 @@ extension APIFailure {
     }
 
     /// The options of a request are wrong.
-    static func invalidOptions(_ type: String, _ errors: [FieldError]) -> APIFailure {
+    package static func invalidOptions(_ type: String, _ errors: [FieldError]) -> APIFailure {
         invalid(GroupName(type, group: "meta.k8s.io"), "", errors)
     }
 }
@@ -46,14 +46,14 @@ extension APIFailure {
 /// Refusals of the server as a whole.
 extension APIFailure {
     /// Too much at once.
-    static let busy = tooManyRequests(
+    package static let busy = tooManyRequests(
         "Too many requests, please try again later.", retryAfterSeconds: 1)
 
     /// More bytes than are read.
     static let bodyTooLarge = tooLarge("limit is \(RequestInlet.bodyBytesMax)")
 
     /// The server goes down.
-    static let stopping = serviceUnavailable("the server is stopping")
+    package static let stopping = serviceUnavailable("the server is stopping")
 
     /// The revision is still to come.
     static func tooLargeResourceVersion(_ wanted: Int64, current: Int64) -> APIFailure {
@@ -69,7 +69,7 @@ extension APIFailure {
     }
 
     /// What a client is told of a failure of the store.
-    init(_ failure: KeyValueFailure) {
+    package init(_ failure: KeyValueFailure) {
         switch failure {
         case .store(.compacted), .watchCompacted:
             self = .expired("The resourceVersion for the provided list is too old.")
@@ -85,5 +85,13 @@ extension APIFailure {
             self = .serviceUnavailable("the store is unavailable: \(reason)")
         case .refused(let reason): self = .tooLarge(reason)
         }
+    }
+}
+
+extension APIFailure {
+    /// Agents recognise the end of its message.
+    package static func nodeRemoved(_ node: String) -> APIFailure {
+        APIFailure(
+            401, .unauthorized, "node \(GoText.quoted(node)) has been removed from the cluster")
     }
 }

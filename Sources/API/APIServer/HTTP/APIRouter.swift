@@ -6,7 +6,7 @@ internal import Transport
 
 /// Takes requests from the connections and puts them in line for the tasks that answer them.
 /// Belongs to the event loop.
-final class APIRouter: StreamRouter {
+package final class APIRouter: StreamRouter {
     /// Requests that administrators, who never queue, may have in flight, watches not counted; more
     /// are told to come again (429). Each component has as many of its own. `RequestMemory` bounds those of all clients.
     static let inFlightMax = 400
@@ -18,7 +18,7 @@ final class APIRouter: StreamRouter {
     static let bodyBytesMax = 64 << 20
 
     /// The requests, in order. Bounded by the number in flight.
-    let incoming: AsyncStream<Exchange>
+    package let incoming: AsyncStream<Exchange>
     private let line: AsyncStream<Exchange>.Continuation
     private let loop: any EventLoop
     private let authentication: Authentication

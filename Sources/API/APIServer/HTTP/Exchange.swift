@@ -1,16 +1,16 @@
-internal import NIOCore
+package import NIOCore
 internal import Primitives
 internal import Transport
 
 /// A request that waits for its answer, for use from any task: what concerns the connection is
 /// done on its event loop.
-struct Exchange: Sendable {
+package struct Exchange: Sendable {
     /// What was asked.
-    let request: HTTPRequest
+    package let request: HTTPRequest
     /// The loop of the connection.
-    let loop: any EventLoop
+    package let loop: any EventLoop
     /// Its end of the connection, for use on the loop.
-    let inlet: NIOLoopBound<RequestInlet>
+    package let inlet: NIOLoopBound<RequestInlet>
     /// Nil before the stage that limits, and for an exempt request.
     var seat: RequestLimiter.Seat?
     /// Name the request's FlowSchema and priority level.
@@ -19,7 +19,7 @@ struct Exchange: Sendable {
     var acceptsGZIP: Bool { request.header("accept-encoding")?.contains("gzip") == true }
 
     /// Sends the answer, unless the client has gone, and then releases the seat.
-    func answer(_ answer: Answer) {
+    package func answer(_ answer: Answer) {
         var packed = packed(answer)
         packed.headers += flowHeaders
         loop.execute { [packed] in

@@ -1,32 +1,32 @@
-internal import Primitives
-internal import Transport
+package import Primitives
+package import Transport
 
 /// A complete request, decoded as far as HTTP goes.
-struct HTTPRequest: Sendable {
+package struct HTTPRequest: Sendable {
     /// In capitals.
-    var method: String
+    package var method: String
     /// The path's segments, decoded, without empty ones.
-    var segments: [String]
+    package var segments: [String]
     /// What is behind `?`.
-    var query: QueryParameters
+    package var query: QueryParameters
     /// Names in lower case.
     var headers: [(name: String, value: String)]
     /// The body, unpacked.
-    var body: Bytes = []
+    package var body: Bytes = []
     /// The client's certificate in DER; verified.
-    var peerCertificate: Bytes?
+    package var peerCertificate: Bytes?
     /// The client presented a certificate that failed verification.
     var hasInvalidCertificate = false
 
     /// Path and query as they were sent.
-    let target: String
+    package let target: String
     /// Known only if requests are audited.
-    var sourceAddress: String?
+    package var sourceAddress: String?
     /// Whom its credentials named when it arrived; `Authenticator` has the last word.
     var sender: UserInfo?
 
     /// Decodes a head.
-    init(_ head: RequestHead, peerCertificate: Bytes?) throws(MalformedTarget) {
+    package init(_ head: RequestHead, peerCertificate: Bytes?) throws(MalformedTarget) {
         method = head.method
         target = head.target
         segments = []
@@ -55,14 +55,14 @@ struct HTTPRequest: Sendable {
     }
 
     /// The path as it is written in messages.
-    var path: String { "/" + segments.joined(separator: "/") }
+    package var path: String { "/" + segments.joined(separator: "/") }
 
     /// The first value of a header; the name in lower case.
-    func header(_ name: String) -> String? {
+    package func header(_ name: String) -> String? {
         headers.first { $0.name == name }?.value
     }
 
-    var bearerToken: String? {
+    package var bearerToken: String? {
         let parts: [Substring] = header("authorization")?.split(separator: " ", maxSplits: 1) ?? []
         return parts.count == 2 && parts[0].lowercased() == "bearer" ? String(parts[1]) : nil
     }
@@ -76,15 +76,25 @@ struct HTTPRequest: Sendable {
 }
 
 /// A complete answer.
-struct Answer: Sendable {
+package struct Answer: Sendable {
     /// The HTTP status.
-    var status = 200
+    package var status = 200
     /// The media type of the body.
-    var contentType = "application/json"
+    package var contentType = "application/json"
     /// More headers, names in lower case.
-    var headers: [(name: String, value: String)] = []
+    package var headers: [(name: String, value: String)] = []
     /// The body.
-    var body: Bytes = []
+    package var body: Bytes = []
+
+    package init(
+        status: Int = 200, contentType: String = "application/json",
+        headers: [(name: String, value: String)] = [], body: Bytes = []
+    ) {
+        self.status = status
+        self.contentType = contentType
+        self.headers = headers
+        self.body = body
+    }
 
     /// Bytes from which on a body is packed for clients that accept gzip.
     static let packedBytesMin = 128 << 10
@@ -92,7 +102,7 @@ struct Answer: Sendable {
 
 extension Answer {
     /// A page of plain text.
-    static func text(_ text: String, status: Int = 200) -> Answer {
+    package static func text(_ text: String, status: Int = 200) -> Answer {
         Answer(
             status: status, contentType: "text/plain; charset=utf-8", body: Bytes(text.utf8))
     }

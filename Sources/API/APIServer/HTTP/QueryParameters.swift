@@ -1,16 +1,16 @@
 /// The parameters behind `?`, decoded; a name may come several times.
-struct QueryParameters: Sendable, Equatable {
+package struct QueryParameters: Sendable, Equatable {
     /// Names and values in order.
-    private(set) var pairs: [(name: String, value: String)] = []
+    package private(set) var pairs: [(name: String, value: String)] = []
 
     /// Parameters allowed in one request.
     static let countMax = 1_000
 
-    init() {}
+    package init() {}
 
     /// Decodes a query.
     /// - Throws: `MalformedTarget` for bad percent-encoding or too many parameters.
-    init(_ query: Substring) throws(MalformedTarget) {
+    package init(_ query: Substring) throws(MalformedTarget) {
         for part in query.split(separator: "&") {
             guard pairs.count < Self.countMax else { throw MalformedTarget() }
             let mark = part.firstIndex(of: "=") ?? part.endIndex
@@ -24,16 +24,16 @@ struct QueryParameters: Sendable, Equatable {
     }
 
     /// The first value under a name.
-    subscript(name: String) -> String? { pairs.first { $0.name == name }?.value }
+    package subscript(name: String) -> String? { pairs.first { $0.name == name }?.value }
 
     mutating func set(_ name: String, _ value: String) {
         pairs = pairs.filter { $0.name != name } + [(name, value)]
     }
 
     /// All values under a name.
-    func all(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
+    package func all(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
 
-    static func == (left: Self, right: Self) -> Bool {
+    package static func == (left: Self, right: Self) -> Bool {
         left.pairs.elementsEqual(right.pairs) { $0 == $1 }
     }
 
@@ -72,4 +72,4 @@ struct QueryParameters: Sendable, Equatable {
 }
 
 /// A path or query that is not percent-encoded UTF-8.
-struct MalformedTarget: Error, Equatable {}
+package struct MalformedTarget: Error, Equatable {}

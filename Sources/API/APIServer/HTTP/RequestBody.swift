@@ -3,12 +3,12 @@ internal import Kinds
 internal import Manifests
 internal import ObjectCoding
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// Bodies of requests, in all forms that are read.
-struct RequestBody: Sendable {
+package struct RequestBody: Sendable {
     /// What the body says, as JSON.
-    private(set) var json: JSON
+    package private(set) var json: JSON
     /// Paths that stand twice in it.
     private(set) var duplicates: [String] = []
 

@@ -1,24 +1,24 @@
 internal import FlowControl
 internal import NIOCore
 internal import Primitives
-internal import ResourceModel
-internal import Transport
+package import ResourceModel
+package import Transport
 internal import VolumeProtocol
 
 /// Collects a request and hands it over once it is complete. Belongs to the connection's event
 /// loop.
 ///
 /// SAFETY: the bytes that the connection shows are copied during the call.
-final class RequestInlet: StreamReceiver {
+package final class RequestInlet: StreamReceiver {
     /// Bytes of a body, as sent and unpacked (as in Kubernetes).
     static let bodyBytesMax = 3 << 20
     /// Bytes of the request line and the headers (as in Kubernetes).
-    static let headBytesMax = 1 << 20
+    package static let headBytesMax = 1 << 20
     /// A client that reads nothing of a streamed response for so long loses it.
     private static let stallTimeout = TimeAmount.seconds(60)
     private static let methodsWithBody = ["POST", "PUT", "PATCH", "DELETE"]
 
-    let stream: HTTPStream
+    package let stream: HTTPStream
     let client: SharedBudget.Client
     private unowned let router: APIRouter
     private var request: HTTPRequest
@@ -47,7 +47,7 @@ final class RequestInlet: StreamReceiver {
     }
 
     // SAFETY: the bytes are valid for the time of the call, and copied.
-    func received(_ bytes: UnsafeRawBufferPointer) {
+    package func received(_ bytes: UnsafeRawBufferPointer) {
         guard !stream.isStarted, keepsBody else { return }
         let limit = request.isVolumeFile ? VolumeKeys.fileBytesMax : Self.bodyBytesMax
         guard body.count + bytes.count <= limit else {
@@ -58,7 +58,7 @@ final class RequestInlet: StreamReceiver {
         unsafe body.append(contentsOf: bytes)
     }
 
-    func requestEnded() {
+    package func requestEnded() {
         guard !stream.isStarted else { return }
         request.body = body
         body = []
@@ -78,12 +78,12 @@ final class RequestInlet: StreamReceiver {
     }
 
     /// A request in flight stays so until its task is done with it.
-    func cancelled() {
+    package func cancelled() {
         if !isCounted { dropBody() }
         resume()
     }
 
-    func becameWritable() {
+    package func becameWritable() {
         resume()
     }
 
@@ -168,7 +168,7 @@ final class RequestInlet: StreamReceiver {
 
     /// Somebody else will write the answer: the request is no longer in flight. Answers whether
     /// there is still a client.
-    func handOver(to receiver: any StreamReceiver) -> Bool {
+    package func handOver(to receiver: any StreamReceiver) -> Bool {
         release()
         guard !stream.isGone, !stream.isStarted else { return false }
         stream.receiver = receiver
@@ -178,7 +178,7 @@ final class RequestInlet: StreamReceiver {
     /// Has the stream taken over for a conversation, until `conversationEnded`: the request is no
     /// longer in flight. Nil if the client has gone.
     /// - Throws: if there are too many conversations.
-    func converse<Owner>(_ take: (HTTPStream) -> Owner) throws(APIFailure) -> Owner? {
+    package func converse<Owner>(_ take: (HTTPStream) -> Owner) throws(APIFailure) -> Owner? {
         guard !stream.isGone, !stream.isStarted else {
             release()
             return nil
@@ -189,7 +189,7 @@ final class RequestInlet: StreamReceiver {
     }
 
     /// Makes room for another conversation.
-    func conversationEnded() {
+    package func conversationEnded() {
         router.endConversation(of: client)
     }
 

@@ -1,12 +1,12 @@
 /// What the path of a request names (Kubernetes' API conventions).
-enum ResourcePath: Sendable, Equatable {
+package enum ResourcePath: Sendable, Equatable {
     /// A resource, one of its objects or a part of one.
     case resource(ResourceAddress)
     /// Anything else: discovery, health, metrics.
     case page
 
     /// Reads a path's segments.
-    init(_ segments: [String]) {
+    package init(_ segments: [String]) {
         var rest = segments[...]
         var address = ResourceAddress(group: "", version: "", resource: "")
         switch rest.popFirst() {
@@ -43,25 +43,25 @@ enum ResourcePath: Sendable, Equatable {
 }
 
 /// Names a resource, an object or a part of one.
-struct ResourceAddress: Sendable, Equatable {
+package struct ResourceAddress: Sendable, Equatable {
     /// Empty for the core group.
-    var group: String
+    package var group: String
     /// As in `v1`.
-    var version: String
+    package var version: String
     /// In the plural.
-    var resource: String
+    package var resource: String
     /// Nil for a resource of the cluster, or all namespaces.
-    var namespace: String?
+    package var namespace: String?
     /// Nil for the collection.
-    var name: String?
+    package var name: String?
     /// As in `status`.
-    var subresource: String?
+    package var subresource: String?
     /// What follows the subresource.
-    var remainder: [String] = []
+    package var remainder: [String] = []
 
     /// The verb that authorization speaks of; nil for any other method. HTTP/2 lets clients name
     /// what they like, and `LIST` with the name of one object must not list them all.
-    func verb(method: String, isWatch: Bool) -> String? {
+    package func verb(method: String, isWatch: Bool) -> String? {
         switch method {
         case "GET", "HEAD": name != nil ? "get" : isWatch ? "watch" : "list"
         case "OPTIONS" where isOfProxy: "get"

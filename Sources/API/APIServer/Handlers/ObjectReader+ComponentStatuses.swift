@@ -62,5 +62,5 @@ extension ObjectReader {
 }
 
 extension ServedResource {
-    var isComponentStatuses: Bool { isVirtual && kind.resource == "componentstatuses" }
+    package var isComponentStatuses: Bool { isVirtual && kind.resource == "componentstatuses" }
 }

@@ -1,6 +1,6 @@
 internal import NIOCore
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import StoreModel
 
 extension ObjectReader {
@@ -30,7 +30,7 @@ extension ObjectReader {
     }
 
     /// What the address and the selectors choose.
-    func filter(_ call: ResourceCall, _ options: ListOptions) throws(APIFailure) -> WatchFilter {
+    package func filter(_ call: ResourceCall, _ options: ListOptions) throws(APIFailure) -> WatchFilter {
         var filter = try selection(call, options)
         filter.namespace = call.address.namespace
         return filter

@@ -3,10 +3,10 @@ internal import Primitives
 internal import ResourceModel
 
 /// Get, list and watch.
-struct ObjectReader: Sendable {
-    let registry: ResourceRegistry
+package struct ObjectReader: Sendable {
+    package let registry: ResourceRegistry
     let caches: NIOLoopBound<CacheDirectory>
-    let encoder: ResponseEncoder
+    package let encoder: ResponseEncoder
     let surroundings: Surroundings
     let writeQueues: WriteQueues
 

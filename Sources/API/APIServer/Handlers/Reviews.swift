@@ -1,9 +1,9 @@
 internal import Authorization
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// Questions that are asked by creating an object which is answered and forgotten.
-struct Reviews: Sendable {
+package struct Reviews: Sendable {
     let decoder: RequestDecoder
     let authorizer: Authorizer
     let authenticator: Authenticator
@@ -59,7 +59,7 @@ struct Reviews: Sendable {
     }
 
     /// A user as reviews show one.
-    static func describe(_ user: UserInfo) -> JSON {
+    package static func describe(_ user: UserInfo) -> JSON {
         var info: JSON = ["username": .string(user.name)]
         if !user.uid.isEmpty { info["uid"] = .string(user.uid) }
         info["groups"] = .array(user.groups.map { .string($0) })

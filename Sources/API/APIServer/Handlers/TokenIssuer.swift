@@ -1,11 +1,11 @@
 internal import Certificates
 internal import ClusterRecords
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import StoreModel
 
 /// Tokens of service accounts.
-struct TokenIssuer: Sendable {
+package struct TokenIssuer: Sendable {
     let accounts: AccountTokens
     let store: ObjectStore
     let registry: ResourceRegistry
@@ -17,7 +17,7 @@ struct TokenIssuer: Sendable {
     /// The key before that, while its tokens are still accepted.
     private static let previousKey: Bytes = Bytes(RecordKey.previousTokenKey.utf8)
     /// How long a token is valid if its client does not say, and what it may say.
-    static let tokenSeconds: Int64 = 3_600
+    package static let tokenSeconds: Int64 = 3_600
     private static let tokenSecondsMin: Int64 = 600
     private static let tokenSecondsMax: Int64 = 1 << 32
 
@@ -34,7 +34,7 @@ struct TokenIssuer: Sendable {
     /// Takes up the keys that the store has.
     /// - Returns: whether it has one.
     @discardableResult
-    func refreshKeys(isLocal: Bool = true) async throws(APIFailure) -> Bool {
+    package func refreshKeys(isLocal: Bool = true) async throws(APIFailure) -> Bool {
         let request: RangeRequest = RangeRequest(KeyRange(key: Self.tokenKey, end: Self.previousKey + [0]))
         let (found, revision): ([KeyValue], Revision)
         do throws(KeyValueFailure) {
@@ -58,11 +58,11 @@ struct TokenIssuer: Sendable {
     }
 
     /// When the key was replaced; nil unless the previous one is still accepted.
-    func rotationSeconds() async throws(APIFailure) -> Int64? {
+    package func rotationSeconds() async throws(APIFailure) -> Int64? {
         try await store.object(Self.previousKey).map { (try? JSON(parsing: $0.bytes))["time"].integerValue ?? 0 }
     }
 
-    func rotateKey() async throws(APIFailure) {
+    package func rotateKey() async throws(APIFailure) {
         guard let old = try await store.object(Self.tokenKey) else {
             throw .serviceUnavailable("the token signing key has not been created yet")
         }
@@ -79,7 +79,7 @@ struct TokenIssuer: Sendable {
                 ]))
     }
 
-    func retirePreviousKey() async throws(APIFailure) {
+    package func retirePreviousKey() async throws(APIFailure) {
         try await change(
             TransactionRequest(success: [.deleteRange(DeleteRangeRequest(KeyRange(key: Self.previousKey)))]))
     }

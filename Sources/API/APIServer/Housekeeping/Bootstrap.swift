@@ -31,7 +31,7 @@ struct Bootstrap: Sendable {
             try await tokens.prepareTokenKey()
             try await prepareRoles()
             if facts.features.contains(.defaultStorageClass) { try await prepareStorageClass() }
-            if let settings = facts.cluster?.settings, settings.createsKubernetesService {
+            if let settings = facts.settings, settings.createsKubernetesService {
                 try await prepareKubernetesService(port: settings.port)
             }
             try await migrateEvents()

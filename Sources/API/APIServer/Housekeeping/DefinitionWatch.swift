@@ -1,16 +1,26 @@
 internal import Primitives
-internal import StoreModel
+package import StoreModel
 
 /// Wakes the housekeeper whenever a namespace or a CustomResourceDefinition has changed, by this
 /// server or another one.
-struct DefinitionWatch: Sendable {
+package struct DefinitionWatch: Sendable {
     let keys: RegistryKeys
     let client: any KeyValueClient
     let surroundings: Surroundings
     let wake: AsyncStream<Void>.Continuation
 
+    package init(
+        keys: RegistryKeys, client: any KeyValueClient, surroundings: Surroundings,
+        wake: AsyncStream<Void>.Continuation
+    ) {
+        self.keys = keys
+        self.client = client
+        self.surroundings = surroundings
+        self.wake = wake
+    }
+
     /// Runs until its task is cancelled.
-    func run() async {
+    package func run() async {
         while !Task.isCancelled {
             let watch = client.watch(WatchRequest(keys.range(namespace: nil)))
             do throws(KeyValueFailure) {

@@ -3,7 +3,7 @@ internal import NIOCore
 internal import Primitives
 package import ResourceModel
 internal import Synchronization
-internal import Transport
+package import Transport
 
 /// The API for what runs in the server's own process: no socket, no TLS, and the rights of an
 /// administrator.
@@ -13,12 +13,20 @@ package struct LocalTransport: APITransport {
     var token: String
     package var server: ServerPresence = ServerPresence()
 
+    package init(
+        connection: LocalConnection, token: String, server: ServerPresence = ServerPresence()
+    ) {
+        self.connection = connection
+        self.token = token
+        self.server = server
+    }
+
     /// The users as which a server's child processes act.
     package enum Component: String, CaseIterable {
         case controllers = "system:keelson-controllers"
         case node = "system:keelson-node"
 
-        func token(from local: String) -> String { "\(local).\(rawValue)" }
+        package func token(from local: String) -> String { "\(local).\(rawValue)" }
     }
 
     /// The same way in, under a component's name and with its request budget.

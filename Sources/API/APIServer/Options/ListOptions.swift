@@ -1,8 +1,8 @@
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// The options of a list or a watch, checked as Kubernetes checks them.
-struct ListOptions {
+package struct ListOptions {
     /// How a list relates to its resourceVersion.
     enum Match: String {
         case exact = "Exact"
@@ -30,7 +30,7 @@ struct ListOptions {
     /// Seconds after which a watch ends; nil for the server's choice.
     var timeoutSeconds: Int64?
 
-    init(_ query: QueryParameters) throws(APIFailure) {
+    package init(_ query: QueryParameters) throws(APIFailure) {
         labelSelector = query["labelSelector"] ?? ""
         fieldSelector = query["fieldSelector"] ?? ""
         resourceVersion = try query.resourceVersion()

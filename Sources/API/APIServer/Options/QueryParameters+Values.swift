@@ -1,10 +1,10 @@
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// Values of parameters, each refused in the words of Kubernetes where it is none.
 extension QueryParameters {
     /// True or false as Go reads them; nil if it is not given.
-    func flag(_ name: String) throws(APIFailure) -> Bool? {
+    package func flag(_ name: String) throws(APIFailure) -> Bool? {
         guard let text = self[name], !text.isEmpty else { return nil }
         switch text {
         case "1", "t", "T", "true", "TRUE", "True": return true
@@ -14,7 +14,7 @@ extension QueryParameters {
     }
 
     /// A whole number; nil if it is not given.
-    func number(_ name: String) throws(APIFailure) -> Int64? {
+    package func number(_ name: String) throws(APIFailure) -> Int64? {
         guard let text = self[name], !text.isEmpty else { return nil }
         guard let number = Int64(text) else {
             throw .badRequest("invalid value \"\(text)\" of \(name): expected a whole number")

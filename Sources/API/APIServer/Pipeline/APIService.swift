@@ -1,6 +1,6 @@
 internal import Authorization
-internal import Logging
-internal import NIOCore
+package import Logging
+package import NIOCore
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
@@ -9,24 +9,24 @@ internal import StoreModel
 /// The path of a request. `APIRouter` limits how many are in flight; then each passes the stages
 /// in `outcome(of:_:)`: authenticate, limit, authorize, route to a handler. `ObjectWriter` has the further
 /// stages of a write.
-final class APIService: Sendable {
-    let store: ObjectStore
-    let registry: ResourceRegistry
-    let caches: NIOLoopBound<CacheDirectory>
-    let surroundings: Surroundings
-    let facts: ServerFacts
-    let metrics: APIMetrics
+package final class APIService: Sendable {
+    package let store: ObjectStore
+    package let registry: ResourceRegistry
+    package let caches: NIOLoopBound<CacheDirectory>
+    package let surroundings: Surroundings
+    package let facts: ServerFacts
+    package let metrics: APIMetrics
     let eventLeases: EventLeases
-    let webhooks: WebhookClient
-    let settledNetwork: SettledNetwork
-    let log: Logger
-    let authenticator: Authenticator
+    package let webhooks: WebhookClient
+    package let settledNetwork: SettledNetwork
+    package let log: Logger
+    package let authenticator: Authenticator
     let limiter: RequestLimiter
-    let access: RequestAuthorizer
-    let external: AdmissionHooks
+    package let access: RequestAuthorizer
+    package let external: AdmissionHooks
     let committer: ObjectCommitter
-    let observer: WriteObserver
-    let reader: ObjectReader
+    package let observer: WriteObserver
+    package let reader: ObjectReader
     let writer: ObjectWriter
     let deleter: ObjectDeleter
     let usage: ResourceUsage
@@ -34,10 +34,8 @@ final class APIService: Sendable {
     let subresources: Subresources
     let reviews: Reviews
     let aggregation: AggregatedAPIs
-    let cluster: ClusterService
-    let history: HistoryService
+    package let tokens: TokenIssuer
     let pages: Pages
-    let connections: PodConnections
     let bootstrap: Bootstrap
     let feed: AdmissionFeed
 
@@ -45,7 +43,7 @@ final class APIService: Sendable {
     init(
         store: ObjectStore, authentication: Authentication, accounts: AccountTokens,
         caches: NIOLoopBound<CacheDirectory>, surroundings: Surroundings, facts: ServerFacts,
-        podStreams: any PodStreams, added: KindExtension,
+        added: KindExtension,
         wakeHousekeeper: @escaping @Sendable () -> Void, log: Logger
     ) {
         (self.store, self.caches, self.surroundings) = (store, caches, surroundings)
@@ -76,12 +74,12 @@ final class APIService: Sendable {
             admitsServiceAccounts: facts.features.contains(.serviceAccountAdmission))
         let validation: ValidatingAdmission = ValidatingAdmission(
             external: external, settledNetwork: settledNetwork, added: added,
-            podRefusal: facts.cluster?.hooks.rehearsal?.refusal)
+            podRefusal: facts.podRefusal)
         committer = ObjectCommitter(
             admission: admission, registry: registry, store: store, writeQueues: writeQueues,
             loop: loop, eventLeases: eventLeases,
             split: (store.client as? SplitStore).map { [eventLeases] in ($0, eventLeases.leases(in: $0.events)) },
-            surroundings: surroundings, log: log, uploadResource: facts.cluster?.hooks.uploadResource)
+            surroundings: surroundings, log: log, uploadResource: facts.uploadResource)
         observer = WriteObserver(
             admission: admission, registry: registry, store: store, caches: caches,
             wakeHousekeeper: wakeHousekeeper)
@@ -98,7 +96,7 @@ final class APIService: Sendable {
         deleter = ObjectDeleter(
             store: store, registry: registry, decoder: decoder, encoder: encoder, reader: reader,
             external: external, observer: observer, surroundings: surroundings)
-        let tokens: TokenIssuer = TokenIssuer(
+        tokens = TokenIssuer(
             accounts: accounts, store: store, registry: registry, decoder: decoder,
             surroundings: surroundings)
         usage = ResourceUsage(
@@ -114,20 +112,9 @@ final class APIService: Sendable {
         aggregation = AggregatedAPIs(
             admission: admission, webhooks: webhooks, store: store, registry: registry,
             surroundings: surroundings, log: log)
-        cluster = ClusterService(
-            facts: facts, store: store, authorizer: authorizer, decoder: decoder, tokens: tokens,
-            settledNetwork: settledNetwork, surroundings: surroundings, log: log)
-        history = HistoryService(
-            store: store, cluster: facts.cluster, archive: facts.archive, reader: reader,
-            authorizer: authorizer, webhooks: webhooks)
         pages = Pages(
             limiter: limiter, registry: registry, facts: facts, metrics: metrics, caches: caches,
-            store: store, surroundings: surroundings, aggregation: aggregation, cluster: cluster,
-            accounts: accounts)
-        connections = PodConnections(
-            store: store, facts: facts, loop: loop, podStreams: podStreams,
-            settledNetwork: settledNetwork, external: external, surroundings: surroundings, log: log
-        )
+            store: store, surroundings: surroundings, aggregation: aggregation, accounts: accounts)
         bootstrap = Bootstrap(
             store: store, registry: registry, tokens: tokens, facts: facts,
             settledNetwork: settledNetwork, added: added, surroundings: surroundings, log: log)
@@ -135,13 +122,13 @@ final class APIService: Sendable {
     }
 
     /// Answers a request, whatever becomes of it.
-    func answer(_ given: Exchange) async {
+    func answer(_ given: Exchange, _ routes: [any APIRoutes] = []) async {
         var exchange: Exchange = given
         let start = surroundings.monotonic()
         let request = exchange.request
-        let entry: AuditEntry? = facts.cluster?.hooks.audit.map {
+        let entry: AuditEntry? = facts.audit.map {
             AuditEntry(
-                request, id: surroundings.uid(), policy: facts.cluster?.settings.auditPolicy,
+                request, id: surroundings.uid(), policy: facts.settings?.auditPolicy,
                 sink: $0, decoder: access.decoder)
         }
         func count(_ code: Int) {
@@ -152,7 +139,7 @@ final class APIService: Sendable {
         }
         metrics.addInFlight(request, 1)
         do throws(APIFailure) {
-            switch try await outcome(of: &exchange, entry) {
+            switch try await outcome(of: &exchange, entry, routes) {
             case .answer(let answer):
                 entry?.responded(status: answer.status, body: answer.body)
                 count(answer.status)
@@ -179,8 +166,8 @@ final class APIService: Sendable {
         }
     }
 
-    private func outcome(of exchange: inout Exchange, _ entry: AuditEntry?) async throws(APIFailure)
-        -> Outcome
+    private func outcome(of exchange: inout Exchange, _ entry: AuditEntry?, _ routes: [any APIRoutes])
+        async throws(APIFailure) -> Outcome
     {
         let request: HTTPRequest = exchange.request
         let user: UserInfo = try await authenticator.user(of: request, entry)
@@ -193,24 +180,17 @@ final class APIService: Sendable {
         ) { exchange.flowHeaders = $0 }
 
         guard let address else {
-            if let answer = try await history.answer(to: request, from: user) {
-                return .answer(answer)
-            }
-            if request.segments == PodConnections.tunnelRoute {
-                try await connections.park(exchange, of: user)
-                return .stream
-            }
-            if let answer = try await cluster.clusterAnswer(to: request, from: user) {
-                return .answer(answer)
+            for added in routes {
+                if let outcome = try await added.serve(exchange, for: user) { return outcome }
             }
             try await access.authorizer.require(attributes, user)
-            if try await aggregation.proxy(exchange, for: user, through: connections) { return .stream }
-            return .answer(try await pages.page(request))
+            if try await aggregation.proxy(exchange, for: user) { return .stream }
+            return .answer(try await pages.page(request, routes))
         }
         try await access.authorize(attributes, user, request)
         entry?.authorized()
-        if try await aggregation.proxy(exchange, for: user, through: connections) { return .stream }
-        return try await outcome(at: address, attributes.verb, exchange, user)
+        if try await aggregation.proxy(exchange, for: user) { return .stream }
+        return try await outcome(at: address, attributes.verb, exchange, user, routes)
     }
 
     /// What a request asks for; the address is nil for a path that names no resource.
@@ -242,7 +222,8 @@ final class APIService: Sendable {
     }
 
     private func outcome(
-        at address: ResourceAddress, _ verb: String, _ exchange: Exchange, _ user: UserInfo
+        at address: ResourceAddress, _ verb: String, _ exchange: Exchange, _ user: UserInfo,
+        _ routes: [any APIRoutes]
     ) async throws(APIFailure) -> Outcome {
         let request: HTTPRequest = exchange.request
         if address.group == ResourceMetrics.group {
@@ -261,7 +242,7 @@ final class APIService: Sendable {
         if let deprecation = resource.deprecation { call.warnings.add([deprecation]) }
         var answer: Answer
         do throws(APIFailure) {
-            guard case .answer(let found) = try await outcome(of: call, verb, exchange)
+            guard case .answer(let found) = try await outcome(of: call, verb, exchange, routes)
             else {
                 return .stream
             }
@@ -275,9 +256,10 @@ final class APIService: Sendable {
     }
 
     private func outcome(
-        of call: ResourceCall, _ verb: String, _ exchange: Exchange
+        of call: ResourceCall, _ verb: String, _ exchange: Exchange,
+        _ routes: [any APIRoutes]
     ) async throws(APIFailure) -> Outcome {
-        if call.address.isOfProxy { return try await connections.proxySubresource(call, exchange) }
+        if call.address.isOfProxy { return try await outcome(of: "proxy", call, verb, exchange, routes) }
         if call.resource.isComponentStatuses {
             return .answer(try await reader.componentStatuses(call, verb))
         }
@@ -294,7 +276,7 @@ final class APIService: Sendable {
         }
         if let subresource = call.address.subresource {
             try await external.admit(subresource: subresource, call, verb)
-            return try await outcome(of: subresource, call, verb, exchange)
+            return try await outcome(of: subresource, call, verb, exchange, routes)
         }
         guard call.address.name != nil || !["update", "patch"].contains(verb) else {
             throw .methodNotAllowed(call.kind, verb)
@@ -327,16 +309,12 @@ final class APIService: Sendable {
     }
 
     private func outcome(
-        of subresource: String, _ call: ResourceCall, _ verb: String, _ exchange: Exchange
+        of subresource: String, _ call: ResourceCall, _ verb: String, _ exchange: Exchange,
+        _ routes: [any APIRoutes]
     ) async throws(APIFailure) -> Outcome {
-        let isOfPod = call.kind.kind == "Pod" && call.kind.group.isEmpty
-        switch subresource {
-        case "log" where isOfPod: try await connections.log(call, verb, exchange)
-        case "exec" where isOfPod: try await connections.exec(call, verb, exchange)
-        case "attach" where isOfPod: try await connections.attach(call, verb, exchange)
-        case "portforward" where isOfPod: try await connections.forwardPorts(call, verb, exchange)
-        default: return .answer(try await subresources.answer(subresource: subresource, call, verb))
+        for added in routes {
+            if let outcome = try await added.serve(subresource: call, verb, exchange) { return outcome }
         }
-        return .stream
+        return .answer(try await subresources.answer(subresource: subresource, call, verb))
     }
 }

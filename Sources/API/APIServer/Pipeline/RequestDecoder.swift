@@ -1,10 +1,10 @@
 internal import Admission
 internal import Kinds
 internal import Patching
-internal import ResourceModel
+package import ResourceModel
 
 /// The stage that reads a body: an object as its kind has it, or a patch.
-struct RequestDecoder: Sendable {
+package struct RequestDecoder: Sendable {
     let registry: ResourceRegistry
 
     /// An object from a body, and what its client should be warned of.
@@ -19,7 +19,7 @@ struct RequestDecoder: Sendable {
     }
 
     /// The body of a request, whatever it is.
-    func body(of request: HTTPRequest) throws(APIFailure) -> RequestBody {
+    package func body(of request: HTTPRequest) throws(APIFailure) -> RequestBody {
         let contents = registry.contents
         return try RequestBody(request) { apiVersion, kind in
             // Kubernetes still takes the beta version, which client-go's `Evict` sends.

@@ -1,32 +1,43 @@
-internal import Primitives
-internal import ResourceModel
+package import Primitives
+package import ResourceModel
 
 /// A request for a resource.
-struct ResourceCall: Sendable {
+package struct ResourceCall: Sendable {
     /// What is addressed.
-    let address: ResourceAddress
+    package let address: ResourceAddress
     /// The resource there.
-    let resource: ServedResource
+    package let resource: ServedResource
     /// The request.
-    let request: HTTPRequest
+    package let request: HTTPRequest
     /// Who makes it.
-    let user: UserInfo
+    package let user: UserInfo
     /// The store, with objects converted to and from the version that is addressed.
     let store: ObjectStore
     let warnings: ResponseWarnings = ResponseWarnings()
 
+    package init(
+        address: ResourceAddress, resource: ServedResource, request: HTTPRequest, user: UserInfo,
+        store: ObjectStore
+    ) {
+        self.address = address
+        self.resource = resource
+        self.request = request
+        self.user = user
+        self.store = store
+    }
+
     /// Its kind.
-    var kind: KindDefinition {
+    package var kind: KindDefinition {
         _read { yield resource.kind }
     }
     /// The name in the address; empty for the collection.
-    var name: String { address.name ?? "" }
+    package var name: String { address.name ?? "" }
     /// The key of the object in the address.
-    var key: Bytes { resource.keys.key(namespace: address.namespace, name: name) }
+    package var key: Bytes { resource.keys.key(namespace: address.namespace, name: name) }
 }
 
 /// What a handler has made of a request.
-enum Outcome {
+package enum Outcome {
     case answer(Answer)
     /// The handler writes to the stream from now on.
     case stream
@@ -34,7 +45,7 @@ enum Outcome {
 
 extension Answer {
     /// A refusal as a Status.
-    init(_ failure: APIFailure) {
+    package init(_ failure: APIFailure) {
         self.init(status: failure.code, body: failure.status.encoded + [UInt8(ascii: "\n")])
         if let seconds = failure.details?.retryAfterSeconds, seconds > 0 {
             headers.append(("retry-after", "\(seconds)"))

@@ -1,13 +1,13 @@
 internal import Manifests
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 
 /// The last stage of a request: the form of its response, as `Accept` asks.
-struct ResponseEncoder: Sendable {
+package struct ResponseEncoder: Sendable {
     let surroundings: Surroundings
 
     /// The form in which a client wants objects.
-    func view(_ call: ResourceCall) throws(APIFailure) -> ObjectView {
+    package func view(_ call: ResourceCall) throws(APIFailure) -> ObjectView {
         let text = call.request.query["includeObject"] ?? ""
         guard let inclusion = ObjectView.TableInclusion(rawValue: text.isEmpty ? "Metadata" : text)
         else {

@@ -4,7 +4,7 @@ internal import StoreModel
 internal import Synchronization
 
 /// What is served at a moment: the built-in kinds and those of CustomResourceDefinitions.
-struct RegistryContents: Sendable {
+package struct RegistryContents: Sendable {
     /// A group with its versions, the preferred one first.
     struct Group: Sendable {
         var name: String
@@ -12,7 +12,7 @@ struct RegistryContents: Sendable {
     }
 
     /// All resources, in the order in which they were added.
-    private(set) var resources: [ServedResource]
+    package private(set) var resources: [ServedResource]
     /// The groups in the order in which they are preferred, the core group first.
     private(set) var groups: [Group] = []
     /// By what addresses name. As one text, `/api/apps%2Fv1` would be the same as `/apis/apps/v1`,
@@ -38,7 +38,7 @@ struct RegistryContents: Sendable {
     }
 
     /// The resource at an address.
-    func resource(group: String, version: String, resource: String) -> ServedResource? {
+    package func resource(group: String, version: String, resource: String) -> ServedResource? {
         let name = GroupVersionResource(group: group, version: version, resource: resource)
         return positions[name].map { resources[$0] }
     }
@@ -50,7 +50,7 @@ struct RegistryContents: Sendable {
     }
 
     /// The resources of a group and version.
-    func resources(group: String, version: String) -> [ServedResource] {
+    package func resources(group: String, version: String) -> [ServedResource] {
         resources.filter { $0.kind.group == group && $0.kind.version == version }
     }
 
@@ -64,7 +64,7 @@ struct RegistryContents: Sendable {
 }
 
 /// Holds what is served, for all tasks.
-final class ResourceRegistry: Sendable {
+package final class ResourceRegistry: Sendable {
     private struct Custom {
         var resources: [ServedResource]
         /// What they come from.
@@ -110,13 +110,13 @@ final class ResourceRegistry: Sendable {
     }
 
     /// What is served now.
-    var contents: RegistryContents { state.withLock { $0.contents } }
+    package var contents: RegistryContents { state.withLock { $0.contents } }
 
     /// Grows with each change of `contents`.
     var generation: Int { state.withLock { $0.generation } }
 
     /// The resource of the definitions, if it is served.
-    var definitions: ServedResource? {
+    package var definitions: ServedResource? {
         builtIn.first { $0.isDefinition }
     }
 

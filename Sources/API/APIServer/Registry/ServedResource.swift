@@ -1,24 +1,24 @@
 internal import Admission
 internal import Kinds
 internal import Patching
-internal import ResourceModel
+package import ResourceModel
 
 /// One resource in one version, as it is served.
-struct ServedResource: Sendable {
+package struct ServedResource: Sendable {
     /// Its kind in this version.
-    var kind: KindDefinition
+    package var kind: KindDefinition
     /// The version in which its objects are stored.
-    var storageVersion: String
+    package var storageVersion: String
     /// All versions in which it is served.
     var versions: [String]
     /// Comes from a CustomResourceDefinition.
-    let isCustom: Bool
+    package let isCustom: Bool
     /// The versions of that definition, as they stand there.
     var definedVersions: [JSON] = []
     /// That definition is to be deleted: nothing new can be made.
     var isEnding = false
     /// Nothing is stored: the response is computed.
-    var isVirtual = false
+    package var isVirtual = false
     var release: KubernetesRelease = .newest
 
     /// Validates the objects of a custom resource.
@@ -63,9 +63,9 @@ struct ServedResource: Sendable {
         return paths.isEmpty ? nil : .array(paths)
     }
 
-    var isNamespace: Bool { kind.group.isEmpty && kind.resource == "namespaces" }
+    package var isNamespace: Bool { kind.group.isEmpty && kind.resource == "namespaces" }
     var isService: Bool { kind.group.isEmpty && kind.resource == "services" }
-    var isDefinition: Bool {
+    package var isDefinition: Bool {
         kind.group == "apiextensions.k8s.io" && kind.resource == "customresourcedefinitions"
     }
 
@@ -84,7 +84,7 @@ struct ServedResource: Sendable {
     var orphansByDefault: Bool { !isCustom && ["Job", "ReplicationController"].contains(kind.kind) }
 
     /// An object parsed, in the version in which it is served and with all its defaults.
-    func parse(_ object: VersionedObject) throws(APIFailure) -> JSON {
+    package func parse(_ object: VersionedObject) throws(APIFailure) -> JSON {
         var json = try kind.parsed(object)
         laterDefaults?.set(in: &json)
         return json
@@ -108,7 +108,7 @@ struct ServedResource: Sendable {
     }
 
     /// Where its objects are in the store.
-    var keys: RegistryKeys {
+    package var keys: RegistryKeys {
         // Events of both groups are the same objects.
         RegistryKeys(
             group: !isCustom && kind.resource == "events" ? "" : kind.group,
@@ -133,7 +133,7 @@ struct ServedResource: Sendable {
 extension KindDefinition {
     /// An object parsed, in the version in which it is served, with no more than the store has.
     /// What is none is refused: what is made of it would be none either.
-    func parsed(_ object: VersionedObject) throws(APIFailure) -> JSON {
+    package func parsed(_ object: VersionedObject) throws(APIFailure) -> JSON {
         do throws(JSONError) {
             let json = try object.parsed(apiVersion: apiVersion)
             if VersionedObject.isObject(json) { return json }

@@ -1,7 +1,7 @@
 internal import Synchronization
 
 /// Counts requests, under Kubernetes' names and labels.
-final class APIMetrics: Sendable {
+package final class APIMetrics: Sendable {
     /// What a request is counted under. No value is free text of a client, so the number of series
     /// is bounded.
     struct Labels: Hashable {
@@ -41,7 +41,7 @@ final class APIMetrics: Sendable {
     private let writes: Atomic<Int> = Atomic(0)
     private let handshakes: Mutex<[Bool: Int]> = Mutex([:])
 
-    func countHandshake(isResumed: Bool) { handshakes.withLock { $0[isResumed, default: 0] += 1 } }
+    package func countHandshake(isResumed: Bool) { handshakes.withLock { $0[isResumed, default: 0] += 1 } }
 
     /// A request starts (1) or ends (-1).
     func addInFlight(_ request: HTTPRequest, _ change: Int) {

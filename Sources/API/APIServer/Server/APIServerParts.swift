@@ -1,37 +1,38 @@
-internal import ClusterRecords
-internal import Logging
-internal import NIOCore
+package import Logging
+package import NIOCore
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import ServiceModel
-internal import StoreModel
+package import StoreModel
 internal import Transport
 
 /// The server without its port: what answers requests, and the tasks that have to run for it.
-struct APIServerParts: Sendable {
-    let service: APIService
+package struct APIServerParts: Sendable {
+    package let service: APIService
     /// Takes requests from connections, on the loop.
-    let router: NIOLoopBound<APIRouter>
+    package let router: NIOLoopBound<APIRouter>
+    /// To be set before `run`, in the order in which they are asked.
+    package var routes: [any APIRoutes] = []
     private let incoming: AsyncStream<Exchange>
     private let feeds: AsyncStream<CacheFeed>
     private let wakes: AsyncStream<Void>
     private let wake: AsyncStream<Void>.Continuation
 
     /// Puts the parts together.
-    static func make(
+    package static func make(
         loop: any EventLoop, store: any KeyValueClient, authentication: Authentication,
         facts: ServerFacts, surroundings: Surroundings,
-        podStreams: any PodStreams = NoPodStreams(), added: KindExtension = KindExtension(), log: Logger
+        added: KindExtension = KindExtension(), log: Logger
     ) async throws -> APIServerParts {
         try await loop.submit {
             APIServerParts(
-                onLoop: loop, store, authentication, facts, surroundings, podStreams, added, log)
+                onLoop: loop, store, authentication, facts, surroundings, added, log)
         }.get()
     }
 
     private init(
         onLoop loop: any EventLoop, _ store: any KeyValueClient, _ authentication: Authentication,
-        _ facts: ServerFacts, _ surroundings: Surroundings, _ podStreams: any PodStreams,
+        _ facts: ServerFacts, _ surroundings: Surroundings,
         _ added: KindExtension, _ log: Logger
     ) {
         // At most one feed for each cache, and those are bounded.
@@ -46,7 +47,7 @@ struct APIServerParts: Sendable {
         authentication.accounts = accounts
         authentication.now = surroundings.now
         let router = APIRouter(loop: loop, authentication: authentication)
-        router.notesSources = facts.cluster?.hooks.audit != nil
+        router.notesSources = facts.audit != nil
         self.router = NIOLoopBound(router, eventLoop: loop)
         incoming = router.incoming
         self.feeds = feeds
@@ -55,16 +56,12 @@ struct APIServerParts: Sendable {
         service = APIService(
             store: ObjectStore(client: store), authentication: authentication, accounts: accounts,
             caches: NIOLoopBound(caches, eventLoop: loop), surroundings: surroundings, facts: facts,
-            podStreams: podStreams, added: added, wakeHousekeeper: { wake.yield() }, log: log)
+            added: added, wakeHousekeeper: { wake.yield() }, log: log)
     }
 
     /// Makes the first namespaces and roles, serves the definitions that are there, then answers
     /// requests until the task is cancelled.
-    /// - Parameter way: what other servers are told, as it leads to the pods of this one's node.
-    /// - Parameter clientCA: signs the API's client certificates; aggregated servers are told.
-    func run(
-        way: NodeEndpoint? = nil, clientCA: String = "", ready: @escaping @Sendable () -> Void
-    ) async {
+    package func run(ready: @escaping @Sendable () -> Void) async {
         let housekeeper = Housekeeper(service: service, wakes: wakes)
         guard await prepare(housekeeper) else { return }
         let isComplete = await service.bootstrap.prepareDefaults()
@@ -81,7 +78,7 @@ struct APIServerParts: Sendable {
             }
             group.addTask {
                 await service.aggregation.maintainAPIServices {
-                    await service.facts.cluster?.certificates.clientAuthorities ?? clientCA
+                    await service.facts.clientAuthorities()
                 }
             }
             group.addTask {
@@ -92,23 +89,13 @@ struct APIServerParts: Sendable {
                 admission: service.external.admission, store: service.store,
                 surroundings: service.surroundings, log: service.log)
             group.addTask { await flowSchemas.maintain() }
-            if let cluster = service.facts.cluster, service.facts.features.contains(.certificateSigning) {
-                let signer: CertificateSigner = CertificateSigner(
-                    cluster: cluster, store: service.store, surroundings: service.surroundings,
-                    log: service.log)
-                group.addTask { await signer.run() }
-            }
-            if let way { group.addTask { await service.connections.announce(way) } }
-            group.addTask { await service.cluster.maintainCluster() }
-            group.addTask { await service.cluster.followAddress() }
-            group.addTask { await service.cluster.probeOtherServers() }
+            for added in routes { group.addTask { await added.run() } }
             if !isComplete { group.addTask { await service.bootstrap.keepPreparingDefaults() } }
             for case let client? in [service.store.client, service.committer.split?.store.events] {
                 let compaction = HistoryCompaction(
                     client: client, clock: service.surroundings.clock, log: service.log)
                 group.addTask { await compaction.run() }
             }
-            group.addTask { await service.history.past.run() }
             for keys in service.bootstrap.watchedByHousekeeper {
                 let watch = DefinitionWatch(
                     keys: keys, client: service.store.client,
@@ -129,9 +116,7 @@ struct APIServerParts: Sendable {
         while !Task.isCancelled {
             do throws(APIFailure) {
                 guard try await service.bootstrap.prepareNetwork() else { return false }
-                await service.facts.cluster?.certificates.include(
-                    address: service.settledNetwork.network.apiAddress.octets)
-                try await service.facts.cluster?.settle(service.store)
+                for added in routes { try await added.prepare() }
                 try await service.bootstrap.prepareNamespaces()
                 try await service.feed.loadAdmissionState()
                 _ = try await housekeeper.tendDefinitions()
@@ -161,7 +146,7 @@ struct APIServerParts: Sendable {
     }
 
     /// In place of `run`, for a store that must not be written or acted on.
-    func answerReads(where isAllowed: @escaping @Sendable (HTTPRequest) -> Bool) async {
+    package func answerReads(where isAllowed: @escaping @Sendable (HTTPRequest) -> Bool) async {
         await withDiscardingTaskGroup { group in
             group.addTask { await runFeeds() }
             for await exchange in incoming {
@@ -169,13 +154,13 @@ struct APIServerParts: Sendable {
                     exchange.answer(Answer(APIFailure(403, .forbidden, "a backup has only objects, and is read-only")))
                     continue
                 }
-                group.addTask { await service.answer(exchange) }
+                group.addTask { await service.answer(exchange, routes) }
             }
         }
     }
 
     /// Lets no more requests in and ends the watches; on the loop.
-    func stop() {
+    package func stop() {
         router.value.stop()
         service.caches.value.stop()
     }
@@ -184,7 +169,7 @@ struct APIServerParts: Sendable {
     private func answerRequests() async {
         await withDiscardingTaskGroup { group in
             for await exchange in incoming {
-                group.addTask { await service.answer(exchange) }
+                group.addTask { await service.answer(exchange, routes) }
             }
         }
     }

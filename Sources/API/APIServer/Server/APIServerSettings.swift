@@ -75,11 +75,11 @@ package struct APIServerSettings: Sendable {
     }
 
     /// The bytes of the address; nil for a name.
-    var address: [UInt8]? { Self.bytes(of: host) }
+    package var address: [UInt8]? { Self.bytes(of: host) }
 
     /// The addresses by which clients may call the server, for its certificate: the one that is
     /// bound, and where that is any, all of the machine's `own`; 127.0.0.1 always.
-    func addresses(own: () throws -> [String]) rethrows -> [[UInt8]] {
+    package func addresses(own: () throws -> [String]) rethrows -> [[UInt8]] {
         var all: Set<[UInt8]> = [[127, 0, 0, 1]]
         if let address { all.insert(address) }
         if address == [0, 0, 0, 0] { all.formUnion(try own().compactMap { Self.bytes(of: $0) }) }
@@ -87,7 +87,7 @@ package struct APIServerSettings: Sendable {
     }
 
     /// The address by which other machines may call the server, one of `addresses`.
-    func outerAddress(among addresses: [[UInt8]]) -> String {
+    package func outerAddress(among addresses: [[UInt8]]) -> String {
         var chosen = address
         if address == [0, 0, 0, 0] {
             // A machine may have addresses that others don't reach.

@@ -1,7 +1,6 @@
-internal import Kinds
-internal import ObjectHistory
-internal import ResourceModel
-internal import ServiceModel
+package import Kinds
+package import ResourceModel
+package import ServiceModel
 
 /// What the server says of itself.
 package struct ServerFacts: Sendable {
@@ -12,13 +11,18 @@ package struct ServerFacts: Sendable {
 
     /// The node whose pods this server reaches by itself; nil for none.
     package var nodeName: String?
-    var networkRequest: NetworkRequest = NetworkRequest()
-    var features: Set<APIServerSettings.Feature> = Set(APIServerSettings.Feature.allCases)
-    var release: KubernetesRelease = .newest
+    package var networkRequest: NetworkRequest = NetworkRequest()
+    package var features: Set<APIServerSettings.Feature> = Set(APIServerSettings.Feature.allCases)
+    package var release: KubernetesRelease = .newest
     /// Nil for a server without a port.
-    var cluster: ClusterState?
-    /// The history of a `ReadOnlyServer`, which has no cluster.
-    var archive: (any HistoryArchive)?
+    package var settings: APIServerSettings?
+    package var audit: (any AuditSink)?
+    /// The objects whose `spec.sizeBytes` counts as `requests.storage`.
+    package var uploadResource: GroupName?
+    /// Says why a pod may not be created, as in a rehearsal.
+    package var podRefusal: (@Sendable (JSON) -> String?)?
+    /// The CAs of the API's client certificates, in PEM, which aggregated servers are told.
+    package var clientAuthorities: @Sendable () async -> String = { "" }
 
     /// The Kubernetes version whose API this is; clients compare it with their own.
     static let kubernetesVersion = "v\(KubernetesRelease.newest).0"

@@ -1,14 +1,18 @@
 /// The certificate files of an API server, and the administrator's kubeconfig
 /// (docs/internals/formats/registry.md names them).
-struct ServerIdentity: Sendable {
+package struct ServerIdentity: Sendable {
     /// The data directory.
-    let root: String
+    package let root: String
 
-    var authorityStem: String { root + "/pki/ca" }
-    var serverStem: String { root + "/pki/apiserver" }
+    package init(root: String) {
+        self.root = root
+    }
+
+    package var authorityStem: String { root + "/pki/ca" }
+    package var serverStem: String { root + "/pki/apiserver" }
     /// The CAs whose client certificates are accepted.
-    var clientAuthoritiesFile: String { root + "/pki/client-ca.crt" }
-    var kubeconfigFile: String { root + "/kubeconfig" }
+    package var clientAuthoritiesFile: String { root + "/pki/client-ca.crt" }
+    package var kubeconfigFile: String { root + "/kubeconfig" }
     /// The URL that the server last gave the kubeconfig. Any other there is the user's.
-    var kubeconfigURLFile: String { root + "/pki/kubeconfig-url" }
+    package var kubeconfigURLFile: String { root + "/pki/kubeconfig-url" }
 }

@@ -1,13 +1,13 @@
 internal import ClusterRecords
 internal import Primitives
 internal import ResourceModel
-internal import ServiceModel
-internal import StoreModel
+package import ServiceModel
+package import StoreModel
 internal import Synchronization
 
 /// The cluster network as the store keeps it (docs/internals/formats/registry.md). A cluster
 /// without the record is in loopback mode.
-struct NetworkRecord: Equatable {
+package struct NetworkRecord: Equatable {
     static let key: Bytes = Bytes(RecordKey.network.utf8)
 
     var network: ClusterNetwork
@@ -42,7 +42,7 @@ struct NetworkRecord: Equatable {
     }
 
     /// What the local member has, which needs no quorum but may be outdated.
-    static func peek(in store: any KeyValueClient) async -> ClusterNetwork? {
+    package static func peek(in store: any KeyValueClient) async -> ClusterNetwork? {
         let found: Revised<RangeResponse>? = try? await store.range(
             RangeRequest(KeyRange(key: key)), isSerializable: true)
         return found?.answer.keyValues.first.flatMap { NetworkRecord($0.value)?.network }
@@ -51,12 +51,12 @@ struct NetworkRecord: Equatable {
 
 /// The outcome of comparing a server's network flags with the store. It is settled before the
 /// first request is served.
-final class SettledNetwork: Sendable {
+package final class SettledNetwork: Sendable {
     private let outcome: Mutex<Result<ClusterNetwork, NetworkConflict>> = Mutex(.success(.loopback))
 
-    var network: ClusterNetwork { (try? get()) ?? .loopback }
+    package var network: ClusterNetwork { (try? get()) ?? .loopback }
 
-    func get() throws(NetworkConflict) -> ClusterNetwork { try outcome.withLock { $0 }.get() }
+    package func get() throws(NetworkConflict) -> ClusterNetwork { try outcome.withLock { $0 }.get() }
 
     func set(_ new: Result<ClusterNetwork, NetworkConflict>) { outcome.withLock { $0 = new } }
 }

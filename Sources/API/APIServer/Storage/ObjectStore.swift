@@ -1,11 +1,11 @@
-internal import Primitives
-internal import ResourceModel
-internal import StoreModel
+package import Primitives
+package import ResourceModel
+package import StoreModel
 
 /// Objects in the store, with optimistic concurrency.
-struct ObjectStore: Sendable {
+package struct ObjectStore: Sendable {
     /// What became of a conditional write.
-    enum Outcome: Sendable {
+    package enum Outcome: Sendable {
         /// It was made, at this revision.
         case done(Revision)
         /// The object is not at the expected revision, or something else does not hold: what is
@@ -16,11 +16,15 @@ struct ObjectStore: Sendable {
     /// Attempts at a write that others come in between of.
     static let attemptsMax = 32
 
-    let client: any KeyValueClient
+    package let client: any KeyValueClient
+
+    package init(client: any KeyValueClient) {
+        self.client = client
+    }
 
     /// Calls `body` for each object of a resource, all at one revision, which it returns.
     @discardableResult
-    func forEachObject(
+    package func forEachObject(
         _ keys: RegistryKeys, in namespace: String? = nil, _ body: (KeyValue) -> Void
     ) async throws(APIFailure) -> Revision {
         var revision: Revision = .zero
@@ -48,7 +52,7 @@ struct ObjectStore: Sendable {
     }
 
     /// The object under a key.
-    func object(_ key: Bytes) async throws(APIFailure) -> VersionedObject? {
+    package func object(_ key: Bytes) async throws(APIFailure) -> VersionedObject? {
         let answer = try await range(RangeRequest(KeyRange(key: key)))
         return answer.answer.keyValues.first.map(Self.object)
     }
@@ -70,7 +74,7 @@ struct ObjectStore: Sendable {
     }
 
     /// Reads a range, linearizably.
-    func range(_ request: RangeRequest) async throws(APIFailure) -> Revised<RangeResponse> {
+    package func range(_ request: RangeRequest) async throws(APIFailure) -> Revised<RangeResponse> {
         do throws(KeyValueFailure) {
             return try await client.range(request, isSerializable: false)
         } catch {
@@ -87,7 +91,7 @@ struct ObjectStore: Sendable {
     /// Writes an object that must be at `expected`; `.zero` for one that must not exist.
     /// - Parameter others: what else must hold.
     /// - Parameter more: what else is written in the same transaction.
-    func write(
+    package func write(
         _ object: VersionedObject, to key: Bytes, expecting expected: Revision,
         lease: LeaseID = .zero, given others: [Compare] = [],
         with more: [TransactionOperation] = []
@@ -123,14 +127,14 @@ struct ObjectStore: Sendable {
         return .changed(found.keyValues.first.map(Self.object))
     }
 
-    static func object(_ keyValue: KeyValue) -> VersionedObject {
+    package static func object(_ keyValue: KeyValue) -> VersionedObject {
         VersionedObject(bytes: keyValue.value, revision: keyValue.modRevision)
     }
 }
 
 extension RangeRequest {
     /// The beginning of a range, bounded in keys and in bytes.
-    static func page(of range: KeyRange, at revision: Revision, limit: Int64 = CacheFeed.pageKeys) -> RangeRequest {
+    package static func page(of range: KeyRange, at revision: Revision, limit: Int64 = CacheFeed.pageKeys) -> RangeRequest {
         var request = RangeRequest(range, limit: limit, revision: revision)
         request.bytesMax = 2 << 20
         return request

@@ -14,7 +14,7 @@ package enum StockKubernetes {
         + "manifests to a new cluster"
 
     /// Needs no quorum.
-    static func hasObjects(in store: any KeyValueClient) async -> Bool {
+    package static func hasObjects(in store: any KeyValueClient) async -> Bool {
         for key in keys where await exists(key, store) == true { return true }
         return false
     }

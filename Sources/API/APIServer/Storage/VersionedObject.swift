@@ -1,27 +1,27 @@
 internal import Kinds
-internal import Primitives
-internal import ResourceModel
+package import Primitives
+package import ResourceModel
 
 /// An object as the store has it: JSON that begins with apiVersion, kind and metadata, without its
 /// resourceVersion, which is the revision. It is shown to clients by copying, not by parsing.
-struct VersionedObject: Sendable, Equatable {
+package struct VersionedObject: Sendable, Equatable {
     /// The JSON (docs/internals/formats/registry.md).
-    var bytes: Bytes
+    package var bytes: Bytes
     /// The revision that made it.
-    var revision: Revision
+    package var revision: Revision
     /// Set for an object of a watch cache.
     var selectorValues: SelectorValues?
     /// Set for a Node of the watch cache.
     var lastProjection: LastProjection?
 
     /// What the store has under a key.
-    init(bytes: Bytes, revision: Revision) {
+    package init(bytes: Bytes, revision: Revision) {
         self.bytes = bytes
         self.revision = revision
     }
 
     /// Encodes an object for the store.
-    init(_ object: JSON, revision: Revision = .zero) {
+    package init(_ object: JSON, revision: Revision = .zero) {
         var stored: JSON = object
         if object["apiVersion"].stringValue == AutoscalerVersions.olderVersion {
             stored = AutoscalerVersions.newer(object)
@@ -33,16 +33,16 @@ struct VersionedObject: Sendable, Equatable {
     }
 
     /// Whether it may be copied into answers; of what is no object `checked` leaves nothing.
-    var isReadable: Bool { !bytes.isEmpty }
+    package var isReadable: Bool { !bytes.isEmpty }
 
     /// The object, without its bytes if they are none: somebody else has written them, and what
     /// they are copied into could not be read either.
-    var checked: VersionedObject { checked(isParsed: false) }
+    package var checked: VersionedObject { checked(isParsed: false) }
 
     /// The same.
     /// - Parameter isParsed: the object is parsed next. That finds out whether it is JSON, which is
     ///   not looked at here then.
-    func checked(isParsed: Bool) -> VersionedObject {
+    package func checked(isParsed: Bool) -> VersionedObject {
         Self.isObject(bytes, isParsed: isParsed)
             ? self : VersionedObject(bytes: [], revision: revision)
     }
@@ -50,7 +50,7 @@ struct VersionedObject: Sendable, Equatable {
     /// Whether a value of the store is an object: JSON that says what it is and how it is called. A
     /// pod has an identity and containers too: its node would take one without for gone.
     /// - Parameter isParsed: what is no JSON may pass: it is found out elsewhere.
-    static func isObject(_ bytes: Bytes, isParsed: Bool = false) -> Bool {
+    package static func isObject(_ bytes: Bytes, isParsed: Bool = false) -> Bool {
         guard isParsed || JSON.isValid(bytes), let object = StoredObject(bytes) else {
             return false
         }
@@ -58,7 +58,7 @@ struct VersionedObject: Sendable, Equatable {
     }
 
     /// The same of a value that was parsed.
-    static func isObject(_ object: JSON) -> Bool {
+    package static func isObject(_ object: JSON) -> Bool {
         isWhole({ object.value(at: $0) }, hasList: { object.value(at: $0).arrayValue != nil })
     }
 

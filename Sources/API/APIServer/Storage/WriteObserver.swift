@@ -2,13 +2,13 @@ internal import AdmissionControl
 internal import Authorization
 internal import NIOCore
 internal import Objects
-internal import Primitives
-internal import ResourceModel
+package import Primitives
+package import ResourceModel
 internal import StoreModel
 
 /// Puts a write in force on this server before it is acknowledged: admission, RBAC, and the
 /// resources of a CustomResourceDefinition.
-struct WriteObserver: Sendable {
+package struct WriteObserver: Sendable {
     let admission: AdmissionState
     let registry: ResourceRegistry
     let store: ObjectStore
@@ -44,7 +44,7 @@ struct WriteObserver: Sendable {
     /// Serves the resources of a definition, as it was at a revision. Watches in versions that are
     /// no longer served end, and those in versions that have changed: they would go on to leave out
     /// what their schema did not have.
-    func serve(_ definition: JSON, at revision: Revision) async {
+    package func serve(_ definition: JSON, at revision: Revision) async {
         let name = definition["metadata"]["name"].stringValue ?? ""
         guard registry.lastingRevision(of: name) != revision else { return }
         // Its names belong to another definition.

@@ -3,7 +3,7 @@ internal import ResourceModel
 
 /// The parts of an object that `?fields=PATH,...` asks for. A path passes through lists, a name in
 /// it may have dots, and what identifies the object is always kept.
-struct FieldProjection: Sendable, Hashable {
+package struct FieldProjection: Sendable, Hashable {
     private static let pathsMax: Int = 32
     private static let bytesMax: Int = 2_048
     private static let identity: String =
@@ -33,11 +33,11 @@ struct FieldProjection: Sendable, Hashable {
         followsVersion = given.contains { $0.elementsEqual("metadata.resourceVersion.".utf8) }
     }
 
-    static func == (left: FieldProjection, right: FieldProjection) -> Bool {
+    package static func == (left: FieldProjection, right: FieldProjection) -> Bool {
         left.text == right.text
     }
 
-    func hash(into hasher: inout Hasher) { hasher.combine(text) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(text) }
 
     func applied(to object: Bytes) -> Bytes {
         StoredObject(object)?.parts(at: paths) ?? Bytes("{}".utf8)

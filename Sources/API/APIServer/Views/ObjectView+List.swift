@@ -1,8 +1,8 @@
-internal import Primitives
+package import Primitives
 internal import ResourceModel
 
 /// A page of a list.
-struct ListPage: Sendable {
+package struct ListPage: Sendable {
     /// A page of a list with a limit ends early once it has so many bytes.
     static let bytesMax: Int = 8 << 20
 
@@ -17,6 +17,17 @@ struct ListPage: Sendable {
     /// Whether the objects are the cache's own, and so take no more memory.
     var isCached: Bool = false
 
+    package init(
+        objects: [VersionedObject], revision: Revision, continueToken: String? = nil,
+        remaining: Int64? = nil, isCached: Bool = false
+    ) {
+        self.objects = objects
+        self.revision = revision
+        self.continueToken = continueToken
+        self.remaining = remaining
+        self.isCached = isCached
+    }
+
     var byteCount: Int { objects.reduce(0) { $0 + $1.bytes.count } }
 }
 
@@ -24,7 +35,7 @@ extension ObjectView {
     static let listEnd: Bytes = Bytes("]}\n".utf8)
 
     /// A page of a list, in this view.
-    func bytes(of page: ListPage) -> Bytes {
+    package func bytes(of page: ListPage) -> Bytes {
         var bytes = head(of: page)
         bytes.reserveCapacity(bytes.count + page.byteCount + 48 * page.objects.count + 8)
         for (index, object) in page.objects.enumerated() {

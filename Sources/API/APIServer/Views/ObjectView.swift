@@ -1,11 +1,11 @@
-internal import Primitives
+package import Primitives
 internal import ResourceModel
 
 /// How a client wants to see objects of a resource: as they are, as rows of a table, or their
 /// metadata alone.
-struct ObjectView: Sendable {
+package struct ObjectView: Sendable {
     /// The forms that can be asked for.
-    enum Form: Sendable, Hashable {
+    package enum Form: Sendable, Hashable {
         case object
         case table(version: String, includes: TableInclusion)
         case metadata(version: String)
@@ -13,7 +13,7 @@ struct ObjectView: Sendable {
     }
 
     /// What a row carries of its object.
-    enum TableInclusion: String, Sendable, Hashable {
+    package enum TableInclusion: String, Sendable, Hashable {
         case none = "None"
         case metadata = "Metadata"
         case object = "Object"
@@ -32,7 +32,7 @@ struct ObjectView: Sendable {
     let listKind: String
     private(set) var key: Key
     /// How it is shown.
-    var form: Form { key.form }
+    package var form: Form { key.form }
     /// Tables say what their columns are.
     var showsColumns: Bool { key.showsColumns }
     /// What objects in the store may still lack.
@@ -42,7 +42,7 @@ struct ObjectView: Sendable {
     /// Seconds since 1970.
     let now: @Sendable () -> Int64
 
-    init(_ resource: ServedResource, form: Form, now: @escaping @Sendable () -> Int64) {
+    package init(_ resource: ServedResource, form: Form, now: @escaping @Sendable () -> Int64) {
         kind = resource.kind
         listKind = resource.listKind
         laterDefaults = resource.laterDefaults
@@ -68,7 +68,7 @@ struct ObjectView: Sendable {
     }
 
     /// One object.
-    func bytes(of object: VersionedObject) -> Bytes {
+    package func bytes(of object: VersionedObject) -> Bytes {
         var bytes: Bytes = []
         bytes.reserveCapacity(object.bytes.count + 64)
         write(object, to: &bytes)

@@ -71,7 +71,7 @@ enum WatchEventType: String, Sendable {
 }
 
 /// Which objects a watcher or a list sees.
-struct WatchFilter: Sendable {
+package struct WatchFilter: Sendable {
     /// Only this namespace.
     var namespace: String?
     /// Only this object.
@@ -80,7 +80,7 @@ struct WatchFilter: Sendable {
     var selector: ObjectSelector?
 
     /// Whether the place of an object is in it at all.
-    func covers(_ place: String) -> Bool {
+    package func covers(_ place: String) -> Bool {
         if let namespace, !Self.isPrefix(namespace, of: place) { return false }
         guard let name else { return true }
         let bytes = place.utf8
@@ -89,7 +89,7 @@ struct WatchFilter: Sendable {
     }
 
     /// Whether selectors choose the object; what is no JSON has no labels.
-    func chooses(_ object: VersionedObject) -> Bool { selector?.matches(object) ?? true }
+    package func chooses(_ object: VersionedObject) -> Bool { selector?.matches(object) ?? true }
 
     private static func isPrefix(_ namespace: String, of place: String) -> Bool {
         place.utf8.count > namespace.utf8.count

@@ -110,7 +110,7 @@ struct CacheFeed: Sendable {
 }
 
 /// The caches that exist, made when they are first needed. Belongs to the event loop.
-final class CacheDirectory {
+package final class CacheDirectory {
     private var caches: [RegistryKeys: ResourceCache] = [:]
     private let starts: AsyncStream<CacheFeed>.Continuation
     private let client: any KeyValueClient

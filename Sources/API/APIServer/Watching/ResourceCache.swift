@@ -19,7 +19,7 @@ final class ResourceCache {
     private struct Waiter {
         var number: Int
         var revision: Revision
-        var done: EventLoopPromise<Void>
+        package var done: EventLoopPromise<Void>
         var timeout: Scheduled<Void>
     }
 

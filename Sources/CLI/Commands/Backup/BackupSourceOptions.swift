@@ -5,6 +5,7 @@ internal import ClusterAccess
 internal import ClusterHost
 internal import EtcdServer
 internal import HTTPClient
+internal import HistoryAPI
 internal import Logging
 internal import ModelKinds
 internal import NIOCore

@@ -2,6 +2,7 @@ internal import APIServer
 internal import EtcdServer
 internal import HostNetwork
 internal import Logging
+internal import MembershipAPI
 internal import ServiceModel
 
 /// Which address a server has, and what happens when the machine gets another.

@@ -10,6 +10,7 @@ internal import Glibc
 internal import HostNetwork
 internal import HostSystem
 internal import Logging
+internal import MembershipAPI
 internal import ModelKinds
 internal import ModelPlanning
 internal import ModelStorage

@@ -7,6 +7,7 @@ internal import NodeAgent
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes
+internal import Streaming
 internal import Synchronization
 
 /// The way from the node's port to its pods.

@@ -21,6 +21,7 @@ internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
 internal import ServiceModel
+internal import Streaming
 
 /// The process of a machine's node agent, with its part of the network and the node's port.
 struct NodeComponent: ComponentWork {

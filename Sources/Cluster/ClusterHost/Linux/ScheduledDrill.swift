@@ -23,7 +23,7 @@ struct ScheduledDrill: Sendable {
         setpriority(Int32(PRIO_PROCESS.rawValue), id_t(process), 10)
         // It would inherit the server's protection; where that fails, the server has none.
         try? HostFiles.append("0", to: "/proc/\(process)/oom_score_adj")
-        let code: Int32 = try await withTaskCancellationHandler {
+        let code: Int32 = await withTaskCancellationHandler {
             await runBlocking { Spawn.wait(for: process) }
         } onCancel: {
             kill(process, SIGKILL)

@@ -7,6 +7,7 @@ internal import Joining
 internal import Logging
 internal import ResourceModel
 internal import ServiceModel
+internal import Streaming
 
 /// An agent's membership: its credentials and the servers that it knows, kept in `agent.json`
 /// (docs/internals/formats/registry.md) so that it starts while servers are down.

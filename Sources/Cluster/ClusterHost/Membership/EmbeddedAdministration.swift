@@ -2,6 +2,7 @@ internal import APIServer
 internal import EtcdAPI
 internal import EtcdClient
 internal import EtcdServer
+internal import MembershipAPI
 internal import NIOCore
 internal import ResourceModel
 internal import ServiceModel

@@ -4,6 +4,7 @@ internal import ClusterRecords
 internal import FoundationEssentials
 internal import Logging
 internal import MachineChecks
+internal import MembershipAPI
 internal import ResourceModel
 internal import StoreModel
 

@@ -4,6 +4,7 @@ internal import Controllers
 package import EtcdClient
 internal import EtcdServer
 package import Logging
+internal import MembershipAPI
 internal import Planning
 internal import Storage
 internal import StoreModel

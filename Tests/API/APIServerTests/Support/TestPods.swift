@@ -3,6 +3,7 @@ import ResourceModel
 import Synchronization
 
 @testable import APIServer
+@testable import Streaming
 
 /// Pods whose containers run commands that say what they hear, as `cat` does, and whose port
 /// 7 does the same.

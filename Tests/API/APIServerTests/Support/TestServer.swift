@@ -13,6 +13,8 @@ import StoreModel
 import Synchronization
 
 @testable import APIServer
+@testable import HistoryAPI
+@testable import Streaming
 @testable import Transport
 
 /// A whole API server on a real store in a folder of its own, without a port: requests are put
@@ -70,11 +72,12 @@ final class TestServer: Sendable {
     ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let clock = TestClock()
-        let parts = try await APIServerParts.make(
+        var parts = try await APIServerParts.make(
             loop: group.next(), store: store, authentication: Authentication(tokenFile: tokens),
             facts: ServerFacts(address: "test", keelsonVersion: "test", nodeName: "n"),
-            surroundings: clock.surroundings, podStreams: pods, added: ModelAPI.serverExtension,
+            surroundings: clock.surroundings, added: ModelAPI.serverExtension,
             log: log)
+        parts.routes = [HistoryService(parts.service), PodConnections(parts.service, podStreams: pods)]
         let server = TestServer(parts: parts, loop: group.next(), store: store, clock: clock)
         do {
             try await server.serve(way, body)
@@ -91,7 +94,10 @@ final class TestServer: Sendable {
         let (ready, isReady) = AsyncStream<Void>.makeStream()
         let parts = parts
         try await withThrowingTaskGroup { group in
-            group.addTask { await parts.run(way: way) { isReady.yield() } }
+            group.addTask { await parts.run { isReady.yield() } }
+            if let way {
+                group.addTask { await PodConnections(parts.service, podStreams: NoPodStreams()).announce(way) }
+            }
             group.addTask {
                 for await _ in ready { break }
                 try await body(self)

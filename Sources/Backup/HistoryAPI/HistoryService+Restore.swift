@@ -1,0 +1,96 @@
+internal import APIServer
+internal import Authorization
+internal import ObjectHistory
+internal import Primitives
+internal import ResourceModel
+internal import StoreModel
+internal import Synchronization
+
+/// The routes of `keelson restore`.
+extension HistoryService {
+    /// `moment`: the state that a restore to a moment would use.
+    func moment(_ query: QueryParameters, _ reach: HistoryReader.Reach) async throws(APIFailure)
+        -> JSON
+    {
+        guard let moment = try Self.moment("at", in: query) else {
+            throw .badRequest("the parameter at is required")
+        }
+        let (state, isExact): (DatedRevision, Bool) = try await past.state(
+            atOrBefore: moment, reach)
+        return [
+            "revision": .integer(state.revision.rawValue), "time": .string(state.time),
+            "isExact": .bool(isExact),
+        ]
+    }
+
+    /// `restore`. It writes to the store, so it takes the permission to do everything, except for
+    /// the claims of a namespace.
+    func restore(_ options: RestoreOptions, _ user: UserInfo, _ reach: HistoryReader.Reach)
+        async throws(APIFailure) -> JSON
+    {
+        guard let perform = performRestore else { throw .pageNotFound }
+        let everything: AccessAttributes = AccessAttributes(verb: "*", group: "*", resource: "*")
+        let isAdministrator: Bool = try await authorizer.decide(everything, by: user).isAllowed
+        let authorize: @Sendable (String, String, String) async throws(APIFailure) -> Void = {
+            [authorizer] verb, resource, name throws(APIFailure) in
+            try await authorizer.require(
+                AccessAttributes(
+                    verb: verb, version: "v1", resource: resource,
+                    namespace: options.namespace ?? "",
+                    name: name), user)
+        }
+        if !isAdministrator {
+            try await authorize("list", "persistentvolumeclaims", "")
+            guard options.namespace != nil, options.toNamespace == nil else {
+                throw .forbidden(
+                    GroupName("history", group: ""), "",
+                    "only a cluster administrator restores all namespaces, or into another")
+            }
+            guard try await birth(of: options.namespace) <= options.revision else {
+                throw .forbidden(
+                    GroupName("history", group: ""), "",
+                    "only a cluster administrator restores to a moment before the namespace was created"
+                )
+            }
+        }
+        let revision: Revision = try await past.revision(of: .revision(options.revision), reach)
+        return try await perform(
+            RestoreCall(
+                options, objects: try await objects(in: options.namespace, at: revision, reach),
+                user: user.name, isAdministrator: isAdministrator, authorize: authorize))
+    }
+
+    /// Those of a namespace and the cluster-scoped ones, also of kinds whose CRD is gone.
+    private func objects(in namespace: String?, at revision: Revision, _ reach: HistoryReader.Reach)
+        async throws(APIFailure) -> [KeyValue]
+    {
+        func read(_ resources: [RegistryKeys]) async throws(APIFailure) -> [KeyValue] {
+            let prefixes: Set<Bytes> = Set(resources.map { $0.prefix(namespace: namespace) })
+            let ranges: [KeyRange] = Dictionary(
+                resources.map { ($0.prefix(namespace: namespace), $0.range(namespace: namespace)) }
+            ) { $1 }.map(\.value)
+            let selection: KeySelection = KeySelection(ranges: ranges) { key, _ in
+                key.indices.contains { key[$0] == 0x2F && prefixes.contains(Bytes(key[...$0])) }
+            }
+            return try await past.keyValues(selection, at: revision, reach)
+        }
+        let served: [ServedResource] = reader.registry.contents.resources.filter {
+            !$0.isVirtual && !$0.isComponentStatuses && !$0.isCustom
+                && !["events", "leases"].contains($0.kind.resource)
+        }
+        let builtIn: [KeyValue] = try await read(served.map(\.keys))
+        let definitions: Bytes =
+            served.first(where: \.isDefinition)?.keys.prefix(namespace: nil) ?? []
+        let custom: [RegistryKeys] = builtIn.compactMap { stored in
+            // What is no object defines nothing.
+            guard stored.key.starts(with: definitions),
+                let spec = (try? JSON(parsing: stored.value))["spec"],
+                let group = spec["group"].stringValue,
+                let plural = spec["names"]["plural"].stringValue
+            else { return nil }
+            return RegistryKeys(
+                group: group, resource: plural, isNamespaced: spec["scope"] == "Namespaced")
+        }
+        return builtIn + (custom.isEmpty ? [] : try await read(custom))
+    }
+}

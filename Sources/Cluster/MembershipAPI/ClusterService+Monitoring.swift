@@ -1,0 +1,246 @@
+internal import APIClient
+internal import APIServer
+internal import Certificates
+internal import HostSystem
+internal import Logging
+internal import Primitives
+internal import ResourceModel
+internal import ServiceModel
+internal import StoreModel
+internal import Synchronization
+
+/// Something that needs an operator. The message ends with the remedy.
+struct ClusterProblem: Sendable {
+    enum Reason: String, CaseIterable {
+        case storeAlarm = "StoreAlarm"
+        case noLeader = "NoLeader"
+        case memberBehind = "MemberBehind"
+        case memberDiverged = "MemberDiverged"
+        case certificateExpiring = "CertificateExpiring"
+        case jobFailing = "JobFailing"
+        case componentFailing = "ComponentFailing"
+        case staleAddress = "StaleAddress"
+        case awaitedMachine = "AwaitedMachine"
+        case duplicateNode = "DuplicateNode"
+        case unservedObjects = "UnservedObjects"
+        /// A warning: `keelson status` shows it and does not fail.
+        case loopbackNetwork = "LoopbackNetwork"
+    }
+
+    var reason: Reason
+    var message: String
+
+    /// What stays the same while the problem lasts. A job's message begins with what failed.
+    var identity: String {
+        if reason == .staleAddress || reason == .awaitedMachine { return message }
+        return reason == .jobFailing ? String(message.prefix { $0 != ":" }) : reason.rawValue
+    }
+}
+
+/// Renews certificates, and reports problems in `keelson status`, as Events and as metrics.
+extension ClusterService {
+    private static let checkInterval: Duration = .seconds(10)
+    private static let entriesBehindMax: UInt64 = 5_000
+
+    /// Runs until the task is cancelled.
+    func maintainCluster() async {
+        var isPublished: Bool = !cluster.settings.hasOtherServers
+        // A full store, or one without a leader, takes its Event only when the problem is over.
+        var unrecorded: [ClusterProblem] = []
+        var known: Set<String> = []
+        var authorities: [String?] = [cluster.way.authority, cluster.peerCertificate]
+        while !Task.isCancelled {
+            // A store that takes no writes is asked until it does.
+            if !isPublished { isPublished = (try? await publishServer(cluster)) != nil }
+            let pause: Duration = isPublished ? Self.checkInterval : .seconds(1)
+            guard (try? await surroundings.clock.sleep(for: pause)) != nil else { return }
+            // Repeated in each round until the certificates are published.
+            if !(await cluster.certificates.isPublished) { try? await cluster.settle(store) }
+            // A store that is away is a problem of its own, and the next round reads again.
+            try? await refreshCredentials(cluster)
+            await cluster.certificates.renewIfDue()
+            let present: [String?] = [cluster.way.authority, cluster.peerCertificate]
+            if exchange(&authorities, with: present) != present {
+                // Others may have joined since the start.
+                let isAlone: Bool = (try? await servers(cluster).count) == 1
+                isPublished = isAlone && !cluster.settings.hasOtherServers && isPublished
+            }
+            let status: MemberStatus? = try? await cluster.hooks.administration?.status()
+            let found: [ClusterProblem] = await problems(cluster, status)
+            cluster.changing.withLock { $0.problems = found.map(\.reason.rawValue) }
+            let new: [ClusterProblem] = found.filter { !known.contains($0.identity) }
+            known = Set(found.map(\.identity))
+            // The server's own stale addresses are logged where they are found.
+            for problem in new where !cluster.hooks.staleAddresses().contains(problem.message) {
+                log.warning("\(problem.message)")
+            }
+            unrecorded.removeAll { old in new.contains { $0.identity == old.identity } }
+            unrecorded += new
+            while let problem = unrecorded.first, await record(problem, cluster) {
+                unrecorded.removeFirst()
+            }
+        }
+    }
+
+    /// `GET /keelson/v1/status`.
+    func report(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
+        let status: MemberStatus? = try await cluster.hooks.administration?.status()
+        let found: [JSON] = await (problems(cluster, status) + blockedPortProblems(cluster, status))
+            .map {
+                ["reason": .string($0.reason.rawValue), "message": .string($0.message)]
+            }
+        var result: JSON = ["problems": .array(found)]
+        result["rehearsal"] = cluster.hooks.rehearsal.map {
+            ["allowsEgress": .bool($0.allowsEgress)]
+        }
+        guard let status else { return result }
+        result["member"] = [
+            "id": .string(status.hexID), "isLeader": .bool(status.leader == status.id),
+            "term": .integer(Int64(clamping: status.term)), "sizeBytes": .integer(status.sizeBytes),
+            "appliedIndex": .integer(Int64(clamping: status.appliedIndex)),
+        ]
+        return result
+    }
+
+    func metrics() async -> String {
+        let found: [String] = cluster.changing.withLock { $0.problems }
+        var text: String = """
+            # HELP keelson_problem Whether the server needs an operator; see keelson status.
+            # TYPE keelson_problem gauge
+
+            """
+        for reason in ClusterProblem.Reason.allCases.map(\.rawValue) {
+            text += "keelson_problem{reason=\"\(reason)\"} \(found.contains(reason) ? 1 : 0)\n"
+        }
+        text += """
+            # HELP keelson_ca_expiration_timestamp_seconds When the CA certificate expires.
+            # TYPE keelson_ca_expiration_timestamp_seconds gauge
+            keelson_ca_expiration_timestamp_seconds \(await authorityExpiry(cluster))
+
+            """
+        if let store = await cluster.hooks.storeMetrics?() { return text + store }
+        return text + """
+            # HELP keelson_log_dropped_lines_total Log lines that could not be written in time.
+            # TYPE keelson_log_dropped_lines_total counter
+            keelson_log_dropped_lines_total \(LogQueue.droppedLines)
+
+            """
+    }
+
+    private func authorityExpiry(_ cluster: ClusterState) async -> Int64 {
+        CertificateAuthority.expiry(of: await cluster.certificates.local.identity.certificate)
+    }
+
+    private func problems(_ cluster: ClusterState, _ status: MemberStatus?) async
+        -> [ClusterProblem]
+    {
+        var found: [ClusterProblem] = []
+        func add(_ reason: ClusterProblem.Reason, _ message: String) {
+            found.append(ClusterProblem(reason: reason, message: message))
+        }
+        let space: String? = surroundings.storeSpaceProblem()
+        if let space { add(.storeAlarm, space) }
+        if let status {
+            for error in status.errors {
+                if error.hasPrefix("history diverged") {
+                    add(
+                        .memberDiverged,
+                        error + " (keelson node remove, keelson token create --role server)")
+                    continue
+                }
+                guard space == nil, error.firstRange(of: "leader") == nil else { continue }
+                let remedy: String =
+                    error.firstRange(of: "NOSPACE") == nil
+                    ? "see: keelson alarm list"
+                    : "the store is full. Delete objects, free disk space or raise "
+                        + "--quota-backend-bytes; then: keelson defrag && keelson alarm disarm"
+                add(.storeAlarm, "\(error): \(remedy)")
+            }
+            if status.leader == 0 {
+                add(.noLeader, "the store has no leader: start or reconnect the other servers")
+            }
+            if status.commitIndex > status.appliedIndex + Self.entriesBehindMax {
+                add(
+                    .memberBehind,
+                    "the member is \(status.commitIndex - status.appliedIndex) entries behind: "
+                        + "check its disk and load with: keelson check perf")
+            }
+            // A member that receives no entries does not know that it lacks them.
+            for (name, lag) in status.followerLags.sorted(by: { $0.key < $1.key })
+            where lag > Self.entriesBehindMax {
+                add(
+                    .memberBehind,
+                    "member \(name) is \(lag) entries behind: check its disk and network, or "
+                        + "run: keelson node remove \(name)")
+            }
+        }
+        let expiry: Int64 = await authorityExpiry(cluster)
+        if expiry - surroundings.now() < ServerCertificates.expiryWarningSeconds {
+            add(
+                .certificateExpiring,
+                "the CA expires at \(Timestamp.text(seconds: expiry)): put a renewed pki/ca.crt in "
+                    + "the data directory and restart with --replace-cluster-ca, or run: "
+                    + "keelson certificate rotate ca")
+        }
+        if let end = cluster.peerCertificate.map(CertificateAuthority.expiry),
+            end - surroundings.now() < ServerCertificates.expiryWarningSeconds
+        {
+            add(
+                .certificateExpiring,
+                "the CA of the store's members expires at \(Timestamp.text(seconds: end)): run: "
+                    + "keelson certificate rotate ca")
+        }
+        let peerFailure: String? = cluster.changing.withLock { $0.peerAuthorityFailure }
+        if let failure = await cluster.certificates.failure ?? peerFailure {
+            add(.jobFailing, "certificates cannot be renewed: \(failure)")
+        }
+        for text in cluster.hooks.componentProblems() + agentComponentProblems(cluster) {
+            add(.componentFailing, text)
+        }
+        for text in cluster.hooks.staleAddresses() + agentAddressProblems(cluster) {
+            add(.staleAddress, text)
+        }
+        for text in duplicateNodeProblems(cluster) { add(.duplicateNode, text) }
+        // The leader speaks for all servers.
+        if status?.leader == status?.id {
+            for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }
+            for text in await expiredAgentProblems(cluster) { add(.certificateExpiring, text) }
+        }
+        if await StockKubernetes.hasObjects(in: store.client) {
+            add(.unservedObjects, StockKubernetes.problem)
+        }
+        for job in cluster.hooks.failingJobs() { add(.jobFailing, job) }
+        if settledNetwork.network.mode == .loopback, await nodeCount() > 1 {
+            add(
+                .loopbackNetwork,
+                "in loopback mode, pods and Services are reachable only on their own node: restart "
+                    + "with --runtime containerd --migrate-network")
+        }
+        return found
+    }
+
+    private func nodeCount() async -> Int64 {
+        let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
+        let request: RangeRequest = RangeRequest(keys.range(namespace: nil), isCountOnly: true)
+        return (try? await store.client.range(request, isSerializable: true).answer.count) ?? 0
+    }
+
+    /// - Returns: whether the Event was stored.
+    private func record(_ problem: ClusterProblem, _ cluster: ClusterState) async -> Bool {
+        guard let transport = cluster.changing.withLock({ $0.transport }) else { return false }
+        let name: String = facts.nodeName ?? "keelson"
+        let now: JSON = .string(Timestamp.text(seconds: surroundings.now()))
+        let event: JSON = [
+            "apiVersion": "v1", "kind": "Event",
+            "metadata": ["generateName": "keelson-", "namespace": "default"],
+            "involvedObject": ["apiVersion": "v1", "kind": "Node", "name": .string(name)],
+            "type": "Warning", "reason": .string(problem.reason.rawValue),
+            "message": .string(problem.message), "count": 1, "firstTimestamp": now,
+            "lastTimestamp": now, "source": ["component": "keelson-server", "host": .string(name)],
+        ]
+        let address: ObjectClient.Address = ObjectClient.Address(
+            GroupVersionKind(group: "", version: "v1", kind: "Event"), namespace: "default")
+        let client: ObjectClient = ObjectClient(transport, manager: "keelson-server")
+        return (try? await client.create(event, at: address)) != nil
+    }
+}

@@ -1,0 +1,74 @@
+internal import HTTPClient
+internal import HostSystem
+internal import ResourceModel
+internal import ServiceModel
+internal import Synchronization
+internal import Transport
+
+extension ClusterService {
+    /// Of the servers that this one reaches at only one of their two ports.
+    func blockedPortProblems(_ cluster: ClusterState, _ status: MemberStatus?) async
+        -> [ClusterProblem]
+    {
+        // A store that is away is a problem of its own.
+        let records = (try? await store.records(.servers).all(isLocal: true)) ?? []
+        return await withTaskGroup(of: String?.self) { group in
+            for (_, server) in records where server.url != cluster.url {
+                guard let name = server.name, let url = status?.voterURLs[name] else { continue }
+                let (api, peer) = (
+                    RequestRelay.Target(url: server.url), RequestRelay.Target(url: url)
+                )
+                guard IPv4Address(api.host)?.isLoopback == false, IPv4Address(peer.host) != nil
+                else { continue }
+                group.addTask {
+                    async let hasAPI: Bool = api.isReachable
+                    let hasPeer: Bool = await peer.isReachable
+                    guard await hasAPI != hasPeer else { return nil }
+                    let (open, closed): (Int, Int) =
+                        hasPeer ? (peer.port, api.port) : (api.port, peer.port)
+                    return
+                        "it reaches server \(server.node ?? name) at TCP port \(open), but not at \(closed): allow that port between the two machines"
+                }
+            }
+            return await group.reduce(into: [String]()) { if let text = $1 { $0.append(text) } }
+        }.sorted().map { ClusterProblem(reason: .componentFailing, message: $0) }
+    }
+
+    /// Finds out which other servers respond, for the Service `kubernetes`, and lists all in the kubeconfig,
+    /// until the task is cancelled.
+    func probeOtherServers() async {
+        var identity: HTTPIdentity = HTTPIdentity(authorities: nil)
+        // The probe carries no credentials, and clients verify the server themselves.
+        identity.trustsAnyone = true
+        var pool: HTTPConnectionPool?
+        while await Ticks.next(every: .seconds(3)) {
+            guard let records = try? await store.records(.servers).all(isLocal: true) else {
+                continue
+            }
+            await cluster.certificates.list(servers: records.map(\.record.url))
+            let port: String = ":\(cluster.way.target.port)"
+            let addresses: [IPv4Address] = records.compactMap { _, record in
+                let url: String = record.url
+                guard url != cluster.url, url.hasSuffix(port)
+                else { return nil }
+                return IPv4Address(String(url.dropFirst("https://".count).dropLast(port.count)))
+            }.filter { !$0.isLoopback }
+            if !addresses.isEmpty, pool == nil { pool = HTTPConnectionPool(identity) }
+            let live: [IPv4Address] = await withTaskGroup(of: IPv4Address?.self) { [pool] group in
+                for address in addresses {
+                    group.addTask {
+                        var request: HTTPClient.HTTPRequest = HTTPClient.HTTPRequest(
+                            "GET", "https://\(address)\(port)/readyz", timeout: .seconds(3))
+                        request.proxy = ""
+                        guard let answer = try? await pool?.send(request) else { return nil }
+                        _ = try? await answer.body(bytesMax: 64 << 10)
+                        // Anonymous requests may be refused by a server that is well.
+                        return answer.status < 500 ? address : nil
+                    }
+                }
+                return await group.reduce(into: []) { if let address = $1 { $0.append(address) } }
+            }
+            cluster.changing.withLock { $0.otherServers = live }
+        }
+    }
+}
