@@ -202,25 +202,26 @@ class Members(Case):
         start(members[:2])
         self.assert_third_diverged(members)
 
-    def test_the_member_whose_disk_is_damaged_gets_the_corrupt_alarm(self):
+    def test_the_periodic_check_stops_a_member_whose_file_is_damaged(self):
         members = self.members(3)
         start(members, "--corrupt-check-time=200ms")
         members[2].must("put", "key", "an intact value")
-        # This writes the value to the backend's file, from which the restarted member reads it.
-        members[2].must("defrag")
+
+        def stored():
+            for directory, _, names in os.walk(members[2].directory + "/member/backend"):
+                for name in names:
+                    with open(f"{directory}/{name}", "rb") as file:
+                        yield from ((file.name, match.start()) for match in re.finditer(b"an intact value", file.read()))
+        # A member reads recent values from memory until it restarts.
+        until("the value in the backend's file", lambda: list(stored()))
         members[2].stop()
         members[2].start("--corrupt-check-time=200ms")
-        odd = int(members[2].call("maintenance/status")["header"]["member_id"])
-        # A check that lacks one member's hash has no majority, and would name member 0.
-        checks = sum(member.log().count("3 of 3") for member in members)
-        until("a check of all", lambda: sum(member.log().count("3 of 3") for member in members) > checks)
-        for directory, _, names in os.walk(members[2].directory + "/member/backend"):
-            for name in names:
-                with open(f"{directory}/{name}", "r+b") as file:
-                    for match in re.finditer(b"an intact value", file.read()):
-                        os.pwrite(file.fileno(), b"a damaged value", match.start())
-        self.assertEqual(until("the alarm", lambda: alarms(members[0])), [(odd, "CORRUPT")])
-        self.assertIn("corrupt cluster", members[0].ctl("put", "key", "three")[1])
+        for path, offset in list(stored()):
+            with open(path, "r+b") as file:
+                os.pwrite(file.fileno(), b"a damaged value", offset)
+        self.assertNotEqual(members[2].process.wait(PATIENCE), 0)
+        self.assertIn("is damaged", members[2].log())
+        members[0].must("put", "key", "another value")
 
 
 class Maintenance(Case):
