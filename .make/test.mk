@@ -16,7 +16,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-containment drill faults mutants fuzz
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-upgrade-earlier test-containment drill faults mutants fuzz
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -110,7 +110,9 @@ MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git
 DEBIAN ?= 12 13
 STEPS ?=
 # The binary that `make test-upgrade` and the step `upgrade` begin with.
-PREVIOUS ?= .build/7364003/.build/release/keelson
+PREVIOUS ?= .build/5a81f3e4/.build/release/keelson
+# The last release with MLServer as its built-in runtime, and without tunnels between nodes of one link.
+EARLIER ?= .build/7364003/.build/release/keelson
 UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))
 test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Installs the package on emulated machines; as root (DEBIAN= STEPS= SEED=)
 	@$(call install,$(MACHINE_PACKAGES))
@@ -119,11 +121,14 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 
 test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
-	bash Tests/Scenarios/Upgrades/upgrade-libraries.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
+
+test-upgrade-earlier: tools $(if $(KEELSON),,keelson) $(EARLIER) ## Upgrades the runtimes and pod routing of an earlier release; as root (EARLIER=)
+	bash Tests/Scenarios/Upgrades/upgrade-libraries.sh '$(PROGRAM)' '$(abspath $(EARLIER))'
 	@$(TRAIN) sklearn-3 && $(TRAIN) $(RELEASED_SERVER)
-	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
-	bash Tests/Scenarios/Network/routing.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
-	bash Tests/Scenarios/Network/rented.sh '$(PROGRAM)' cloud '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(EARLIER))'
+	bash Tests/Scenarios/Network/routing.sh '$(PROGRAM)' '$(abspath $(EARLIER))'
+	bash Tests/Scenarios/Network/rented.sh '$(PROGRAM)' cloud '$(abspath $(EARLIER))'
 
 test-arm64: tools $(if $(KEELSON),,keelson) ## Builds the archive for arm64, and runs it under qemu-user; as root
 	$(MAKE) --no-print-directory dist ARCH=arm64 KEELSON=

@@ -7,6 +7,7 @@ enum Released: String, CaseIterable {
     case second = "959ea89"
     case third = "a6afa5f"
     case fourth = "7364003"
+    case fifth = "5a81f3e4"
 
     func path(_ name: String) -> String {
         Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name

@@ -26,7 +26,7 @@ import steps_volumes
 from lab import Lab
 from manual import ROOT
 
-PREVIOUS_COMMIT: str = "7364003"
+PREVIOUS_COMMIT: str = "5a81f3e4"
 STEPS: dict[str, Callable[[Lab], None]] = {
     "install": steps_install.install,
     "deployment": steps_pods.deployment,
@@ -92,10 +92,10 @@ def make_packages(options: argparse.Namespace, work: Path) -> None:
         tree: Path = work / "previous"
         tree.mkdir()
         archive: bytes = subprocess.check_output(
-            ["git", "archive", PREVIOUS_COMMIT, ".ci", "manifests", "docs", "README.md"], cwd=ROOT
+            ["git", "archive", PREVIOUS_COMMIT, ".ci", "Sources/Tools/Packaging", "manifests", "docs", "README.md"], cwd=ROOT
         )
         subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
-        package(tree / "manifests/system", options.previous, "previous", GIT_DIR=str(tree / "none"))
+        package(tree / "Sources/Tools/Packaging", options.previous, "previous", GIT_DIR=str(tree / "none"))
 
 
 def cpu_seconds(lab: Lab) -> float:

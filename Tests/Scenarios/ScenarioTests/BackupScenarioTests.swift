@@ -22,4 +22,8 @@ struct BackupScenarioTests {
     @Test func `a released upload is served`() throws {
         try Scenario.run("Upgrades/released-uploads", "7364003")
     }
+
+    @Test func `a released model keeps its lock, and a released restore point applies`() throws {
+        try Scenario.run("Upgrades/released-revisions", "5a81f3e4")
+    }
 }

@@ -34,6 +34,10 @@ struct FullStockScenarioTests {
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `a released recorder is upgraded, and its volume backup restores`() throws {
+        try Scenario.run("Upgrades/released-recorder", "5a81f3e4")
+    }
+
     @Test func `volumes are restored although the recorder and its workers are killed`() throws {
         try Scenario.run("Backup/oracle", "installed", "8")
     }

@@ -1,7 +1,8 @@
-# upgrade-runtimes.sh KEELSON PREVIOUS: a model on that release's built-in runtime keeps its pod. Its next revision runs on
-# the Python server, and gives a client the same response.
+# upgrade-runtimes.sh KEELSON PREVIOUS [NUMBER]: a model on that release's built-in runtime keeps its pod. Its next revision runs on
+# the Python server, and gives a client the same response. NUMBER is the release of scikit-learn in releases.py.
 . "$(dirname "$0")/../Harness/harness.sh"
 TRAINED=$(PYTHONPATH=$HERE/../Models python3 -Bc 'import releases; print(releases.TRAINED)')
+NUMBER=${3:-3} VERSIONS=([1]=1.3.2 [3]=1.9.1)
 export PIP_NO_INDEX=1 PIP_FIND_LINKS=$TRAINED/wheels
 containers() { field pods '..containerID'; }
 response() {
@@ -9,17 +10,17 @@ response() {
         "outputs": [{"name": "predict"}, {"name": "predict_proba"}]}'
 }
 must "$2" up --runtime process --pods-on-exit keep
-must "$2" model serve "$TRAINED/sklearn-3/forest/m.joblib"
+must "$2" model serve "$TRAINED/sklearn-$NUMBER/forest/m.joblib"
 before=$(containers)
 response > "$T/before"
 must grep -q predict_proba "$T/before"
 crash_server
 eventually k up --runtime process
 must k patch modeldeployment m --type merge -p '{"spec": {"rollout": {"verifySeconds": 0}}}'
-must says 'keelson model call m -d .\{' k model serve "$TRAINED/sklearn-3/forest/m.joblib"
+must says 'keelson model call m -d .\{' k model serve "$TRAINED/sklearn-$NUMBER/forest/m.joblib"
 must test -n "$before" -a "$before" = "$(containers)"
 must k rollout restart modeldeployment/m
 must k rollout status modeldeployment/m
-eventually says 'scikit-learn 1.9.1' k model call m --path /keelson/example
+eventually says "scikit-learn ${VERSIONS[NUMBER]}" k model call m --path /keelson/example
 must diff "$T/before" <(response)
 passed

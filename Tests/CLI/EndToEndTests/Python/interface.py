@@ -81,6 +81,9 @@ def declarations(modules, sources):
                                if part["kind"] != "internalParam")
                 # A stored property may become a computed one.
                 yield f"{name}: {text}".removesuffix(" { get set }")
+                # The symbol graph lists these two only for a type that gains a conformance in an extension.
+                if text.startswith("struct ") and "~" not in text:
+                    yield from (f"{name} conforms to Swift.{marker}" for marker in ("Copyable", "Escapable"))
                 if text.startswith("var ") and not text.endswith("{ get }"):
                     readable = text.removesuffix(" { get set }").removeprefix("var ")
                     yield from (f"{name}: var {readable} {{ get }}", f"{name}: let {readable}")

@@ -4,14 +4,17 @@ import Testing
 @testable import EndToEndSupport
 
 @Suite(.ownThreads, .tags(.smoke)) struct ReleasedRecordingTests {
-    @Test func `a released recording verifies, and has each version of an object`() throws {
+    @Test(arguments: [(Released.fourth, "r260"), (.fifth, "r248")])
+    func `a released recording verifies, and has each version of an object`(
+        release: Released, last: String
+    ) throws {
         let scratch = try Scratch()
-        try Released.fourth.unpack("recording", into: scratch)
+        try release.unpack("recording", into: scratch)
         let script = """
             cd '\(scratch.path)'
             key=--encryption-key-file=recording.key
             "$0" snapshot verify recording $key > /dev/null
-            for moment in "$(cat recording.moment)" r260; do
+            for moment in "$(cat recording.moment)" \(last); do
                 "$0" get configmap settings -n default -o 'jsonpath={.data.colour},' --at "$moment" --from recording $key
             done
             """
