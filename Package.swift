@@ -125,7 +125,6 @@ let base: [Module] = [
     module(.base, "JSONModel", .vocabulary, "Primitives"),
     module(.base, "HostSystem", .library, "CJournal CProcess Environment JSONModel Logging", release: "-Osize"),
     module(.base, "Certificates", .library, "CTLS Primitives"),
-    module(.base, "Spelling", .pure, release: "-Osize"),
     module(.base, "HealthPages", .library, "NIOCore NIOHTTP1 NIOPosix", release: "-Osize"),
     module(.base, "HTTPClient", .library, "CCurl Primitives"),
     module(.base, "ObjectStorage", .library, "HTTPClient HostSystem"),
@@ -216,7 +215,7 @@ let api: [Module] = [
     module(.api, "ClusterConnectionTests", .tests, "ClusterConnection"),
     module(.api, "Manifests", .library, "CYAML ResourceModel"),
     module(
-        .api, "APIServer", .library, "APIClient AdmissionControl Certificates CustomResources FlowControl HTTPClient HostSystem Manifests ObjectCoding OpenIDConnect Patching ServiceModel StoreModel Transport VolumeProtocol"),
+        .api, "APIServer", .library, "APIClient AdmissionControl Certificates CustomResources FlowControl HTTPClient HostSystem Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport VolumeProtocol"),
     module(.api, "Encryption", .library, "ClusterRecords Manifests StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption"),
     module(.api, "Joining", .library, "APIClient HTTPClient HostSystem VolumeProtocol"),
@@ -253,7 +252,7 @@ let controllers: [Module] = [
     module(.controllers, "Reconciliation", .library, "APIClient HostSystem Planning", release: "-Osize"),
     module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
     module(.controllers, "ControllerHost", .library, "NIOCore NIOHTTP1 NIOPosix Reconciliation"),
-    module(.controllers, "Diagnosis", .pure, "Planning Spelling", release: "-Osize"),
+    module(.controllers, "Diagnosis", .pure, "Planning", release: "-Osize"),
     module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests"),
     module(.controllers, "Operators", .library, "Reconciliation"),
     module(
@@ -320,7 +319,7 @@ let network: [Module] = [
 ]
 
 let backup: [Module] = [
-    module(.backup, "HistoryAPI", .library, "APIServer ObjectHistory", release: "-Osize"),
+    module(.backup, "HistoryAPI", .library, "APIServer", release: "-Osize"),
     module(.backup, "EtcdSnapshots", .library, "EtcdAPI MVCC Storage"),
     module(.backup, "BackupArchive", .library, "CZstd MVCC ObjectStorage ResourceModel Storage"),
     module(.backup, "Backups", .library, "BackupArchive Encryption Kinds ObjectCoding ServiceModel Transport"),
@@ -376,7 +375,7 @@ let cli: [Module] = [
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "Objects", release: "-Onone"),
     module(.cli, "Drafting", .pure, "ResourceModel", release: "-Onone"),
-    module(.cli, "ClusterAccess", .library, "ClusterConnection ModelKinds Spelling", release: "-Osize"),
+    module(.cli, "ClusterAccess", .library, "ClusterConnection ModelKinds", release: "-Osize"),
     module(
         .cli, "StoreCommands", .library, "ArgumentParser ModelKinds Recording Restoring VolumeData",
         release: "-Onone"),

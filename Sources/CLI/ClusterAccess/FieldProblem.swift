@@ -1,5 +1,5 @@
+internal import Primitives
 package import ResourceModel
-internal import Spelling
 
 /// What is wrong with one field of an object.
 package struct FieldProblem: Sendable, Equatable {

@@ -1,7 +1,7 @@
 internal import Kinds
 internal import ModelKinds
+internal import Primitives
 package import ResourceModel
-internal import Spelling
 
 /// Finds kinds by what people call them. The built-in kinds need no question; only a name that
 /// is none of theirs makes it ask the server, once.

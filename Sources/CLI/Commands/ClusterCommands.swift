@@ -1,6 +1,6 @@
 package import ArgumentParser
 internal import ClusterAccess
-internal import Spelling
+internal import Primitives
 
 /// The verbs of kubectl, and how their arguments are read.
 package enum ClusterCommands {

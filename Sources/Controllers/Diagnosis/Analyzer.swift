@@ -1,6 +1,6 @@
 internal import Objects
+internal import Primitives
 internal import ResourceModel
-internal import Spelling
 
 /// The state of one diagnosis: indexes over the snapshot, and what the rules have found so far.
 final class Analyzer {

@@ -1,7 +1,6 @@
 import ClusterAccess
 import HTTPClient
 import Primitives
-import Spelling
 import Testing
 
 /// Configuration files of kubectl.

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import Primitives
 internal import ResourceModel
-internal import Spelling
 
 /// What the server does about fields that it does not know.
 enum FieldValidation: String, ExpressibleByArgument, CaseIterable {

@@ -4,7 +4,6 @@ internal import FoundationEssentials
 internal import Manifests
 internal import Primitives
 internal import ResourceModel
-internal import Spelling
 
 /// The flags that name manifests.
 struct FileOptions: ParsableArguments {

@@ -1,6 +1,6 @@
 internal import ClusterAccess
+internal import Primitives
 internal import ResourceModel
-internal import Spelling
 
 /// Which object a file means. No server sees these fields before they are made an address, so
 /// what is wrong with them is told here.

@@ -1,6 +1,6 @@
 internal import Objects
+internal import Primitives
 internal import ResourceModel
-internal import Spelling
 
 /// What a pod template names: configuration, claims, and the Services that the application calls.
 extension Analyzer {

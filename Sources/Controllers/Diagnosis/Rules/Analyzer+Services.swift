@@ -1,6 +1,6 @@
 internal import Objects
+internal import Primitives
 internal import ResourceModel
-internal import Spelling
 
 /// Services whose selector or target port leads nowhere.
 extension Analyzer {
