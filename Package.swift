@@ -29,7 +29,7 @@ enum Subject: String {
         case .controllers: [.base, .api]
         case .network: [.base, .api, .controllers]
         case .node: [.base, .store, .api, .controllers, .network]
-        case .backup: [.base, .store, .api]
+        case .backup: [.base, .store, .api, .node]
         case .models: [.base, .api, .controllers, .node, .network]
         case .dashboard: [.base, .api]
         case .cli: [.base, .store, .api, .cluster, .controllers, .node, .network, .backup, .models, .dashboard]
@@ -213,6 +213,8 @@ let api: [Module] = [
     module(.api, "APIClient", .library, "Kinds"),
     module(.api, "ClusterConnection", .library, "APIClient HTTPClient HostSystem Manifests", release: "-Osize"),
     module(.api, "ClusterConnectionTests", .tests, "ClusterConnection"),
+    module(.api, "ClusterAccess", .library, "ClusterConnection Transport", release: "-Osize"),
+    module(.api, "ClusterAccessTests", .tests, "ClusterAccess"),
     module(.api, "Manifests", .library, "CYAML ResourceModel"),
     module(
         .api, "APIServer", .library, "APIClient AdmissionControl Certificates CustomResources FlowControl HTTPClient HostSystem Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport VolumeProtocol"),
@@ -319,6 +321,9 @@ let network: [Module] = [
 ]
 
 let backup: [Module] = [
+    module(
+        .backup, "InstalledRecorder", .library, "ClusterAccess HealthPages HistoryAPI Recording Restoring VolumeData",
+        release: "-Onone"),
     module(.backup, "HistoryAPI", .library, "APIServer", release: "-Osize"),
     module(.backup, "EtcdSnapshots", .library, "EtcdAPI MVCC Storage"),
     module(.backup, "BackupArchive", .library, "CZstd MVCC ObjectStorage ResourceModel Storage"),
@@ -375,17 +380,15 @@ let cli: [Module] = [
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "Objects", release: "-Onone"),
     module(.cli, "Drafting", .pure, "ResourceModel", release: "-Onone"),
-    module(.cli, "ClusterAccess", .library, "ClusterConnection ModelKinds", release: "-Osize"),
     module(
         .cli, "StoreCommands", .library, "ArgumentParser ModelKinds Recording Restoring VolumeData",
         release: "-Onone"),
     module(
-        .cli, "Commands", .library, "ClusterAccess ClusterHost DashboardServer Describing Diagnosis Drafting HealthPages Printing StockServing StoreCommands",
+        .cli, "Commands", .library, "ClusterHost DashboardServer Describing Diagnosis Drafting InstalledRecorder Printing StockServing StoreCommands",
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing"),
     module(.cli, "PrintingTests", .tests, "Manifests Printing"),
     module(.cli, "DraftingTests", .tests, "Drafting"),
-    module(.cli, "ClusterAccessTests", .tests, "ClusterAccess"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
         exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4"], needs: "keelson"),

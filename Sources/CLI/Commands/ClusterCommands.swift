@@ -1,5 +1,6 @@
 package import ArgumentParser
 internal import ClusterAccess
+internal import HostSystem
 internal import Primitives
 
 /// The verbs of kubectl, and how their arguments are read.

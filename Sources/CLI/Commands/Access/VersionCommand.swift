@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import EtcdServer
+internal import HostSystem
 internal import ResourceModel
 
 struct VersionCommand: LocalCommand {

@@ -9,6 +9,8 @@ internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
 internal import HealthPages
+internal import HostSystem
+internal import InstalledRecorder
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -251,7 +253,7 @@ struct BackupRunCommand: ClusterCommand {
         return try RecorderServer(
             recorder, settings().backups, scope, on: serve,
             image: volumeImage.map {
-                RecorderInstallation.Image(name: $0, pullSecret: imagePullSecret)
+                RecorderImage(name: $0, pullSecret: imagePullSecret)
             },
             endpoint: session.client.endpoint, log: log)
     }

@@ -6,6 +6,7 @@ internal import ClusterHost
 internal import EtcdServer
 internal import HTTPClient
 internal import HistoryAPI
+internal import HostSystem
 internal import Logging
 internal import ModelKinds
 internal import NIOCore

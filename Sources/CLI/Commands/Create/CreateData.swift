@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Drafting
 internal import FoundationEssentials
+internal import HostSystem
 internal import Primitives
 internal import ResourceModel
 internal import Transport

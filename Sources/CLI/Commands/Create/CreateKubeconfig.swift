@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Certificates
 internal import ClusterAccess
+internal import HostSystem
 internal import Manifests
 internal import Primitives
 internal import ResourceModel

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import Drafting
+internal import HostSystem
 internal import ResourceModel
 
 /// What a role is about.

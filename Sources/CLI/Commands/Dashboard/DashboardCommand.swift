@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import DashboardServer
+internal import HostSystem
 internal import NIOCore
 internal import NIOPosix
 

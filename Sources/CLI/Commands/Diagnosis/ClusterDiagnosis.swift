@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import Diagnosis
+internal import HostSystem
 internal import Objects
 
 /// Reads a cluster and diagnoses it. Every command that explains a failure goes through here.

@@ -1,4 +1,5 @@
 internal import Diagnosis
+internal import HostSystem
 
 /// Findings as a terminal shows them.
 enum FindingText {

@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import Diagnosis
+internal import HostSystem
 internal import Objects
 internal import Printing
 internal import ResourceModel

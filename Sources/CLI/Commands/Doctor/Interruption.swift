@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostSystem
 internal import Synchronization
 
 /// Turns SIGINT, SIGTERM and SIGHUP into an error of the next wait, so that what was started is

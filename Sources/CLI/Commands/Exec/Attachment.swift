@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import HostSystem
 internal import ResourceModel
 
 /// The flags of the commands that start a container and may stay with it.

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ArgumentParser
 internal import ClusterAccess
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
 

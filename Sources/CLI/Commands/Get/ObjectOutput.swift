@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import HostSystem
 internal import Manifests
 internal import Printing
 internal import ResourceModel

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import Backups
 internal import ClusterAccess
+internal import HostSystem
 internal import ModelKinds
 internal import ObjectHistory
 internal import Primitives

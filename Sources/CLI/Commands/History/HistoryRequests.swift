@@ -1,11 +1,12 @@
 internal import ClusterAccess
 internal import HostSystem
+internal import InstalledRecorder
 internal import ObjectHistory
 internal import ResourceModel
 
 /// Requests to the history API (docs/reference/HISTORY.md).
 enum HistoryRequests {
-    static let root: String = "/keelson/v1/history"
+    static let root: String = RecorderLink.historyRoute
 
     /// Reads a time, an age or a revision. An age is fixed here, so that all requests mean one moment.
     static func moment(_ text: String, flag: String) throws -> Moment {

@@ -1,6 +1,8 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import EtcdServer
+internal import HostSystem
+internal import InstalledRecorder
 internal import ModelKinds
 internal import Objects
 internal import ResourceModel

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import Glibc
+internal import HostSystem
 internal import KServe
 internal import ModelPlanning
 internal import Planning

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import HostSystem
 internal import ModelKinds
 internal import ModelPlanning
 internal import Objects

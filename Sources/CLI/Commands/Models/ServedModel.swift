@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import HTTPClient
+internal import HostSystem
 internal import ModelKinds
 internal import ModelPlanning
 internal import ModelSources

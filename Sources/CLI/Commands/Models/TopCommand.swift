@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import GatewayModel
+internal import HostSystem
 internal import ModelPlanning
 internal import ModelRouting
 internal import Planning

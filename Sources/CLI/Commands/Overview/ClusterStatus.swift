@@ -3,6 +3,7 @@ internal import Diagnosis
 internal import EtcdClient
 internal import FoundationEssentials
 internal import HostNetwork
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
 

@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import ClusterHost
+internal import HostSystem
 internal import MachineChecks
 internal import ResourceModel
 

@@ -1,4 +1,5 @@
 internal import Diagnosis
+internal import HostSystem
 internal import ResourceModel
 
 /// `keelson status -o json`: what only this command knows. `keelson get` has the objects.

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import Diagnosis
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
 

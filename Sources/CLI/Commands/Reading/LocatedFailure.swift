@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import HostSystem
 internal import ResourceModel
 
 /// A failure, and where in a file the fields stand that it is about.

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import FoundationEssentials
+internal import HostSystem
 internal import Manifests
 internal import Primitives
 internal import ResourceModel

@@ -3,6 +3,8 @@ internal import BackupArchive
 internal import Backups
 internal import ClusterAccess
 internal import FoundationEssentials
+internal import HostSystem
+internal import InstalledRecorder
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
@@ -71,15 +73,15 @@ extension RestoreCommand {
                 try JSON(parsing: $0.value)
             })
         // With --from, the target's recorder only names the image, and may be down.
-        let installed = RecorderInstallation.Image(
+        let installed = RecorderImage(
             location == nil ? try session.recorder() : try? session.recorder())
         claims.expectsBackups = location == nil ? installed != nil : saved?.backsUpVolumes == true
         if let location, try session.isKeelson() {
             restore.destination.filler = ClaimImporter(claims, from: location, session)
             return claims
         }
-        var chosen: RecorderInstallation.Image =
-            installed ?? saved?.image ?? RecorderInstallation.Image()
+        var chosen: RecorderImage =
+            installed ?? saved?.image ?? RecorderImage()
         chosen.name = image ?? chosen.name
         restore.destination.filler = ClaimFiller(
             claims,

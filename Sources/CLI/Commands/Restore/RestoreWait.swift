@@ -1,5 +1,6 @@
 internal import Backups
 internal import ClusterAccess
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
 

@@ -2,6 +2,7 @@ internal import APIClient
 internal import BackupArchive
 internal import Backups
 internal import ClusterAccess
+internal import HostSystem
 internal import NIOCore
 internal import Objects
 internal import Primitives

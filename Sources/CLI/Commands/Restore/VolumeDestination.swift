@@ -1,5 +1,7 @@
 internal import Backups
 internal import ClusterAccess
+internal import HostSystem
+internal import InstalledRecorder
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
@@ -75,7 +77,7 @@ final class VolumeDestination: RestoreDestination {
                     SavedClaims(ObjectList([]), isCopy: false, overwrites: true),
                     ClaimFiller.Settings(
                         source: .recorder, endpoint: session.client.endpoint,
-                        image: RecorderInstallation.Image($0) ?? RecorderInstallation.Image(),
+                        image: RecorderImage($0) ?? RecorderImage(),
                         overwrites: true, timeout: .seconds(600), isQuiet: isQuiet))
             }
         guard let filler else { return nil }

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import HostSystem
 
 /// The flags of every command that asks a cluster.
 struct ClusterOptions: ParsableArguments {

@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import HTTPClient
+internal import HostSystem
 internal import ResourceModel
 
 /// Follows a collection through ends of its connection and restarts of its server: it goes on

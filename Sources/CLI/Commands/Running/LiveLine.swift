@@ -1,3 +1,5 @@
+internal import HostSystem
+
 /// How far something is, on one line: on a terminal each state is written over the one before,
 /// elsewhere each is a line of its own.
 final class LiveLine {

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ClusterAccess
 internal import Dispatch
+internal import HostSystem
 internal import Synchronization
 
 /// Shows what comes, line by line where each has a label or others are shown beside it.

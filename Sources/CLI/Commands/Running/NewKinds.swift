@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import HostSystem
 
 /// Kinds whose definitions are applied together with objects of them. A server offers a kind a
 /// moment after it has taken the definition.

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import HostSystem
 internal import ResourceModel
 
 /// The pods and containers that commands about them mean.

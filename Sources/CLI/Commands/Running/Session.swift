@@ -1,5 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import HostSystem
+internal import InstalledRecorder
 internal import ResourceModel
 
 /// One command's dealings with a cluster.

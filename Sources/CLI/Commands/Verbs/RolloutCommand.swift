@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import Describing
+internal import HostSystem
 internal import ResourceModel
 
 /// `keelson rollout`.

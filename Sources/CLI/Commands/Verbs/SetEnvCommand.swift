@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import HostSystem
 internal import Kinds
 internal import ModelKinds
 internal import ResourceModel

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import ClusterAccess
+internal import HostSystem
 internal import Objects
 internal import Printing
 internal import ResourceModel

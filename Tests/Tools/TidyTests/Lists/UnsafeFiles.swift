@@ -23,6 +23,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/HTTPClient/HTTPMultiplexer.swift",
     "Sources/Base/HTTPClient/TLSSessionCache.swift",
     "Sources/Base/HTTPClient/UpgradedConnection.swift",
+    "Sources/Base/HostSystem/Console/Descriptors.swift",
     "Sources/Base/HostSystem/Console/LocalTime.swift",
     "Sources/Base/HostSystem/Console/LogQueue.swift",
     "Sources/Base/HostSystem/Console/StandardStream.swift",

@@ -1,8 +1,8 @@
 internal import Certificates
-internal import ClusterAccess
+package import ClusterAccess
 internal import HTTPClient
 internal import Objects
-internal import Primitives
+package import Primitives
 internal import ResourceModel
 internal import VolumeProtocol
 
@@ -10,11 +10,14 @@ internal import VolumeProtocol
 ///
 /// The proxy names no user. So the command creates a CertificateSigningRequest that is named after its token, and the API server writes
 /// the user into that. Nothing signs it (docs/internals/formats/recording.md).
-final class RecorderLink {
-    static let route: String = "/keelson/v1/recording"
-    static let service: String = "https:recorder:\(RecorderInstallation.port)"
+package final class RecorderLink {
+    package static let namespace: String = "keelson-recorder"
+    package static let port: Int = 8_443
+    package static let historyRoute: String = "/keelson/v1/history"
+    package static let route: String = "/keelson/v1/recording"
+    package static let service: String = "https:recorder:\(port)"
     static let proxy: String =
-        "/api/v1/namespaces/\(RecorderInstallation.namespace)/services/\(service)/proxy"
+        "/api/v1/namespaces/\(namespace)/services/\(service)/proxy"
     static let logins: String = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
     /// `TOKEN.RESOURCEVERSION`.
     static let header: String = "keelson-login"
@@ -30,10 +33,12 @@ final class RecorderLink {
         return "keelson-login-" + digest.text
     }
 
+    package init() {}
+
     /// Nil if the cluster has no recorder for this user.
-    func send(_ given: ClusterClient.Request, _ client: ClusterClient) throws -> Bytes? {
+    package func send(_ given: ClusterClient.Request, _ client: ClusterClient) throws -> Bytes? {
         guard
-            [Self.route, HistoryRequests.root, VolumeKeys.route].contains(
+            [Self.route, Self.historyRoute, VolumeKeys.route].contains(
                 where: given.path.hasPrefix)
         else { return nil }
         var request: ClusterClient.Request = given
@@ -51,7 +56,7 @@ final class RecorderLink {
             return try attempt()
         } catch let failure as APIFailure where [502, 503].contains(failure.code) {
             throw APIFailure.serviceUnavailable(
-                "the recorder does not respond (\(failure.message)): see its pod in \(RecorderInstallation.namespace), or give --from"
+                "the recorder does not respond (\(failure.message)): see its pod in \(Self.namespace), or give --from"
             )
         }
     }

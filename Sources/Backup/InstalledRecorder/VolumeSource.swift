@@ -1,10 +1,10 @@
 internal import ClusterAccess
 internal import ResourceModel
-internal import VolumeBackups
+package import VolumeBackups
 internal import VolumeProtocol
 
 /// Where a restore through an API finds the backups of volumes.
-enum VolumeSource: Sendable {
+package enum VolumeSource: Sendable {
     /// The command reads it, and passes the data on.
     case location(SavedVolumes)
     case recorder

@@ -5,8 +5,8 @@ internal import VolumeBackups
 internal import VolumeProtocol
 
 /// A CSI VolumeSnapshot of a claim, which lasts for one backup. Every call blocks.
-struct ClaimSnapshot {
-    static let group: String = "snapshot.storage.k8s.io"
+package struct ClaimSnapshot {
+    package static let group: String = "snapshot.storage.k8s.io"
     static let api: String = "/apis/\(group)/v1"
 
     private let due: DueClaim

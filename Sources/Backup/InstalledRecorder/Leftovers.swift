@@ -1,16 +1,21 @@
-internal import ClusterAccess
+package import ClusterAccess
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
 
 /// Removes what backups and restores of claims have made, after their end or their crash. Every call blocks.
-struct Leftovers {
+package struct Leftovers {
     let client: ClusterClient
     /// Whether a backup of the claim with this UID is under way.
     var isActive: (String) -> Bool = { _ in false }
 
+    package init(client: ClusterClient, isActive: @escaping (String) -> Bool = { _ in false }) {
+        self.client = client
+        self.isActive = isActive
+    }
+
     /// - Parameter labels: narrows it to some workers. Without it, a running restore is spared, which some command drives.
-    func removeWorkers(in namespace: String?, labels: [String]? = nil) throws {
+    package func removeWorkers(in namespace: String?, labels: [String]? = nil) throws {
         let selector: String =
             WorkerPodSpec.label + (labels.map { " in (\($0.joined(separator: ",")))" } ?? "")
         for (resource, api) in [
@@ -47,7 +52,7 @@ struct Leftovers {
     }
 
     /// Runs the post hooks that a crash has left out.
-    func finishHooks() throws {
+    package func finishHooks() throws {
         var results: [Result<Void, any Error>] = []
         for volume in try client.items("/api/v1/persistentvolumes") {
             let spec: PersistentVolumeSpec = PersistentVolume(volume.json).spec

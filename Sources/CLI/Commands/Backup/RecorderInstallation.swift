@@ -1,6 +1,7 @@
 internal import BackupPolicies
 internal import Backups
 internal import EtcdServer
+internal import InstalledRecorder
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -8,24 +9,13 @@ internal import StockServing
 
 /// All that a stock Kubernetes needs for its backups. The names are those of manifests/recorder, so an installation takes that over.
 struct RecorderInstallation {
-    struct Image: Sendable {
-        var name: String = "localhost/keelson:" + ServerVersion.keelson
-        /// A Secret of this name pulls it, in each namespace that has one.
-        var pullSecret: String?
-
-        var json: JSON {
-            ["image": .string(name), "pullSecret": pullSecret.map(JSON.string) ?? .null]
-        }
-        var pullSecrets: JSON { pullSecret.map { [["name": .string($0)]] } ?? [] }
-    }
-
-    static let namespace: String = "keelson-recorder"
-    static let port: Int = 8_443
+    static let namespace: String = RecorderLink.namespace
+    static let port: Int = RecorderLink.port
     static let deployment = ObjectName(
         kind: "deployments.apps", namespace: namespace, name: "recorder")
     static let users: String = "keelson-recorder-users"
 
-    var image = Image()
+    var image = RecorderImage()
     var backsUpVolumes: Bool = true
     /// Those of `RecordingOptions`, by name.
     var flags: [String: String] = [:]
@@ -45,7 +35,7 @@ struct RecorderInstallation {
     init?(_ deployment: JSON?) {
         guard let pod = deployment["spec"]["template"]["spec"], let container = pod["containers"][0]
         else { return nil }
-        image = Image(
+        image = RecorderImage(
             name: container["image"].stringValue ?? "",
             pullSecret: pod["imagePullSecrets"][0]["name"].stringValue)
         for word in container["args"].arrayValue ?? [] {
@@ -216,13 +206,5 @@ struct RecorderInstallation {
         ]
         return GroupVersionKind(group: "apps", version: "v1", kind: "Deployment").object(
             "recorder", in: Self.namespace, ["spec": spec])
-    }
-}
-
-extension RecorderInstallation.Image {
-    /// Nil if the recorder that has said this backs up no volumes.
-    init?(_ json: JSON?) {
-        guard let name = json["image"].stringValue else { return nil }
-        self.init(name: name, pullSecret: json["pullSecret"].stringValue)
     }
 }

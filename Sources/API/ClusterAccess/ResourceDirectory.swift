@@ -1,5 +1,3 @@
-internal import Kinds
-internal import ModelKinds
 internal import Primitives
 package import ResourceModel
 
@@ -10,7 +8,7 @@ package final class ResourceDirectory {
         "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 
     let client: ClusterClient
-    private let builtIn = BuiltInKinds.served.map(ResourceKind.init)
+    private let builtIn: [ResourceKind]
     private var discovered: [ResourceKind]?
     /// The API groups whose aggregated servers did not respond to the last discovery.
     package private(set) var staleGroups: [String] = []
@@ -20,8 +18,9 @@ package final class ResourceDirectory {
     var fieldNames: [ResourceKind: FieldNames] = [:]
 
     /// Nothing is asked yet.
-    package init(_ client: ClusterClient) {
+    package init(_ client: ClusterClient, builtIn: [KindDefinition]) {
         self.client = client
+        self.builtIn = builtIn.map(ResourceKind.init)
     }
 
     /// All kinds that the server offers, in its order.
@@ -110,10 +109,6 @@ package final class ResourceDirectory {
     /// The kind of a name as in `Deployment.apps`; nil if the server has no such kind.
     package func kind(ofGroup name: String) throws -> ResourceKind? {
         try builtIn.first { $0.groupKind == name } ?? all().first { $0.groupKind == name }
-    }
-
-    package static func isBuiltIn(_ kind: ResourceKind) -> Bool {
-        BuiltInKinds.served.contains { $0.group == kind.group && $0.resource == kind.resource }
     }
 
     /// Custom resources may have come or gone.

@@ -4,6 +4,7 @@ internal import BackupPolicies
 internal import Backups
 internal import ClusterAccess
 internal import HostSystem
+internal import InstalledRecorder
 internal import Objects
 internal import Primitives
 internal import Recording

@@ -25,7 +25,7 @@ struct RecorderRoutes: Sendable {
     let volumes: VolumeService
     let scheduler: VolumeScheduler?
     let grants: RepositoryGrants
-    let image: RecorderInstallation.Image?
+    let image: RecorderImage?
 
     private static var now: Int64 { HostClock.now() / 1_000_000 }
 

@@ -1,26 +1,26 @@
-internal import Backups
+package import Backups
 internal import Objects
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import StoreModel
-internal import VolumeBackups
-internal import VolumeProtocol
+package import VolumeBackups
+package import VolumeProtocol
 
 /// Decides which backup each claim of a restore gets, for any kind of cluster.
-final class SavedClaims {
+package final class SavedClaims {
     /// Since 1970; nil for the last backups.
-    var seconds: Int64?
+    package var seconds: Int64?
     let overwrites: Bool
     /// Whether the recorded cluster backed up its volumes, so that a claim without a backup is an error.
-    var expectsBackups: Bool = false
+    package var expectsBackups: Bool = false
     /// The claims that should get data, and have no backup.
-    private(set) var missing: Set<ObjectName> = []
+    package private(set) var missing: Set<ObjectName> = []
     /// The first choice stays: the restore point adds a backup.
-    private(set) var chosen: [ObjectName: (origin: ClaimIdentity, backup: VolumeBackup)] = [:]
+    package private(set) var chosen: [ObjectName: (origin: ClaimIdentity, backup: VolumeBackup)] = [:]
     private let objects: ObjectList
     private let isCopy: Bool
 
-    init(_ objects: ObjectList, isCopy: Bool, overwrites: Bool) {
+    package init(_ objects: ObjectList, isCopy: Bool, overwrites: Bool) {
         (self.objects, self.isCopy, self.overwrites) = (objects, isCopy, overwrites)
     }
 
@@ -39,7 +39,7 @@ final class SavedClaims {
     /// Writes the choice into the record.
     /// - Parameter present: the claim, if it exists and is not waiting for data.
     /// - Returns: nil if the volume stays as it is.
-    func choose(
+    package func choose(
         _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
         find: (ClaimIdentity) async throws -> VolumeBackup?
     )

@@ -19,7 +19,7 @@ struct WorkerPodSpec: Sendable {
     let subject: Resource
     /// Those that it mounts.
     var claims: [String]
-    let image: RecorderInstallation.Image
+    let image: RecorderImage
     /// Empty if none is known.
     let model: Pod
     var node: String?

@@ -1,8 +1,8 @@
 /// Texts that servers and containers have a hand in, as a line that a terminal shows and does not
 /// obey.
-enum PlainText {
+package enum PlainText {
     /// Ends of lines become blanks, other control characters `^`.
-    static func line(_ text: String) -> String {
+    package static func line(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control })
         else { return text }
         var line = ""

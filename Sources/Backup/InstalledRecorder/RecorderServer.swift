@@ -2,16 +2,16 @@ internal import APIClient
 internal import BackupArchive
 internal import CMalloc
 internal import Certificates
-internal import ClusterAccess
-internal import EtcdServer
+package import ClusterAccess
+package import EtcdServer
 internal import FoundationEssentials
 internal import HealthPages
 internal import HostSystem
-internal import Logging
+package import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import Primitives
-internal import Recording
+package import Recording
 internal import ResourceModel
 internal import Synchronization
 internal import Transport
@@ -19,11 +19,11 @@ internal import VolumeBackups
 internal import VolumeProtocol
 
 /// The port of an installed recorder: the relay for its workers, and `RecorderRoutes` for users.
-final class RecorderServer: Sendable {
+package final class RecorderServer: Sendable {
     private static let name: String = "recorder"
     private static let requestsMax: Int = 16
 
-    let scheduler: VolumeScheduler?
+    package let scheduler: VolumeScheduler?
     private let routes: RecorderRoutes
     private let grants: RepositoryGrants
     private let tls: TLSContext
@@ -33,9 +33,9 @@ final class RecorderServer: Sendable {
     /// - Parameters:
     ///   - host: the address of its pod.
     ///   - image: of its workers; nil if volumes are not backed up.
-    init(
+    package init(
         _ recorder: Recorder, _ backups: BackupSettings, _ scope: RecordingScope, on host: String,
-        image: RecorderInstallation.Image?,
+        image: RecorderImage?,
         endpoint: ClusterEndpoint, log: Logger
     ) throws {
         // Workers are given it, and the Service proxy checks no certificate.
@@ -43,7 +43,7 @@ final class RecorderServer: Sendable {
             commonName: "keelson-recorder-ca", now: HostClock.unixSeconds)
         (tls, self.host) = (try Self.context(signedBy: authority), host)
         let url: String =
-            "https://\(host.contains(":") ? "[\(host)]" : host):\(RecorderInstallation.port)"
+            "https://\(host.contains(":") ? "[\(host)]" : host):\(RecorderLink.port)"
         grants = RepositoryGrants(address: [
             "url": .string(url), "name": .string(Self.name),
             "authority": .string(authority.identity.certificate),
@@ -80,9 +80,9 @@ final class RecorderServer: Sendable {
     }
 
     /// Listens until the process ends.
-    func start() async throws {
+    package func start() async throws {
         let channel: any Channel = try await RequestServer.start(
-            host: host, port: RecorderInstallation.port, bodyBytesMax: VolumeKeys.fileBytesMax
+            host: host, port: RecorderLink.port, bodyBytesMax: VolumeKeys.fileBytesMax
         ) { [tls] in
             try $0.addHandler(TLSHandler(server: tls))
         } admits: { [grants] head in

@@ -1,6 +1,5 @@
 internal import APIServer
 internal import BackupService
-internal import ClusterHost
 internal import EtcdServer
 internal import HistoryAPI
 internal import Logging

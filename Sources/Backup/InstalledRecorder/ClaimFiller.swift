@@ -1,5 +1,5 @@
 internal import Backups
-internal import ClusterAccess
+package import ClusterAccess
 internal import HostSystem
 internal import Objects
 internal import ResourceModel
@@ -8,15 +8,27 @@ internal import VolumeBackups
 internal import VolumeProtocol
 
 /// Fills claims on a stock Kubernetes, with workers that run under the user's own permissions.
-final class ClaimFiller: VolumeFiller {
-    struct Settings: Sendable {
+package final class ClaimFiller: VolumeFiller {
+    package struct Settings: Sendable {
         let source: VolumeSource
         let endpoint: ClusterEndpoint
-        let image: RecorderInstallation.Image
+        let image: RecorderImage
         let overwrites: Bool
         /// For a pod to start or to end; nil for none.
         let timeout: Duration?
         let isQuiet: Bool
+
+        package init(
+            source: VolumeSource, endpoint: ClusterEndpoint, image: RecorderImage, overwrites: Bool,
+            timeout: Duration?, isQuiet: Bool
+        ) {
+            self.source = source
+            self.endpoint = endpoint
+            self.image = image
+            self.overwrites = overwrites
+            self.timeout = timeout
+            self.isQuiet = isQuiet
+        }
 
         func say(_ line: String) { if !isQuiet { Standard.say(PlainText.line(line)) } }
     }
@@ -24,7 +36,7 @@ final class ClaimFiller: VolumeFiller {
     /// The scheduler can spread only those that exist at the same time.
     private static let workersMax: Int = 8
 
-    let claims: SavedClaims
+    package let claims: SavedClaims
     private let settings: Settings
     private let client: ClusterClient
     private var pending: [ObjectName: GroupRestore.Claim] = [:]
@@ -36,7 +48,7 @@ final class ClaimFiller: VolumeFiller {
     /// The claims whose files this run has begun to replace.
     private var written: Set<ObjectName> = []
 
-    init(_ claims: SavedClaims, _ settings: Settings) {
+    package init(_ claims: SavedClaims, _ settings: Settings) {
         (self.claims, self.settings, client) = (
             claims, settings, ClusterClient(quiet: settings.endpoint)
         )

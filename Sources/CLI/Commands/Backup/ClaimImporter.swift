@@ -1,5 +1,6 @@
 internal import Backups
 internal import ClusterAccess
+internal import InstalledRecorder
 internal import ResourceModel
 internal import Restoring
 internal import VolumeBackups

@@ -10,12 +10,12 @@ internal import VolumeData
 internal import VolumeProtocol
 
 /// Starts a recorder's volume backups when they are due or asked for.
-final class VolumeScheduler: Sendable {
+package final class VolumeScheduler: Sendable {
     struct Context: Sendable {
         let endpoint: ClusterEndpoint
         let volumes: VolumeService
         let relay: RepositoryGrants
-        let image: RecorderInstallation.Image
+        let image: RecorderImage
         let log: Logger
     }
 
@@ -41,7 +41,7 @@ final class VolumeScheduler: Sendable {
     func wake() { state.withLock { $0.checkAt = .now } }
 
     /// Until the task is cancelled.
-    func run() async {
+    package func run() async {
         state.withLock { $0 = State() }
         await withDiscardingTaskGroup { tasks in
             tasks.addTask { await self.context.volumes.sweepRegularly(self.context.log) }

@@ -1,37 +1,36 @@
 internal import Dispatch
 internal import FoundationEssentials
 internal import Glibc
-internal import HostSystem
 
 /// The streams of the process.
-enum Standard {
+package enum Standard {
     /// Whether somebody looks at a terminal.
-    static var isTerminal: Bool { StandardStream.output.isTerminal }
+    package static var isTerminal: Bool { StandardStream.output.isTerminal }
 
     /// Whether output may be coloured.
-    static var isColoured: Bool {
+    package static var isColoured: Bool {
         isTerminal && ProcessInfo.processInfo.environment["NO_COLOR"] == nil
             && ProcessInfo.processInfo.environment["TERM"] != "dumb"
     }
 
     /// Says lines.
-    static func say(_ lines: [String]) {
+    package static func say(_ lines: [String]) {
         guard !lines.isEmpty else { return }
         say(lines.joined(separator: "\n"))
     }
 
     /// Says a line.
-    static func say(_ line: String) {
+    package static func say(_ line: String) {
         write(TerminalText.escaped(line, keepsColours: line.utf8.contains(0x1B) && isColoured) + "\n")
     }
 
     /// Says a text without an end of line. Who no longer listens ends the process, as a signal
     /// would.
-    static func write(_ text: String) {
+    package static func write(_ text: String) {
         write(Array(text.utf8))
     }
 
-    static func write(_ bytes: [UInt8]) {
+    package static func write(_ bytes: [UInt8]) {
         do {
             try StandardStream.output.write(bytes)
         } catch {
@@ -42,36 +41,26 @@ enum Standard {
     }
 
     /// Says a line on standard error.
-    static func complain(_ line: String) {
+    package static func complain(_ line: String) {
         complain(Array((TerminalText.escaped(line) + "\n").utf8))
     }
 
-    static func complain(_ bytes: [UInt8]) {
+    package static func complain(_ bytes: [UInt8]) {
         // Nobody is there to be told that nobody listens.
         try? StandardStream.error.write(bytes)
     }
 
-    /// A file's bytes; `-` stands for standard input.
-    static func read(_ path: String) throws -> [UInt8] {
-        do {
-            if path == "-" { return try StandardStream.input.readAll() }
-            return try StandardStream.readAll(path: path)
-        } catch {
-            throw CommandFailure("\(error.code == EISDIR ? "read" : "open") \(path): \(error)")
-        }
-    }
-
     /// A variable of the environment; nil if it is empty.
-    static func variable(_ name: String) -> String? {
+    package static func variable(_ name: String) -> String? {
         let value = ProcessInfo.processInfo.environment[name]
         return value == "" ? nil : value
     }
 
     /// Does nothing for a while.
-    static func pause(_ duration: Duration) {
+    package static func pause(_ duration: Duration) {
         _ = DispatchSemaphore(value: 0).wait(timeout: .now() + duration / .seconds(1))
     }
 
     /// Seconds since 1970.
-    static var nowSeconds: Int64 { HostClock.unixSeconds }
+    package static var nowSeconds: Int64 { HostClock.unixSeconds }
 }

@@ -1,9 +1,10 @@
 internal import APIClient
 internal import ClusterAccess
+internal import HostSystem
 internal import NIOCore
 internal import NIOPosix
-internal import Objects
-internal import ResourceModel
+package import Objects
+package import ResourceModel
 
 /// Requests by path, for threads that have no discovery.
 extension ClusterClient {
@@ -12,7 +13,7 @@ extension ClusterClient {
         self.init(endpoint, requestTimeout: .seconds(90)) { _ in }
     }
 
-    static func path(
+    package static func path(
         _ resource: String, in namespace: String?, _ name: String? = nil, api: String = "/api/v1"
     ) -> String {
         api + (namespace.map { "/namespaces/" + $0 } ?? "") + "/" + resource
@@ -21,16 +22,16 @@ extension ClusterClient {
 
     /// A PATCH is a merge patch.
     @discardableResult
-    func call(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
+    package func call(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
         var request = Request(method, path)
         request.body = body?.encoded
-        if method == "PATCH" { request.contentType = PatchType.merge.contentType }
+        if method == "PATCH" { request.contentType = "application/merge-patch+json" }
         return try json(request)
     }
 
     /// Nil if the object or its kind does not exist.
     @discardableResult
-    func callIfFound(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON? {
+    package func callIfFound(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON? {
         do {
             return try call(method, path, body)
         } catch let failure as APIFailure where failure.code == 404 {
@@ -38,7 +39,7 @@ extension ClusterClient {
         }
     }
 
-    func items(_ path: String, labels: String = "") throws -> [Resource] {
+    package func items(_ path: String, labels: String = "") throws -> [Resource] {
         (try callIfFound("GET", path + "?labelSelector=" + ObjectClient.escaped(labels))["items"]
             .arrayValue ?? []).map { Resource($0) }
     }
@@ -75,7 +76,7 @@ extension RemoteCommand {
 }
 
 /// Backups and restores of claims are sequences of blocking requests, each on a thread of its own.
-enum Blocking {
+package enum Blocking {
     /// Another attempt would end the same way.
     struct FinalError: Error, CustomStringConvertible {
         let description: String
@@ -89,7 +90,7 @@ enum Blocking {
     }
 
     /// An `onDelay` for commands.
-    static func printDelay(_ obstacle: String) {
+    package static func printDelay(_ obstacle: String) {
         Standard.complain(PlainText.line("Waiting: " + obstacle))
     }
 
@@ -97,7 +98,7 @@ enum Blocking {
     ///   - timeout: nil for none.
     ///   - onDelay: hears each obstacle once, if the wait is long.
     ///   - obstacle: what is still waited for; nil ends the wait.
-    static func poll(
+    package static func poll(
         for timeout: Duration?, onDelay: (String) -> Void = { _ in },
         _ obstacle: () throws -> String?
     ) throws {

@@ -1,19 +1,18 @@
-internal import ClusterAccess
 internal import HTTPClient
-internal import Primitives
+package import Primitives
 internal import ResourceModel
 internal import Transport
 
 /// A command in a container that talks over a WebSocket. For one thread, which waits at
 /// `descriptor`.
-final class RemoteCommand {
+package final class RemoteCommand {
     private let connection: UpgradedConnection
     private var socket: WebSocketClient
     private var channels = CommandChannels()
 
     /// Connects and has the command started.
     /// - Parameter path: with its query; `/api/v1/namespaces/N/pods/P/exec?command=…`.
-    init(_ client: ClusterClient, _ path: String) throws {
+    package init(_ client: ClusterClient, _ path: String) throws {
         socket = WebSocketClient(
             offering: CommandChannel.subprotocols, entropy: SystemRandomNumberGenerator())
         let connection = try client.upgrade(
@@ -27,27 +26,27 @@ final class RemoteCommand {
     }
 
     /// What to wait at: for readability always, for writability if `hasUnsent`.
-    var descriptor: Int32 { connection.descriptor }
+    package var descriptor: Int32 { connection.descriptor }
 
     /// Whether something waits for room.
-    var hasUnsent: Bool { connection.hasUnsent }
+    package var hasUnsent: Bool { connection.hasUnsent }
 
     /// Gives the command input, which must not be empty.
-    func send(input: Bytes) { send(CommandChannel.input.message(input)) }
+    package func send(input: Bytes) { send(CommandChannel.input.message(input)) }
 
     /// Tells the command that no more input comes; older servers cannot be told.
-    func endInput() {
+    package func endInput() {
         guard socket.subprotocol == CommandChannel.subprotocols[0] else { return }
         send(CommandChannels.endOfInput)
     }
 
     /// Tells the command the size of its terminal.
-    func resize(columns: Int, rows: Int) {
+    package func resize(columns: Int, rows: Int) {
         send(CommandChannels.terminalSize(columns: columns, rows: rows))
     }
 
     /// Sends what there is room for, and answers with what has come.
-    func exchange() throws -> [CommandChannels.Event] {
+    package func exchange() throws -> [CommandChannels.Event] {
         try connection.flush()
         var events: [CommandChannels.Event] = []
         while !channels.isOver, let bytes = try connection.receive() {
