@@ -19,9 +19,9 @@ package struct AuditPolicy: Sendable {
     package static let standard: AuditPolicy = AuditPolicy(
         checked: ["omitStages": ["RequestReceived"], "rules": [["level": "Metadata"]]])
 
-    private static let stages: ConfigurationShape = .list(
+    private static let stages: ConfigurationSchema = .list(
         .oneOf(["RequestReceived", "ResponseStarted", "ResponseComplete", "Panic"]))
-    private static let ruleShape: ConfigurationShape = .object(
+    private static let ruleShape: ConfigurationSchema = .object(
         [
             "level": .oneOf(Level.names), "users": .list(.string), "userGroups": .list(.string),
             "verbs": .list(.string), "namespaces": .list(.string),
@@ -31,7 +31,7 @@ package struct AuditPolicy: Sendable {
                     "group": .string, "resources": .list(.string), "resourceNames": .list(.string),
                 ])),
         ], required: ["level"])
-    private static let shape: ConfigurationShape = .object(
+    private static let shape: ConfigurationSchema = .object(
         [
             "apiVersion": .oneOf(["audit.k8s.io/v1"]), "kind": .oneOf(["Policy"]), "metadata": .any,
             "rules": .list(ruleShape), "omitStages": stages, "omitManagedFields": .bool,

@@ -16,7 +16,7 @@ package struct AuthenticationConfiguration: Sendable {
     private static let versions: [String] = ["v1", "v1beta1", "v1alpha1"].map {
         "apiserver.config.k8s.io/" + $0
     }
-    private static let shape: ConfigurationShape = .object(
+    private static let shape: ConfigurationSchema = .object(
         [
             "apiVersion": .oneOf(versions), "kind": .oneOf(["AuthenticationConfiguration"]),
             "jwt": .list(Provider.shape),
@@ -97,7 +97,7 @@ package struct AuthenticationConfiguration: Sendable {
         provider.algorithms = (flags["oidc-signing-algs"] ?? "RS256")
             .split(separator: ",", omittingEmptySubsequences: false).map(String.init)
         for name in provider.algorithms {
-            try ConfigurationShape.oneOf(Self.algorithms)
+            try ConfigurationSchema.oneOf(Self.algorithms)
                 .check(.string(name), at: "--oidc-signing-algs")
         }
         providers = [provider]

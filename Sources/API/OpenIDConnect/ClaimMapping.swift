@@ -27,11 +27,11 @@ struct Expression: Sendable {
         }
     }
 
-    func value(for input: JSON) throws(TokenRefusal) -> Value {
+    func value(for input: JSON) throws(TokenValidationError) -> Value {
         let variable: Value = Value(input)
         switch program.evaluate({ _ in variable }) {
         case .success(let value): return value
-        case .failure(let error): throw TokenRefusal("\(path): \(error)")
+        case .failure(let error): throw TokenValidationError("\(path): \(error)")
         }
     }
 }
@@ -58,15 +58,15 @@ enum ClaimMapping: Sendable {
     }
 
     /// Nil if the value is missing or empty.
-    func string(of claims: JSON) throws(TokenRefusal) -> String? {
+    func string(of claims: JSON) throws(TokenValidationError) -> String? {
         let (value, prefix): (Value, String) = try value(of: claims)
         if case .null = value { return nil }
-        guard let text = value.stringValue else { throw TokenRefusal("\(self.name) is no string") }
+        guard let text = value.stringValue else { throw TokenValidationError("\(self.name) is no string") }
         return text.isEmpty ? nil : prefix + text
     }
 
     /// Takes a list of strings, or one.
-    func strings(of claims: JSON) throws(TokenRefusal) -> [String] {
+    func strings(of claims: JSON) throws(TokenValidationError) -> [String] {
         let (value, prefix): (Value, String) = try value(of: claims)
         let items: [Value] =
             switch value {
@@ -76,7 +76,7 @@ enum ClaimMapping: Sendable {
             }
         let texts: [String] = items.compactMap(\.stringValue)
         guard texts.count == items.count else {
-            throw TokenRefusal("\(name) is neither a string nor a list of strings")
+            throw TokenValidationError("\(name) is neither a string nor a list of strings")
         }
         return texts.filter { !$0.isEmpty }.map { prefix + $0 }
     }
@@ -88,7 +88,7 @@ enum ClaimMapping: Sendable {
         }
     }
 
-    private func value(of claims: JSON) throws(TokenRefusal) -> (Value, prefix: String) {
+    private func value(of claims: JSON) throws(TokenValidationError) -> (Value, prefix: String) {
         switch self {
         case .claim(let name, let prefix): (Value(claims[name] ?? .null), prefix)
         case .expression(let expression): (try expression.value(for: claims), "")
@@ -117,14 +117,14 @@ enum ValidationRule: Sendable {
         }
     }
 
-    func check(_ input: JSON) throws(TokenRefusal) {
+    func check(_ input: JSON) throws(TokenValidationError) {
         switch self {
         case .claim(let name, let value):
             guard input[name] != .string(value) else { return }
-            throw TokenRefusal("claim \(name) does not have its required value")
+            throw TokenValidationError("claim \(name) does not have its required value")
         case .expression(let rule, let message):
             guard try rule.value(for: input).boolValue != true else { return }
-            throw TokenRefusal(message ?? "\(rule.path) is false")
+            throw TokenValidationError(message ?? "\(rule.path) is false")
         }
     }
 }

@@ -4,7 +4,7 @@ internal import Primitives
 package import ResourceModel
 
 /// Why a token that its provider has signed names no user. It quotes no value of the token.
-package struct TokenRefusal: Error, Equatable, CustomStringConvertible {
+package struct TokenValidationError: Error, Equatable, CustomStringConvertible {
     package let description: String
 
     package init(_ description: String) { self.description = description }
@@ -22,10 +22,10 @@ package struct Provider: Sendable {
         package var expiry: Int64
     }
 
-    private static let mapping: ConfigurationShape = .object([
+    private static let mapping: ConfigurationSchema = .object([
         "claim": .string, "prefix": .string, "expression": .string,
     ])
-    static let shape: ConfigurationShape = .object(
+    static let shape: ConfigurationSchema = .object(
         [
             "issuer": .object(
                 [
@@ -116,26 +116,26 @@ package struct Provider: Sendable {
     }
 
     /// - Parameter claims: of a token whose signature has been verified.
-    package func identity(of claims: JSON, now: Int64) throws(TokenRefusal) -> Identity {
-        guard claims["iss"] == .string(issuer) else { throw TokenRefusal("wrong issuer") }
+    package func identity(of claims: JSON, now: Int64) throws(TokenValidationError) -> Identity {
+        guard claims["iss"] == .string(issuer) else { throw TokenValidationError("wrong issuer") }
         let named: [JSON] = claims["aud"].arrayValue ?? [claims["aud"] ?? .null]
         guard named.contains(where: audiences.contains) else {
-            throw TokenRefusal("the token is for another audience")
+            throw TokenValidationError("the token is for another audience")
         }
         guard let expiry = claims["exp"].numberValue, Double(now) < expiry else {
-            throw TokenRefusal("the token has expired")
+            throw TokenValidationError("the token has expired")
         }
         if let start = claims["nbf"],
             start.numberValue ?? .infinity > Double(now) + Self.skewSeconds
         {
-            throw TokenRefusal("the token is not valid yet")
+            throw TokenValidationError("the token is not valid yet")
         }
         if case .claim("email", _) = username, claims["email_verified"] ?? true != true {
-            throw TokenRefusal("the email address is not verified")
+            throw TokenValidationError("the email address is not verified")
         }
         for rule in claimRules { try rule.check(claims) }
         guard let name = try username.string(of: claims) else {
-            throw TokenRefusal("the token has no user name")
+            throw TokenValidationError("the token has no user name")
         }
         var identity: Identity = Identity(
             name: name, uid: try uid?.string(of: claims) ?? "",

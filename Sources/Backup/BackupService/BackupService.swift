@@ -106,7 +106,7 @@ package final class BackupService: Sendable {
     }
 
     package func start(_ source: any ChangeSource) {
-        spawn("snapshots") { SnapshotTaker(self, source).run() }
+        spawn("snapshots") { Snapshotter(self, source).run() }
         if settings.isContinuous { spawn("archive") { Archiver(self, source).run() } }
     }
 
@@ -116,7 +116,7 @@ package final class BackupService: Sendable {
         wantedRevision.withLock { $0 = revision }
         // The first step may only find that it has to go on under a new identity.
         for _ in 0..<2 where wantedRevision.withLock({ $0 }) != nil {
-            try SnapshotTaker(self, source).step()
+            try Snapshotter(self, source).step()
         }
     }
 

@@ -14,7 +14,7 @@ extension HistoryService {
     func changes(_ query: QueryParameters, _ user: UserInfo, _ reach: HistoryReader.Reach)
         async throws(APIFailure) -> JSON
     {
-        let retired: RetiredResources = RetiredResources(
+        let retired: DeletedCRDSelector = DeletedCRDSelector(
             served: Set(reader.registry.contents.resources.map(Self.name)),
             resource: query["resource"] ?? "",
             namespace: query["namespace"] ?? "", name: query["name"] ?? "")

@@ -20,7 +20,7 @@ package struct ReadOnlyServer: Sendable {
     ///   - archive: what was before it.
     package static func start(
         _ store: any KeyValueClient, at state: DatedRevision, archive: (any HistoryArchive)?,
-        added: KindExtension, surroundings: Surroundings, version: String, log: Logger
+        added: KindExtension, surroundings: ServerEnvironment, version: String, log: Logger
     ) async throws -> ReadOnlyServer {
         let loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.any()
         let token: String = (0..<4).map { _ in String(surroundings.random(), radix: 16) }.joined()

@@ -17,7 +17,7 @@ package struct RecordedHistory: Sendable {
     private let archive: any HistoryArchive
 
     package init(
-        _ archive: any HistoryArchive, surroundings: Surroundings, version: String, log: Logger
+        _ archive: any HistoryArchive, surroundings: ServerEnvironment, version: String, log: Logger
     ) async throws {
         self.archive = archive
         service = try await APIServerParts.make(

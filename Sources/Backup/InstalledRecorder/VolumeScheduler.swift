@@ -73,7 +73,7 @@ package final class VolumeScheduler: Sendable {
             }
             groups = due.groups.filter { $0.allSatisfy { active[$0.identity.uid] == nil } }
             try await runBlocking { [context] in
-                let leftovers = Leftovers(
+                let leftovers = OrphanCleaner(
                     client: ClusterClient(quiet: context.endpoint), isActive: active.keys.contains)
                 // An application may be locked, so its hooks come first.
                 let hooks = Result { try leftovers.finishHooks() }
@@ -119,7 +119,7 @@ package final class VolumeScheduler: Sendable {
                     if self.state.withLock({ $0.isStopping }) { throw CancellationError() }
                 }.run()
                 // The next check removes them otherwise, or reports why not.
-                try? Leftovers(client: ClusterClient(quiet: context.endpoint))
+                try? OrphanCleaner(client: ClusterClient(quiet: context.endpoint))
                     .removeWorkers(
                         in: group[0].identity.namespace,
                         labels: group.map { "backup-" + $0.identity.uid })

@@ -99,7 +99,7 @@ package struct RestoreEngine {
             isBeforeWrites: false, failed: done.filter { $0.error != nil }.map(\.name), report: note
         )
         try await settle(done)
-        findings += try await Settling.wait(for: done, in: destination)
+        findings += try await ConvergenceWait.wait(for: done, in: destination)
         // The restored data is only in the backups of an earlier claim of that name.
         for claim in destination.volumes where awaitsVolumes && claim["isRecreated"] == true {
             let name: ObjectName = ObjectName(claim: claim)

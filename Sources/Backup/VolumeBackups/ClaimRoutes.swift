@@ -35,7 +35,7 @@ struct ClaimRoutes {
         guard path.count >= 2 else { throw APIFailure.pageNotFound }
         try await call.authorize(
             call.method == "GET" ? "get" : "update", Self.resource, path[0], path[1])
-        let situation: VolumeSituation = try await situation(path[0], path[1])
+        let situation: VolumeBackupState = try await situation(path[0], path[1])
         switch (call.method, path.count == 3 ? path[2] : "") {
         case ("GET", ""):
             var row: JSON = Self.row(situation)
@@ -56,7 +56,7 @@ struct ClaimRoutes {
         }
     }
 
-    private func situation(_ namespace: String, _ name: String) async throws -> VolumeSituation {
+    private func situation(_ namespace: String, _ name: String) async throws -> VolumeBackupState {
         let claim: JSON = try await service.api.call(
             APIRequest("GET", "/api/v1/namespaces/\(namespace)/\(Self.resource)/\(name)"))
         guard let volume = claim["spec"]["volumeName"].stringValue, !volume.isEmpty else {
@@ -112,19 +112,19 @@ struct ClaimRoutes {
         return summary
     }
 
-    static func row(_ situation: VolumeSituation) -> JSON {
+    static func row(_ situation: VolumeBackupState) -> JSON {
         var row: JSON = .emptyObject
-        let node: String? = VolumeSituation.node(of: situation.volume)
+        let node: String? = VolumeBackupState.node(of: situation.volume)
         let texts: KeyValuePairs<String, String?> = [
             "namespace": situation.identity.namespace, "name": situation.identity.name,
-            "node": node, "firstBackup": situation.annotation(VolumeSituation.firstBackup),
+            "node": node, "firstBackup": situation.annotation(VolumeBackupState.firstBackup),
             "lastBackup": situation.isLeftBehind
                 ? nil : situation.annotation(VolumeKeys.lastBackup),
             "activity": situation.annotation(VolumeKeys.activity), "problem": situation.problem,
             "exemption": situation.isSupported
                 ? situation.exemption : "no local-path, CSI or NFS file system",
-            "method": situation.annotation(VolumeSituation.method),
-            "lastDrill": situation.annotation(VolumeSituation.lastDrill),
+            "method": situation.annotation(VolumeBackupState.method),
+            "lastDrill": situation.annotation(VolumeBackupState.lastDrill),
             "request": situation.request?.id,
             "action": situation.request?.action.rawValue,
             "settled": situation.annotation(VolumeKeys.settledClaim),
@@ -138,12 +138,12 @@ struct ClaimRoutes {
         return row
     }
 
-    private func backups(_ situation: VolumeSituation) async throws -> [VolumeBackup] {
+    private func backups(_ situation: VolumeBackupState) async throws -> [VolumeBackup] {
         try await service.locations().backups(of: situation.identity)
     }
 
     /// The backup that a restore would use, once the key is known to open it.
-    private func backup(_ situation: VolumeSituation, at seconds: Int64?) async throws
+    private func backup(_ situation: VolumeBackupState, at seconds: Int64?) async throws
         -> VolumeBackup
     {
         guard
@@ -164,7 +164,7 @@ struct ClaimRoutes {
         try await VolumeService.isReady(node, in: service.store)
     }
 
-    private func submit(_ request: VolumeRequest, _ situation: VolumeSituation) async throws -> JSON
+    private func submit(_ request: VolumeRequest, _ situation: VolumeBackupState) async throws -> JSON
     {
         if situation.isMounted {
             let pods: [JSON] = try await service.pods(of: situation.identity)
@@ -187,7 +187,7 @@ struct ClaimRoutes {
         return ["request": .string(request.id)]
     }
 
-    private func backUp(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
+    private func backUp(_ situation: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
         guard try await !service.locations().own.isReadOnly else {
             throw VolumeError("a rehearsal takes no backups")
         }
@@ -212,7 +212,7 @@ struct ClaimRoutes {
     }
 
     /// Replaces a volume's data with what an administrator has placed for its claim.
-    private func restoreImport(_ situation: VolumeSituation, _ call: VolumeCall) async throws
+    private func restoreImport(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
         -> JSON
     {
         try await call.authorize(
@@ -228,10 +228,10 @@ struct ClaimRoutes {
         return try await submit(request, situation)
     }
 
-    private func restore(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
-        let wish: JSON = try call.json()
+    private func restore(_ situation: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
+        let options: JSON = try call.json()
         var request: VolumeRequest = VolumeRequest(.restore)
-        request.overwrites = wish["overwrite"] == true
+        request.overwrites = options["overwrite"] == true
         if request.overwrites {
             try await call.authorize("delete", "pods", situation.identity.namespace, "")
         }
@@ -240,19 +240,19 @@ struct ClaimRoutes {
                 "a CSI or NFS volume is restored in place: --overwrite replaces its data")
         }
         let backup: VolumeBackup = try await backup(
-            situation, at: wish["seconds"].integerValue ?? situation.lastRegularSeconds)
+            situation, at: options["seconds"].integerValue ?? situation.lastRegularSeconds)
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
         if let pending = situation.request, pending.action == .restore, pending.target != nil {
             (request.target, request.overwrites) = (pending.target, true)
         }
         var result: JSON =
-            wish["dryRun"] == true ? .emptyObject : try await submit(request, situation)
+            options["dryRun"] == true ? .emptyObject : try await submit(request, situation)
         result["backup"] = .string(backup.name)
         return result
     }
 
-    private func move(_ situation: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
+    private func move(_ situation: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
         // Nodes may update their own volumes, but must not take or give away any.
         try await call.authorize("delete", "persistentvolumes", "", situation.name)
         guard !situation.isMounted else {
@@ -295,7 +295,7 @@ struct ClaimRoutes {
     }
 
     /// Without a name, the node with the fewest volumes among those that can run the pods.
-    private func target(_ named: String?, _ situation: VolumeSituation, _ pods: [JSON])
+    private func target(_ named: String?, _ situation: VolumeBackupState, _ pods: [JSON])
         async throws -> String
     {
         if let named {
@@ -308,7 +308,7 @@ struct ClaimRoutes {
             return named
         }
         let taken: [String?] = try await service.list("/api/v1/persistentvolumes").map {
-            VolumeSituation.node(of: $0)
+            VolumeBackupState.node(of: $0)
         }
         var candidates: [(volumes: Int, name: String)] = []
         var refusal: String?

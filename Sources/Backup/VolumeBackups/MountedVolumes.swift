@@ -17,7 +17,7 @@ extension VolumeService {
 
     /// Makes a node the one that backs up and restores a volume, unless another still is.
     /// - Returns: whether it is that one now.
-    func elect(_ node: String, for situation: inout VolumeSituation, pods: [JSON]) async throws
+    func elect(_ node: String, for situation: inout VolumeBackupState, pods: [JSON]) async throws
         -> Bool
     {
         let candidates: [String] = try await nodes(mounting: pods)
@@ -25,10 +25,10 @@ extension VolumeService {
         guard !candidates.contains(situation.node) else { return situation.node == node }
         var stored: StoredDocument = try await store.document(Self.key(ofVolume: situation.name))
         guard var volume = stored.value,
-            VolumeKeys.annotation(VolumeSituation.backupNode, of: volume) ?? "" == situation.node
+            VolumeKeys.annotation(VolumeBackupState.backupNode, of: volume) ?? "" == situation.node
         else { return false }
         volume["metadata"]["annotations"] = volume["metadata"]["annotations"] ?? .emptyObject
-        volume["metadata"]["annotations"][VolumeSituation.backupNode] = .string(node)
+        volume["metadata"]["annotations"][VolumeBackupState.backupNode] = .string(node)
         volume["metadata"]["annotations"][VolumeKeys.activity] = nil
         (stored.value, situation.volume) = (volume, volume)
         return try await store.save([stored])
@@ -45,7 +45,7 @@ extension VolumeService {
     /// Holds a volume for a restore in place. If a request allows it, its pods are deleted; those
     /// that replace them mount it and wait.
     /// - Returns: the pods that the restore has to wait for, on any node.
-    func vacate(_ situation: VolumeSituation) async throws -> [JSON] {
+    func vacate(_ situation: VolumeBackupState) async throws -> [JSON] {
         guard situation.isRestorePending else {
             throw VolumeError("the restore is no longer wanted")
         }

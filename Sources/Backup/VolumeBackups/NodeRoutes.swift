@@ -79,22 +79,22 @@ struct NodeRoutes {
         return result.encoded
     }
 
-    private func checkEnabled(_ situation: VolumeSituation) throws {
+    private func checkEnabled(_ situation: VolumeBackupState) throws {
         guard situation.policy?.backsUpVolumes != true, situation.request?.action != .handOver
         else { return }
         throw VolumeError(ClaimRoutes.disabled)
     }
 
     /// Every node that has the volume mounted asks, and one gets the work.
-    private func order(mounted given: VolumeSituation, _ call: VolumeCall) async throws -> JSON {
-        var situation: VolumeSituation = given
+    private func order(mounted given: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
+        var situation: VolumeBackupState = given
         let body: JSON = try call.json()
         let pods: [JSON] = try await service.pods(of: situation.identity)
         // A server's own node is an administrator.
         guard let node = call.node ?? body["node"].stringValue,
             try await service.elect(node, for: &situation, pods: pods)
         else {
-            var idle: VolumeOrder = VolumeOrder()
+            var idle: VolumeTask = VolumeTask()
             if situation.request != nil || situation.isRestorePending { idle.checkSeconds = 2 }
             return idle.json
         }
@@ -105,13 +105,13 @@ struct NodeRoutes {
         return try await order(situation, hasData: !awaitsData)
     }
 
-    private func order(_ given: VolumeSituation, hasData: Bool) async throws -> JSON {
-        var situation: VolumeSituation = given
+    private func order(_ given: VolumeBackupState, hasData: Bool) async throws -> JSON {
+        var situation: VolumeBackupState = given
         if given.request == nil, given.order(hasData: hasData).action == .backup {
             situation.isExcludedByPod = try await service.pods(in: given.identity.namespace)
                 .flatMap(\.excludedClaims).contains(given.identity.name)
         }
-        let order: VolumeOrder = situation.order(hasData: hasData)
+        let order: VolumeTask = situation.order(hasData: hasData)
         if let request = situation.request, request.id != order.request, situation.claim != nil {
             let text: String =
                 hasData
@@ -136,7 +136,7 @@ struct NodeRoutes {
         return order.json
     }
 
-    private func open(_ situation: VolumeSituation) async throws -> JSON {
+    private func open(_ situation: VolumeBackupState) async throws -> JSON {
         try checkEnabled(situation)
         let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
@@ -166,7 +166,7 @@ struct NodeRoutes {
         }
     }
 
-    private func openSource(_ situation: VolumeSituation) async throws -> JSON {
+    private func openSource(_ situation: VolumeBackupState) async throws -> JSON {
         if let saved = try await service.pendingImport(situation) {
             return [
                 "password": .string(saved.repository.password),
@@ -218,7 +218,7 @@ struct NodeRoutes {
         return ["password": .string(password), "backup": .string(backup.name)]
     }
 
-    private func commit(_ situation: VolumeSituation, _ body: JSON) async throws -> JSON {
+    private func commit(_ situation: VolumeBackupState, _ body: JSON) async throws -> JSON {
         try checkEnabled(situation)
         guard situation.allowsBackup else { throw VolumeError(ClaimRoutes.busy) }
         guard var backup = VolumeBackup(name: body["backup"].stringValue ?? "") else {
@@ -238,22 +238,22 @@ struct NodeRoutes {
         let place: String = "\(own.settings.policy.locationMark)/\(own.directory)"
         var changes: [String: String?] = [
             VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
-            VolumeSituation.restoredAt: nil, VolumeSituation.place: place,
-            VolumeSituation.method: BackupMethod(rawValue: body["method"].stringValue ?? "")?
+            VolumeBackupState.restoredAt: nil, VolumeBackupState.place: place,
+            VolumeBackupState.method: BackupMethod(rawValue: body["method"].stringValue ?? "")?
                 .rawValue,
-            VolumeSituation.claimUID: situation.identity.uid,
-            VolumeSituation.restorePointsSince: situation.request?.isRestorePoint == true
-                ? situation.annotation(VolumeSituation.restorePointsSince) ?? backup.time : nil,
+            VolumeBackupState.claimUID: situation.identity.uid,
+            VolumeBackupState.restorePointsSince: situation.request?.isRestorePoint == true
+                ? situation.annotation(VolumeBackupState.restorePointsSince) ?? backup.time : nil,
         ]
-        if situation.annotation(VolumeSituation.place) != place {
-            changes[VolumeSituation.firstBackup] = backup.time
+        if situation.annotation(VolumeBackupState.place) != place {
+            changes[VolumeBackupState.firstBackup] = backup.time
         }
         try await service.annotate(situation, changes)
         return ["prunes": .bool(prunes)]
     }
 
     /// Deletes the volume's pods, which only a user's request allows.
-    private func release(_ situation: VolumeSituation) async throws -> JSON {
+    private func release(_ situation: VolumeBackupState) async throws -> JSON {
         guard let request = situation.request, request.overwrites || request.action == .handOver
         else { throw VolumeError("the volume has data, which no request allows to replace") }
         _ = try await service.replaceablePods(of: situation.identity)
@@ -263,7 +263,7 @@ struct NodeRoutes {
         return ["pods": .array(pods.compactMap { $0["metadata"]["uid"] })]
     }
 
-    private func report(_ situation: VolumeSituation, _ report: JSON) async throws {
+    private func report(_ situation: VolumeBackupState, _ report: JSON) async throws {
         let error: String? = report["error"].stringValue
         var changes: [String: String?] = [VolumeKeys.activity: nil, VolumeKeys.error: error]
         var outcome: JSON = .emptyObject
@@ -272,7 +272,7 @@ struct NodeRoutes {
         if error == nil, report["action"] == "restore" {
             try await service.removeImport(for: situation.identity)
             changes.merge(situation.settlement) { $1 }
-            changes[VolumeSituation.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
+            changes[VolumeBackupState.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
             if situation.isMounted { changes[VolumeKeys.hold] = .some(nil) }
         }
         guard let request = situation.request, request.id == report["request"].stringValue,
@@ -308,7 +308,7 @@ struct NodeRoutes {
 
     /// The request goes first: a restore that is repeated after the hold has ended would lose writes.
     private func end(
-        _ id: String, _ situation: VolumeSituation, _ outcome: JSON, _ changes: [String: String?]
+        _ id: String, _ situation: VolumeBackupState, _ outcome: JSON, _ changes: [String: String?]
     ) async throws {
         var (outcome, changes): (JSON, [String: String?]) = (outcome, changes)
         outcome["id"] = .string(id)

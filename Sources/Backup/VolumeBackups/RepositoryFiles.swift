@@ -71,7 +71,7 @@ package struct StoredRepository: APITransport {
         var place: VolumeLocation = location
         place.isReadOnly = !isWritable
         do {
-            return WholeAnswer(
+            return BufferedResponse(
                 try await place.serve(BytePath(parts.first ?? "").components, of: claim, call))
         } catch {
             throw APIFailure(ofBackups: error)

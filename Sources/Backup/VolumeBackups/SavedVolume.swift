@@ -48,7 +48,7 @@ package struct SavedVolumes: Sendable {
                         != nil
                 else { return nil }
                 var row: JSON = ClaimRoutes.row(
-                    VolumeSituation(volume: volume, identity: claim, nowSeconds: 0))
+                    VolumeBackupState(volume: volume, identity: claim, nowSeconds: 0))
                 row["exemption"] = nil
                 return row
             }

@@ -69,12 +69,12 @@ package struct VolumeCheck {
             guard let policy, let volume = try? JSON(parsing: next.value),
                 let claim = ClaimIdentity(volume["spec"]["claimRef"])
             else { continue }
-            let situation: VolumeSituation = VolumeSituation(
+            let situation: VolumeBackupState = VolumeBackupState(
                 volume: volume, identity: claim, claim: object(claim.key),
                 namespace: object("/registry/core/namespaces/" + claim.namespace), policy: policy,
                 nowSeconds: 0)
             guard situation.exemption == nil,
-                situation.annotation(VolumeSituation.place) == "\(policy.locationMark)/\(directory)"
+                situation.annotation(VolumeBackupState.place) == "\(policy.locationMark)/\(directory)"
             else { continue }
             do {
                 if let repository = try Self.repository(of: claim, in: archive), usesRestic {

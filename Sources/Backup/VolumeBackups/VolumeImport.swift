@@ -71,7 +71,7 @@ extension VolumeService {
     }
 
     /// The import, if it is what the pending restore names.
-    func pendingImport(_ situation: VolumeSituation) async throws -> SavedVolume? {
+    func pendingImport(_ situation: VolumeBackupState) async throws -> SavedVolume? {
         guard situation.isRestorePending, let saved = try await imported(for: situation.identity)
         else { return nil }
         guard let request = situation.request, request.action == .restore else {

@@ -50,7 +50,7 @@ extension VolumeRequest {
                 guard error.hasPrefix(VolumeKeys.noDirectory) else { throw VolumeError(error) }
                 return nil
             }
-            if let node = VolumeSituation.node(of: volume),
+            if let node = VolumeBackupState.node(of: volume),
                 try await !VolumeService.isReady(node, in: store)
             {
                 break

@@ -12,7 +12,7 @@ package struct VolumeRequest: Sendable, Equatable {
     static let restorePointSuffix: String = "-point"
 
     package var id: String = String(UInt64.random(in: 0...(.max)), radix: 36)
-    package var action: VolumeOrder.Action
+    package var action: VolumeTask.Action
     /// Whose backups a restore reads; nil for the claim's own.
     package var source: ClaimIdentity?
     /// The moment of a restore, since 1970; nil for the last backup.
@@ -23,10 +23,10 @@ package struct VolumeRequest: Sendable, Equatable {
     /// The node to which the volume moves.
     var target: String?
 
-    package init(_ action: VolumeOrder.Action) { self.action = action }
+    package init(_ action: VolumeTask.Action) { self.action = action }
 
     init?(_ json: JSON?) {
-        guard let action = VolumeOrder.Action(rawValue: json["action"].stringValue ?? "") else {
+        guard let action = VolumeTask.Action(rawValue: json["action"].stringValue ?? "") else {
             return nil
         }
         self.action = action

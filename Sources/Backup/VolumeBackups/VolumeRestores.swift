@@ -59,7 +59,7 @@ package struct VolumeRestores {
         let own: String = "pvc-" + identity.uid
         let name: String = claim["spec"]["volumeName"].stringValue ?? own
         let volume: StoredDocument = try await store.document(VolumeService.key(ofVolume: name))
-        let node: String? = VolumeSituation.node(of: volume.value)
+        let node: String? = VolumeBackupState.node(of: volume.value)
         let isLeaving: Bool = volume.value["metadata"]["deletionTimestamp"] != nil
         let exists: Bool = volume.value != nil && !isLeaving && !returned.contains(name)
         let label: String = "volume \(identity.namespace)/\(identity.name): "

@@ -33,15 +33,15 @@ package struct DueClaim: Sendable {
     package let request: String?
     package let needsDrill: Bool
 
-    init(_ situation: VolumeSituation) {
+    init(_ situation: VolumeBackupState) {
         (identity, request) = (situation.identity, situation.request?.id)
         (claim, volume) = (
             PersistentVolumeClaim(situation.claim ?? .null), PersistentVolume(situation.volume)
         )
         let last: Int64 =
-            situation.annotation(VolumeSituation.lastDrill).flatMap(Timestamp.seconds) ?? 0
+            situation.annotation(VolumeBackupState.lastDrill).flatMap(Timestamp.seconds) ?? 0
         needsDrill =
-            situation.annotation(VolumeSituation.drillError) != nil
+            situation.annotation(VolumeBackupState.drillError) != nil
             || (request == nil && situation.nowSeconds - last > 86_400)
     }
 }
@@ -51,10 +51,10 @@ extension VolumeService {
     /// The claims that are due or asked for, each with the other claims of its pod, and the seconds until the next one is.
     package func dueClaims() async throws -> (groups: [[DueClaim]], waitSeconds: Int64) {
         var (groups, wait): ([[DueClaim]], Int64) = ([], 60)
-        func isDue(_ situation: VolumeSituation) -> Bool {
+        func isDue(_ situation: VolumeBackupState) -> Bool {
             situation.request != nil || situation.dueSeconds ?? .max <= situation.nowSeconds
         }
-        let all: [VolumeSituation] = try await situations(in: nil).compactMap(\.1).filter {
+        let all: [VolumeBackupState] = try await situations(in: nil).compactMap(\.1).filter {
             $0.isSupported && $0.allowsBackup
                 && ($0.request != nil || !Resource($0.claim ?? .null).isTerminating)
         }
@@ -140,8 +140,8 @@ extension VolumeService {
     ) async throws {
         let now: Int64 = Self.nowMilliseconds / 1_000
         var changes: [String: String?] = [
-            VolumeSituation.drillError: nil,
-            VolumeSituation.lastDrill: Timestamp.text(seconds: now),
+            VolumeBackupState.drillError: nil,
+            VolumeBackupState.lastDrill: Timestamp.text(seconds: now),
         ]
         do {
             let result: VolumeCheck.Result = try await VolumeArchive.with(try await locations().own)
@@ -152,8 +152,8 @@ extension VolumeService {
             for repository in result.repositories { try await check(repository, now / 86_400) }
         } catch {
             changes = [
-                VolumeSituation.drillError: "backup drill failed: \(error)",
-                VolumeSituation.lastDrill: nil,
+                VolumeBackupState.drillError: "backup drill failed: \(error)",
+                VolumeBackupState.lastDrill: nil,
             ]
         }
         try await annotate("/api/v1/persistentvolumes/" + due.volume.name, changes)

@@ -12,7 +12,7 @@ extension VolumeService {
         }
         let volumes: [JSON] = try await list("/api/v1/persistentvolumes")
         for volume in volumes where volume["status"]["phase"] == "Released" {
-            guard let node = VolumeSituation.node(of: volume),
+            guard let node = VolumeBackupState.node(of: volume),
                 let claim = ClaimIdentity(volume["spec"]["claimRef"])
             else { continue }
             add(

@@ -193,9 +193,9 @@ package struct VolumeService: Sendable {
     static func key(ofVolume name: String) -> String { "/registry/core/persistentvolumes/" + name }
 
     /// Nil unless the volume is a directory of a node or is mounted, and has had a claim.
-    func situation(ofVolume name: String) async throws -> VolumeSituation? {
+    func situation(ofVolume name: String) async throws -> VolumeBackupState? {
         guard let volume = try await object("persistentvolumes", name),
-            recorder != nil || VolumeSituation.node(of: volume) != nil
+            recorder != nil || VolumeBackupState.node(of: volume) != nil
                 || VolumeKeys.isMounted(volume),
             let identity = ClaimIdentity(volume["spec"]["claimRef"])
         else { return nil }
@@ -204,7 +204,7 @@ package struct VolumeService: Sendable {
         async let namespace: JSON? = object("namespaces", identity.namespace)
         async let request: JSON? = ownStore?.document(VolumeRequest.key(identity)).value
         async let policy: BackupPolicy? = policy()
-        return try await VolumeSituation(
+        return try await VolumeBackupState(
             volume: volume, identity: identity,
             claim: claim.flatMap { ClaimIdentity($0["metadata"]) == identity ? $0 : nil },
             namespace: namespace, policy: policy,
@@ -213,7 +213,7 @@ package struct VolumeService: Sendable {
     }
 
     /// Each claim, with its situation if it is bound.
-    func situations(in namespace: String?) async throws -> [(ClaimIdentity, VolumeSituation?)] {
+    func situations(in namespace: String?) async throws -> [(ClaimIdentity, VolumeBackupState?)] {
         func byName(_ objects: [JSON]) -> [String: JSON] {
             Dictionary(objects.map { (Resource($0).name, $0) }) { $1 }
         }
@@ -232,7 +232,7 @@ package struct VolumeService: Sendable {
             else { return (identity, nil) }
             return (
                 identity,
-                VolumeSituation(
+                VolumeBackupState(
                     volume: volume, identity: identity, claim: claim,
                     namespace: namespaces[identity.namespace], policy: policy,
                     request: recorder == nil ? nil : VolumeRequest(announcedOn: volume),
@@ -252,7 +252,7 @@ package struct VolumeService: Sendable {
                 body: VolumeKeys.patch(annotations).encoded))
     }
 
-    func annotate(_ situation: VolumeSituation, _ annotations: [String: String?]) async throws {
+    func annotate(_ situation: VolumeBackupState, _ annotations: [String: String?]) async throws {
         try await annotate("/api/v1/persistentvolumes/" + situation.name, annotations)
     }
 
@@ -300,7 +300,7 @@ package struct VolumeService: Sendable {
     /// Gives a volume to another node, which restores its last backup. One transaction changes the
     /// node, which the API keeps immutable, and with it who may write to the repository.
     /// - Parameter isForced: the old node will not confirm the end of its pods.
-    func reassign(_ situation: VolumeSituation, _ move: VolumeRequest, isForced: Bool) async throws
+    func reassign(_ situation: VolumeBackupState, _ move: VolumeRequest, isForced: Bool) async throws
     {
         let target: String = move.target ?? ""
         var request: VolumeRequest = move
@@ -310,7 +310,7 @@ package struct VolumeService: Sendable {
                 Self.key(ofVolume: situation.name))
             var record: StoredDocument = try await store.document(
                 VolumeRequest.key(situation.identity))
-            guard var json = volume.value, VolumeSituation.node(of: json) == situation.node else {
+            guard var json = volume.value, VolumeBackupState.node(of: json) == situation.node else {
                 throw VolumeError("the volume has changed meanwhile")
             }
             let earlier: [String] = (VolumeKeys.annotation(VolumeKeys.movedFrom, of: json) ?? "")

@@ -42,7 +42,7 @@ package typealias AddressFilter = @Sendable (Destination) -> String?
 /// SAFETY: `easy` outlives the exchange, which holds this object for as long as libcurl may call
 /// it. What libcurl and `getaddrinfo` allocate is freed in the function that asked for it.
 @safe
-final class SocketGate {
+final class SocketAddressFilter {
     /// Why the last address was refused; nil once one was allowed.
     private(set) var refusal: String?
     private let filter: AddressFilter
@@ -133,9 +133,9 @@ private func openSocket(
         let offset = MemoryLayout<curl_sockaddr>.offset(of: \.addr)
     else { return -1 }
     let wanted: curl_sockaddr = unsafe place.pointee
-    let gate: SocketGate = unsafe Unmanaged<SocketGate>.fromOpaque(context).takeUnretainedValue()
+    let gate: SocketAddressFilter = unsafe Unmanaged<SocketAddressFilter>.fromOpaque(context).takeUnretainedValue()
     guard [AF_INET, AF_INET6].contains(wanted.family),
-        gate.allows(unsafe SocketGate.destination(UnsafeRawPointer(place) + offset, wanted.addrlen))
+        gate.allows(unsafe SocketAddressFilter.destination(UnsafeRawPointer(place) + offset, wanted.addrlen))
     else { return -1 }
     return socket(wanted.family, wanted.socktype | Int32(SOCK_CLOEXEC.rawValue), wanted.protocol)
 }

@@ -28,7 +28,7 @@ package final class HTTPConnection: @unchecked Sendable {
     private let virtual: (any VirtualConnection)?
     /// Where connections lead that are to be to another name.
     private var route: UnsafeMutablePointer<curl_slist>?
-    private var gate: SocketGate?
+    private var gate: SocketAddressFilter?
     var sessions: TLSSessionCache? {
         didSet { unsafe keelson_curl_set_pointer(easy, CURLOPT_SHARE, sessions?.share) }
     }
@@ -184,7 +184,7 @@ package final class HTTPConnection: @unchecked Sendable {
         }
         prepareTrust()
         if sessions != nil, identity.certificate != nil { unsafe keelson_curl_keep_sessions(easy) }
-        gate = identity.addressFilter.map { unsafe SocketGate($0, on: easy, proxy: proxy) }
+        gate = identity.addressFilter.map { unsafe SocketAddressFilter($0, on: easy, proxy: proxy) }
         let context = unsafe Unmanaged.passUnretained(exchange).toOpaque()
         unsafe keelson_curl_set_pointer(easy, CURLOPT_HEADERDATA, context)
         unsafe keelson_curl_set_pointer(easy, CURLOPT_WRITEDATA, context)

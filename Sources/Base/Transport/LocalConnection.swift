@@ -17,7 +17,7 @@ package struct LocalConnection: Sendable {
     }
 
     /// Sends a request.
-    package func open(_ head: RequestHead, _ body: Bytes) -> LocalAnswer {
+    package func open(_ head: RequestHead, _ body: Bytes) -> CachedResponse {
         let box: NIOLoopBoundBox<LocalCarrier?> = .makeEmptyBox(eventLoop: loop)
         loop.execute {
             let carrier = LocalCarrier(loop: loop)
@@ -29,12 +29,12 @@ package struct LocalConnection: Sendable {
             unsafe body.withUnsafeBytes { unsafe stream.receiver?.received($0) }
             stream.receiver?.requestEnded()
         }
-        return LocalAnswer(loop: loop, box: box)
+        return CachedResponse(loop: loop, box: box)
     }
 }
 
 /// The answer to a local request.
-package struct LocalAnswer: Sendable {
+package struct CachedResponse: Sendable {
     fileprivate let loop: any EventLoop
     /// Filled by the first task that the request gives the loop.
     fileprivate let box: NIOLoopBoundBox<LocalCarrier?>

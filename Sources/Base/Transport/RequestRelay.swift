@@ -108,7 +108,7 @@ package final class RequestRelay: StreamReceiver {
     /// - Returns: done when everything is said or either side has gone. Fails if the server has
     ///   not answered; then the client has been told nothing either.
     package func run(
-        to target: Target, through tunnel: ParkedTunnel? = nil, headers: [(name: String, value: String)]
+        to target: Target, through tunnel: IdleTunnel? = nil, headers: [(name: String, value: String)]
     ) -> EventLoopFuture<Void> {
         let head = HTTPRequestHead(
             version: .http1_1, method: HTTPMethod(rawValue: stream.head.method),

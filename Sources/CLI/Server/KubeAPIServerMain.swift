@@ -34,7 +34,7 @@ struct KubeAPIServerMain {
 
     private var settings: APIServerSettings = APIServerSettings()
     private let store: RemoteSettings
-    private let choice: ControllerChoice
+    private let choice: EnabledControllers
     private var warnings: [String] = []
 
     /// Does not return if the arguments ask for it.
@@ -82,8 +82,8 @@ struct KubeAPIServerMain {
             "admission plugin \($0) cannot be disabled"
         }
         store = RemoteSettings(endpoints: try endpoints.map { try EtcdEndpoint($0) })
-        choice = try ControllerChoice(
-            ProcessInfo.processInfo.environment[ControllerChoice.variable] ?? "")
+        choice = try EnabledControllers(
+            ProcessInfo.processInfo.environment[EnabledControllers.variable] ?? "")
         try settings.listen(
             on: "\(values["bind-address"] ?? "0.0.0.0"):\(values["secure-port"] ?? "6443")")
         settings.dataDirectory = directory + "/keelson"

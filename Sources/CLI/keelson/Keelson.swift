@@ -46,7 +46,7 @@ struct Keelson: ParsableCommand {
     static func main() {
         Distribution.prepareEnvironment()
         ServerCommands.runHelperIfAsked(CommandLine.arguments)
-        TrialServer.runIfAsked(CommandLine.arguments)
+        SmokeTestServer.runIfAsked(CommandLine.arguments)
         KubectlHandover.runIfNeeded(Array(CommandLine.arguments.dropFirst()))
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(

@@ -11,7 +11,7 @@ package final class ChildProcess: SupervisedProcess {
         /// As in "the node agent".
         var name: String
         var launch: @Sendable () async throws -> any RunningChild
-        var memory: MemoryAllowance
+        var memory: ChildMemoryLimit
         var api: any APITransport
         /// Given to each process when it begins.
         package var settings: JSON = .null
@@ -21,7 +21,7 @@ package final class ChildProcess: SupervisedProcess {
         package var announced: @Sendable (JSON?) async -> Void = { _ in }
 
         package init(
-            name: String, memory: MemoryAllowance, api: any APITransport,
+            name: String, memory: ChildMemoryLimit, api: any APITransport,
             launch: @escaping @Sendable () async throws -> any RunningChild
         ) {
             (self.name, self.launch) = (name, launch)
@@ -31,7 +31,7 @@ package final class ChildProcess: SupervisedProcess {
 
     private struct State {
         var run: (any RunningChild)?
-        var ending: ChildEnding?
+        var ending: ChildTermination?
         /// Oldest first. They are forgotten with this process, so an upgrade tries them again.
         var suspects: [Suspect] = []
         var problems: [String] = []
@@ -91,7 +91,7 @@ package final class ChildProcess: SupervisedProcess {
     private func attend(_ run: any RunningChild) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                var memory: MemoryAllowance = self.definition.memory
+                var memory: ChildMemoryLimit = self.definition.memory
                 var (isBusy, told): (Bool, JSON?) = (true, nil)
                 while await Ticks.next(every: .milliseconds(isBusy ? 250 : 1_000)) {
                     isBusy = await run.enforceLimits(&memory)
@@ -105,7 +105,7 @@ package final class ChildProcess: SupervisedProcess {
             await run.link.serve(respond)
             group.cancelAll()
         }
-        let ending: ChildEnding = await run.finish()
+        let ending: ChildTermination = await run.finish()
         await definition.announced(nil)
         state.withLock { state in
             state.suspects.removeAll { old in ending.suspects.contains { $0.work == old.work } }
@@ -137,7 +137,7 @@ package final class ChildProcess: SupervisedProcess {
         }
         guard !isStopping else { return .fine }
         guard let run else {
-            let ending: ChildEnding? = state.withLock { $0.ending.take() }
+            let ending: ChildTermination? = state.withLock { $0.ending.take() }
             guard let cause = ending?.cause, let suspect = ending?.suspects.first else {
                 return .absent(ending?.cause)
             }

@@ -58,7 +58,7 @@ package actor ChildRun: RunningChild {
     package var progress: UInt64 { watchdog.progress }
 
     /// Ends the process if it exceeds a limit: first with a backtrace, and at the next call for good.
-    package func enforceLimits(_ allowance: inout MemoryAllowance) -> Bool {
+    package func enforceLimits(_ allowance: inout ChildMemoryLimit) -> Bool {
         guard verdict == nil else {
             kill()
             return true
@@ -76,7 +76,7 @@ package actor ChildRun: RunningChild {
         if !isReaped { Glibc.kill(process, SIGKILL) }
     }
 
-    package func finish() async -> ChildEnding {
+    package func finish() async -> ChildTermination {
         var status: Int32 = 0
         kill()
         while unsafe waitpid(process, &status, WNOHANG) == 0 {
@@ -94,12 +94,12 @@ package actor ChildRun: RunningChild {
         limit.cancel()
         let signal: Int32 = status & 0x7F
         guard signal != 0 else {
-            return ChildEnding(cause: status == 0 ? nil : "exit code \(status >> 8 & 0xFF)")
+            return ChildTermination(cause: status == 0 ? nil : "exit code \(status >> 8 & 0xFF)")
         }
         let place: String = watchdog.place
         let how: String = verdict ?? (unsafe String(cString: strsignal(signal))).lowercased()
         let cause: String = place.isEmpty ? how : "\(how) in \(place)"
-        return ChildEnding(
+        return ChildTermination(
             cause: cause,
             suspects: watchdog.culprits(wasKilled: signal == SIGKILL).map {
                 Suspect(subject: $0, cause: cause)

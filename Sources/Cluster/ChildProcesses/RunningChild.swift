@@ -9,18 +9,18 @@ package protocol RunningChild: AnyObject, Sendable {
 
     /// Ends the process if it exceeds a limit.
     /// - Returns: whether it has work in hand, or is being ended.
-    func enforceLimits(_ allowance: inout MemoryAllowance) async -> Bool
+    func enforceLimits(_ allowance: inout ChildMemoryLimit) async -> Bool
     func kill() async
     /// Ends the process, which has closed its link or is no longer wanted, and waits for that.
-    func finish() async -> ChildEnding
+    func finish() async -> ChildTermination
 }
 
-package struct ChildEnding: Sendable {
+package struct ChildTermination: Sendable {
     /// Nil if it exited with 0.
     var cause: String?
     var suspects: [Suspect] = []
 }
 
-extension ChildEnding {
+extension ChildTermination {
     package init(cause: String?) { self.init(cause: cause, suspects: []) }
 }

@@ -42,7 +42,7 @@ internal import HostSystem
     deinit { unsafe keelson_journal_free(journal) }
 
     /// - Returns: why the process must end, and the thread to blame, if any.
-    func inspect(_ process: Int32, _ allowance: inout MemoryAllowance) -> (
+    func inspect(_ process: Int32, _ allowance: inout ChildMemoryLimit) -> (
         reason: String, thread: Int32?
     )? {
         var current: [Int32: Job] = [:]

@@ -19,7 +19,7 @@ internal import Transport
 package struct APIServerNode: Sendable {
     private let settings: APIServerSettings
     private let store: any KeyValueClient
-    private let surroundings: Surroundings
+    private let surroundings: ServerEnvironment
     private let podStreams: any PodStreams
     private let hooks: ClusterHooks
     private let added: KindExtension
@@ -35,7 +35,7 @@ package struct APIServerNode: Sendable {
     /// Prepares a server.
     /// - Parameter podStreams: leads to the pods, for their logs.
     package init(
-        settings: APIServerSettings, store: any KeyValueClient, surroundings: Surroundings,
+        settings: APIServerSettings, store: any KeyValueClient, surroundings: ServerEnvironment,
         podStreams: any PodStreams = NoPodStreams(), hooks: ClusterHooks = ClusterHooks(),
         added: KindExtension = KindExtension(), keelsonVersion: String, log: Logger
     ) {
@@ -93,7 +93,7 @@ package struct APIServerNode: Sendable {
                 group.next(), identity, cluster, authentication,
                 NodeEndpoint(address: outer, authority: "", token: peerToken)
             ) { port, connection, network in
-                var server: ServerPresence = ServerPresence()
+                var server: APIServerInfo = APIServerInfo()
                 server.network = network
                 server.host = IPv4Address(settings.host) ?? .localhost
                 server.port = UInt16(clamping: port)

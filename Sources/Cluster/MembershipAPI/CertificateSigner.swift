@@ -22,7 +22,7 @@ struct CertificateSigner: Sendable {
 
     let cluster: ClusterState
     let store: ObjectStore
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
 
     /// Runs until its task is cancelled, which also ends each sleep.

@@ -104,9 +104,9 @@ extension ClusterService {
     }
 
     /// `POST /keelson/v1/certificates/NAME`.
-    func rotate(_ name: String, _ wish: JSON, _ cluster: ClusterState) async throws(APIFailure) {
+    func rotate(_ name: String, _ body: JSON, _ cluster: ClusterState) async throws(APIFailure) {
         let rotation = Rotation(
-            of: name, finishes: wish["finish"] == true, isForced: wish["force"] == true)
+            of: name, finishes: body["finish"] == true, isForced: body["force"] == true)
         let finishes: Bool = rotation.finishes
         switch name {
         case "ca":

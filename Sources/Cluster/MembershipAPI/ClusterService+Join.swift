@@ -128,8 +128,8 @@ extension ClusterService {
         }
     }
 
-    private func use(of name: String) async throws(APIFailure) -> NameUse {
-        NameUse(
+    private func use(of name: String) async throws(APIFailure) -> NodeNameUsage {
+        NodeNameUsage(
             hasNode: try await isNode(name), agent: try await store.records(.agents).get(name),
             awaited: try await store.records(.awaited).get(name)?.role)
     }

@@ -17,8 +17,8 @@ struct ClusterService: Sendable {
     let authorizer: Authorizer
     let decoder: RequestDecoder
     let tokens: TokenIssuer
-    let settledNetwork: SettledNetwork
-    let surroundings: Surroundings
+    let settledNetwork: ResolvedNetwork
+    let surroundings: ServerEnvironment
     let log: Logger
 
     /// Nil if the request is for another route.
@@ -118,12 +118,12 @@ struct ClusterService: Sendable {
     }
 
     private func createToken(
-        _ wish: JSON, _ cluster: ClusterState
+        _ body: JSON, _ cluster: ClusterState
     ) async throws(APIFailure) -> JSON {
-        guard let role = JoinRole(rawValue: wish["role"].stringValue ?? "") else {
+        guard let role = JoinRole(rawValue: body["role"].stringValue ?? "") else {
             throw .badRequest("role must be server or agent")
         }
-        guard let seconds = wish["ttlSeconds"].integerValue, (1...315_360_000).contains(seconds)
+        guard let seconds = body["ttlSeconds"].integerValue, (1...315_360_000).contains(seconds)
         else { throw .badRequest("the TTL of a token must be between a second and ten years") }
         guard cluster.hooks.rehearsal == nil else {
             throw .badRequest("a rehearsal runs on one machine: none can join it")

@@ -13,7 +13,7 @@ package struct ControllerService: Sendable {
     private let instance: String
     private let clockwork: Clockwork
     private let log: Logger
-    private let cluster: ClusterFacts?
+    private let cluster: ControllerConfiguration?
     private let isAlone: @Sendable () -> Bool
     /// The planners of subjects above this one.
     package var addedPlanners: [any Planner] = []
@@ -31,7 +31,7 @@ package struct ControllerService: Sendable {
     /// - Parameter cluster: nil leaves out the controllers of the network and of in-cluster clients.
     /// - Parameter isAlone: whether no other process can run controllers, so that no lease is needed.
     package init(
-        _ transport: any APITransport, instance: String, cluster: ClusterFacts? = nil,
+        _ transport: any APITransport, instance: String, cluster: ControllerConfiguration? = nil,
         isAlone: @escaping @Sendable () -> Bool = { false }, clockwork: Clockwork, log: Logger
     ) {
         self.isAlone = isAlone

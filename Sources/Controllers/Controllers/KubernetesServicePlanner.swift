@@ -17,7 +17,7 @@ struct KubernetesServicePlanner: Planner {
     private static let range: ObjectReference = ObjectReference(rangeKind, "", "kubernetes")
     private static let key: ObjectKey = ObjectKey("default", "kubernetes")
 
-    let cluster: ClusterFacts
+    let cluster: ControllerConfiguration
 
     func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         if object.reference == Self.range { return [Self.range] }

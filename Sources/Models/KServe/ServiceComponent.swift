@@ -33,7 +33,7 @@ struct ServiceComponent {
         var containers: [JSON] = pod["containers"].arrayValue ?? []
         var uri: String?
         if let model = role == "predictor" ? model : nil {
-            let chosen: Resource = try RuntimeChoice.runtime(
+            let chosen: Resource = try RuntimeSelection.runtime(
                 for: model, in: service.namespace, observed)
             (runtime, uri) = (chosen, model["storageUri"].stringValue)
             try merge(model, over: chosen)

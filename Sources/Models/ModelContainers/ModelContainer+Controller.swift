@@ -141,7 +141,7 @@ extension ModelContainer {
                 uniqueKeysWithValues: ModelAPI.kinds.map { ($0.groupVersionKind, $0.resource) }))
         let loop: ControllerLoop = ControllerLoop(
             [
-                ModelDeploymentPlanner(serving), WithoutNodes(base: ModelPlanner(serving)),
+                ModelDeploymentPlanner(serving), NodelessPlanner(base: ModelPlanner(serving)),
                 gateways,
                 UploadPlanner(image: installation.image, pullSecret: installation.pullSecret),
             ], watching: [.coreNamespace], client: client, instance: podName, clockwork: .ofMachine,
@@ -155,7 +155,7 @@ extension ModelContainer {
 }
 
 /// Only a prefetch needs the nodes, and that is refused.
-private struct WithoutNodes<Base: Planner>: Planner {
+private struct NodelessPlanner<Base: Planner>: Planner {
     static var name: String { Base.name }
     static var reads: [GroupVersionKind] { Base.reads.filter { $0 != .node } }
 

@@ -9,12 +9,12 @@ package struct OutboundGuard: Sendable {
     let client: ObjectClient
     /// A rehearsal reads from the registry, and writes neither there nor to a sink.
     let isRehearsal: Bool
-    private let reachOf: @Sendable (JSON) async throws(APIFailure) -> PodReach?
+    private let reachOf: @Sendable (JSON) async throws(APIFailure) -> EgressPolicy?
 
     /// - Parameter reach: where NetworkPolicies let a pod connect.
     package init(
         _ transport: any APITransport, isRehearsal: Bool,
-        reach: @escaping @Sendable (JSON) async throws(APIFailure) -> PodReach?
+        reach: @escaping @Sendable (JSON) async throws(APIFailure) -> EgressPolicy?
     ) {
         (client, reachOf) = (ObjectClient(transport, manager: "model-controller"), reach)
         self.isRehearsal = isRehearsal
@@ -25,7 +25,7 @@ package struct OutboundGuard: Sendable {
         let pod: JSON = [
             "metadata": ["namespace": .string(namespace), "labels": labels ?? .emptyObject]
         ]
-        let (object, reach): (JSON, PodReach?)
+        let (object, reach): (JSON, EgressPolicy?)
         do throws(APIFailure) {
             object = try await client.getCached(
                 ObjectClient.Address(.coreNamespace, name: namespace))

@@ -34,14 +34,14 @@ final class EngineScraper {
             head.add("content-length", "0")
             let place: RouteBalancer.Choice = RouteBalancer.Choice(
                 address: replica.address, port: port, revision: replica.revision)
-            SideRequest(route, to: place) { result in
+            Subrequest(route, to: place) { result in
                 self.underWay.remove(replica.address)
                 self.readings[replica.address] = Self.reading(of: metrics, in: result)
             }.call(head, body: [], timeoutSeconds: Self.timeoutSeconds)
         }
     }
 
-    private static func reading(of metrics: [String], in result: SideRequest.Result) -> Reading {
+    private static func reading(of metrics: [String], in result: Subrequest.Result) -> Reading {
         guard result.isComplete else { return .problem("GET /metrics got no response") }
         guard result.status == 200 else { return .problem("GET /metrics got \(result.status)") }
         return ModelUsage.sum(of: metrics, in: result.body).map(Reading.load)

@@ -18,10 +18,10 @@ final class ModelHandler: RouteHandler {
     var prefixes: PrefixRouter = PrefixRouter()
     private var usage: ModelUsage = ModelUsage()
     private weak var route: LiveRoute?
-    private let ledger: KeyLedger
+    private let ledger: APIKeyUsageTracker
     private let scraper: EngineScraper = EngineScraper()
 
-    init(_ route: LiveRoute, ledger: KeyLedger) { (self.route, self.ledger) = (route, ledger) }
+    init(_ route: LiveRoute, ledger: APIKeyUsageTracker) { (self.route, self.ledger) = (route, ledger) }
 
     func update(_ new: Route) {
         // A route that is being removed has lost its policy, and must not lose its keys.
@@ -106,7 +106,7 @@ final class ModelHandler: RouteHandler {
         if let key, body != nil, ledger.mustWait(key, in: namespace) {
             // It is dropped if its client leaves meanwhile.
             let later: Scheduled<Void> = route.loop.assumeIsolated().scheduleTask(
-                in: KeyLedger.newsDelay
+                in: APIKeyUsageTracker.newsDelay
             ) {
                 self.begin(client, with: credential, port: port, body: body)
             }

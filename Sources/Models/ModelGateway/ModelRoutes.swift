@@ -6,15 +6,15 @@ internal import ModelRouting
 
 /// What models add to the gateway: trials, metrics and the OpenAI-style endpoint.
 package struct ModelRoutes: GatewayExtension {
-    private let ledger: KeyLedger
+    private let ledger: APIKeyUsageTracker
 
-    package init(peers: Peers) { ledger = KeyLedger(peers: peers) }
+    package init(peers: Peers) { ledger = APIKeyUsageTracker(peers: peers) }
 
     package func handler(of route: LiveRoute) -> any RouteHandler {
         ModelHandler(route, ledger: ledger)
     }
 
-    package func observer(of route: LiveRoute) -> any RouteObserver { TrialObserver(route) }
+    package func observer(of route: LiveRoute) -> any RouteObserver { CanaryObserver(route) }
 
     package func intercept(
         _ request: MessageHead, on client: any MessageStream, at route: LiveRoute
@@ -35,7 +35,7 @@ package struct ModelRoutes: GatewayExtension {
         let seconds: Int64 = HostClock.unixSeconds
         return GatewayMetrics.text(
             routes.map {
-                let codes: GatewayMetrics.Codes = ($0.observer as? TrialObserver)?.codes ?? [:]
+                let codes: GatewayMetrics.Codes = ($0.observer as? CanaryObserver)?.codes ?? [:]
                 return ($0.balancer.route, $0.report(wallSeconds: seconds), codes)
             }) + PayloadLog.metrics(of: routes)
     }

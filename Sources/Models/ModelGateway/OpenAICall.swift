@@ -86,7 +86,7 @@ final class OpenAICall: ExchangeFilter {
 
     private func readID(_ piece: ByteBuffer) {
         opening += piece.readableBytesView
-        let id: String? = ModelAnswer.responseID(in: opening)
+        let id: String? = InferenceResponse.responseID(in: opening)
         if let id { handler.announce(response: id, at: replica) }
         if id != nil || opening.count > 1 << 20 { (storesResponse, opening) = (false, []) }
     }

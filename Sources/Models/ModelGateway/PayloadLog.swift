@@ -146,7 +146,7 @@ final class PayloadLog: Sendable {
         let name: String = "keelson_model_payload_events_total"
         var text: String = ""
         for live in routes {
-            guard let state = (live.observer as? TrialObserver)?.payloads.state.withLock({ $0 }),
+            guard let state = (live.observer as? CanaryObserver)?.payloads.state.withLock({ $0 }),
                 state.settings != nil
             else { continue }
             let labels: String =

@@ -32,7 +32,7 @@ struct RolloutChecks {
             let type: String = check["contentType"].stringValue ?? "application/json"
             head.fields.append(HeaderField("content-type", type))
         }
-        SideRequest(route, to: choice) { response in
+        Subrequest(route, to: choice) { response in
             guard response.isConnected else { return done(.postponed) }
             guard let fault = Self.fault(in: response, check, method, path.prefix { $0 != "?" })
             else {
@@ -43,7 +43,7 @@ struct RolloutChecks {
     }
 
     private static func fault(
-        in response: SideRequest.Result, _ check: JSON, _ method: String, _ path: Substring
+        in response: Subrequest.Result, _ check: JSON, _ method: String, _ path: Substring
     ) -> String? {
         guard response.isComplete else { return "no complete response" }
         let start: String = JSON.string(String(decoding: response.body.prefix(200), as: UTF8.self))
@@ -52,14 +52,14 @@ struct RolloutChecks {
         if response.status != expected {
             return "expected status \(expected), got \(response.status) with \(start)"
         }
-        let answer = ModelAnswer(response.body, isWhole: response.response.isWhole)
-        if expected == 200, ModelAnswer.isKnown(method: method, path: path),
+        let answer = InferenceResponse(response.body, isWhole: response.response.isWhole)
+        if expected == 200, InferenceResponse.isKnown(method: method, path: path),
             let defect = answer.defect(at: path)
         {
             return "got \(defect): \(start)"
         }
         if let wanted = check["response"].stringValue,
-            !answer.agrees(with: ModelAnswer(Array(wanted.utf8)))
+            !answer.agrees(with: InferenceResponse(Array(wanted.utf8)))
         {
             return "expected the result of \(wanted.prefix(200)), got \(start)"
         }

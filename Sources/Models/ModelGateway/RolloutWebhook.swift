@@ -15,7 +15,7 @@ final class RolloutWebhook {
     private var secondsLeft: Int = 0
 
     func tick(
-        _ route: LiveRoute, _ webhook: JSON?, isTimed: Bool, done: @escaping (WebhookAnswer) -> Void
+        _ route: LiveRoute, _ webhook: JSON?, isTimed: Bool, done: @escaping (RolloutWebhookResponse) -> Void
     ) {
         if isTimed { secondsLeft -= 1 }
         guard let webhook, let callee = route.balancer.route.callee, let port = callee.ports[""],
@@ -31,10 +31,10 @@ final class RolloutWebhook {
         head.add("content-length", String(body.count))
         let place: RouteBalancer.Choice = RouteBalancer.Choice(
             address: callee.address, port: port, revision: "")
-        SideRequest(route, to: place) { result in
+        Subrequest(route, to: place) { result in
             (self.isAsking, self.secondsLeft) = (false, Self.intervalSeconds)
             done(
-                WebhookAnswer(
+                RolloutWebhookResponse(
                     step: webhook["body"]["step"].count,
                     status: result.isComplete ? result.status : nil, body: result.body))
         }.call(head, body: [ByteBuffer(bytes: body)], timeoutSeconds: Self.timeoutSeconds)

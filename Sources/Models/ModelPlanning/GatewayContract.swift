@@ -139,11 +139,11 @@ package enum GatewayContract {
         -> RouteReport
     {
         var total: RouteReport = RouteReport()
-        var trials: TrialReport?
+        var trials: CanaryReport?
         var usage: ModelUsage = ModelUsage()
         for var report in leases.flatMap(reports) {
             if let part = report.trial, part.id == trial {
-                trials = trials ?? TrialReport(id: part.id)
+                trials = trials ?? CanaryReport(id: part.id)
                 trials?.add(part)
             }
             if now.seconds > report.lastActive + loadSeconds {

@@ -39,7 +39,7 @@ extension ModelRollout {
             return
         }
         let left: Int64 = fallback?.endTime?.seconds(since: now) ?? 0
-        let report: TrialReport? = load.trial?.id == id ? load.trial : nil
+        let report: CanaryReport? = load.trial?.id == id ? load.trial : nil
         var trouble: Trouble? = verdict(on: report) ?? tokenVerdict(on: name, against: previous)
         let ends: [Trouble?] = crashes(of: name, since: fallback?.startTime ?? now)
         // While another replica is sound, a crash is no reason to make all requests wait.

@@ -113,7 +113,7 @@ extension ModelRollout {
         revisions[name]?.replicas ?? 0 > 0 || pods(of: name).contains { !$0.isFinished }
     }
 
-    var trialReport: TrialReport? {
+    var trialReport: CanaryReport? {
         let isCurrent: Bool =
             progress?.percent != nil
             && load.trial?.id == Self.trialID(progress: progress, fallback: fallback)
@@ -165,7 +165,7 @@ extension ModelRollout {
     }
 
     private mutating func describe(_ stage: RolloutStage) {
-        let report: TrialReport = trialReport ?? TrialReport(id: "")
+        let report: CanaryReport = trialReport ?? CanaryReport(id: "")
         var text: String =
             progress?.phase == .shadowing
             ? "gets copies of requests" : "gets \(progress?.percent ?? 0)% of requests"
@@ -207,7 +207,7 @@ extension ModelRollout {
             ?? tokenVerdict(on: name, against: stable)
     }
 
-    func verdict(on report: TrialReport?) -> Trouble? {
+    func verdict(on report: CanaryReport?) -> Trouble? {
         report.flatMap { $0.verdict ?? RolloutAnalysis.verdict(on: $0, margins) }
             .map { Trouble(reason: "AnalysisFailed", message: $0) }
     }

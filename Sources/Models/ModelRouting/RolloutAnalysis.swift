@@ -33,14 +33,14 @@ package enum RolloutAnalysis {
     private static let clearedExcess: Double = 0.15
 
     /// Why the candidate must be rolled back; nil if nothing speaks against it.
-    package static func verdict(on trial: TrialReport, _ margins: RolloutMargins) -> String? {
-        let all: [(key: String, value: Evidence)] =
+    package static func verdict(on trial: CanaryReport, _ margins: RolloutMargins) -> String? {
+        let all: [(key: String, value: OutcomeCounts)] =
             trial.evidence.map { ("", $0) } + trial.parts.sorted { $0.key < $1.key }
         if let (part, evidence) = all.first(where: { condemns($0.value, margins) }) {
             let which: String =
                 part.isEmpty
                 ? "requests"
-                : part == TrialReport.recent ? "recent requests" : "requests to \(part)"
+                : part == CanaryReport.recent ? "recent requests" : "requests to \(part)"
             return
                 "\(evidence.blamed) of \(evidence.telling) \(which) failed (\(baseline(evidence)))"
                 + example(trial)
@@ -56,7 +56,7 @@ package enum RolloutAnalysis {
             slack: slackMilliseconds)
     }
 
-    static func example(_ trial: TrialReport) -> String {
+    static func example(_ trial: CanaryReport) -> String {
         trial.sample.map { "; for example \($0)" } ?? ""
     }
 
@@ -93,7 +93,7 @@ package enum RolloutAnalysis {
     }
 
     /// The rate over a whole trial would take long to notice a revision that breaks late.
-    static func verdict(onStreak streak: Int, _ evidence: Evidence, _ margins: RolloutMargins)
+    static func verdict(onStreak streak: Int, _ evidence: OutcomeCounts, _ margins: RolloutMargins)
         -> String?
     {
         let rate: Double = stableRate(evidence).rate + Double(margins.errorPercent) / 100
@@ -104,7 +104,7 @@ package enum RolloutAnalysis {
     }
 
     /// Whether replays that are due could condemn the candidate.
-    package static func needsReplays(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
+    package static func needsReplays(_ trial: CanaryReport, _ margins: RolloutMargins) -> Bool {
         trial.needsStable
             || trial.evidence.contains {
                 $0.pending > 0
@@ -117,43 +117,43 @@ package enum RolloutAnalysis {
     }
 
     /// Whether enough has been seen to rule out that the candidate is much worse.
-    package static func isCleared(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
+    package static func isCleared(_ trial: CanaryReport, _ margins: RolloutMargins) -> Bool {
         clears(trial.main, margins) && allowsNextStep(trial, margins)
     }
 
     /// Whether the stable revision's own record in a trial clears it.
-    package static func clearsStable(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
-        var own: Evidence = Evidence()
+    package static func clearsStable(_ trial: CanaryReport, _ margins: RolloutMargins) -> Bool {
+        var own: OutcomeCounts = OutcomeCounts()
         (own.requests, own.failures) = (trial.main.stableRequests, trial.main.stableFailures)
         return clears(own, margins)
     }
 
     /// Why a stable revision that was never cleared is no baseline; nil if nothing speaks against it.
-    package static func doubtOfStable(_ trial: TrialReport, _ margins: RolloutMargins) -> String? {
+    package static func doubtOfStable(_ trial: CanaryReport, _ margins: RolloutMargins) -> String? {
         let failures: Int = trial.evidence.reduce(0) { $0 &+ $1.stableFailures &+ $1.excused }
         guard failures >= errorsMin, !clearsStable(trial, margins) else { return nil }
         return "\(failures) requests failed before it was cleared"
     }
 
     /// Whether no failure stands against the candidate that its successes do not outweigh.
-    package static func allowsNextStep(_ trial: TrialReport, _ margins: RolloutMargins) -> Bool {
+    package static func allowsNextStep(_ trial: CanaryReport, _ margins: RolloutMargins) -> Bool {
         trial.evidence.allSatisfy { $0.atWorst.blamed == 0 || clears($0, margins) }
             && !trial.parts.values.contains { isDoubtful($0, margins) }
     }
 
     /// Whether most requests of a route fail. A rare route may never have enough to be cleared.
-    private static func isDoubtful(_ route: Evidence, _ margins: RolloutMargins) -> Bool {
-        let worst: Evidence = route.atWorst
+    private static func isDoubtful(_ route: OutcomeCounts, _ margins: RolloutMargins) -> Bool {
+        let worst: OutcomeCounts = route.atWorst
         return worst.blamed >= 2 && 2 * worst.blamed > worst.telling && !clears(route, margins)
     }
 
-    package static func baseline(_ evidence: Evidence) -> String {
+    package static func baseline(_ evidence: OutcomeCounts) -> String {
         "stable revision: \(evidence.stableFailures) of \(evidence.stableRequests)"
             + (evidence.replays == 0
                 ? "" : ", and \(evidence.excused) of \(evidence.replays) that were replayed on it")
     }
 
-    static func condemns(_ evidence: Evidence, _ margins: RolloutMargins) -> Bool {
+    static func condemns(_ evidence: OutcomeCounts, _ margins: RolloutMargins) -> Bool {
         guard evidence.blamed >= errorsMin else { return false }
         let (stable, samples): (Double, Int) = stableRate(evidence)
         func exceeds(_ failures: Int, of total: Int, _ baseline: Double, _ samples: Int) -> Bool {
@@ -185,7 +185,7 @@ package enum RolloutAnalysis {
         return exceeds(evidence.blamed + evidence.excused, of: total, max(stable, raised), samples)
     }
 
-    private static func stableRate(_ evidence: Evidence) -> (rate: Double, samples: Int) {
+    private static func stableRate(_ evidence: OutcomeCounts) -> (rate: Double, samples: Int) {
         guard evidence.stableRequests >= samplesMin else {
             let samples: Int = evidence.stableRequests + evidence.replays
             return (
@@ -200,8 +200,8 @@ package enum RolloutAnalysis {
     }
 
     /// Chernoff's bound: a candidate that is much worse looks this good once in 400 times.
-    static func clears(_ given: Evidence, _ margins: RolloutMargins) -> Bool {
-        let evidence: Evidence = given.atWorst
+    static func clears(_ given: OutcomeCounts, _ margins: RolloutMargins) -> Bool {
+        let evidence: OutcomeCounts = given.atWorst
         var bad: Double = Double(margins.errorPercent) / 100 + clearedExcess
         // Without replays, its failures can only be set against the stable revision's own.
         if evidence.failures > 2 * evidence.replays {

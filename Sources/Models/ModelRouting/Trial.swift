@@ -26,7 +26,7 @@ package struct Trial: Equatable, Sendable {
     }
 }
 
-package struct TrialReport: Equatable, Sendable {
+package struct CanaryReport: Equatable, Sendable {
     package var id: String
     package var candidate: RequestCounts = RequestCounts()
     package var stable: RequestCounts = RequestCounts()
@@ -38,31 +38,31 @@ package struct TrialReport: Equatable, Sendable {
     /// The gateway holds requests until the stable revision has answered its replays.
     package var needsStable: Bool = false
     package var checksPassed: Bool = false
-    package var webhook: WebhookAnswer?
+    package var webhook: RolloutWebhookResponse?
     /// Parts of the evidence that could hide in the whole: that of each route, and under `recent`
     /// that of the latest writes.
-    package var parts: [String: Evidence] = [:]
+    package var parts: [String: OutcomeCounts] = [:]
     /// The last failure that was not excused: its route, status and the start of its body.
     package var sample: String?
-    private var byKind: [Evidence]?
+    private var byKind: [OutcomeCounts]?
 
     package static let recent: String = "recent"
 
     /// By `RequestKind`. A gateway of an earlier release reports only `candidate` and `stable`.
-    package var evidence: [Evidence] {
+    package var evidence: [OutcomeCounts] {
         get {
             if let byKind { return byKind }
-            var all: Evidence = Evidence()
+            var all: OutcomeCounts = OutcomeCounts()
             (all.requests, all.failures) = (candidate.requests, candidate.errors)
             (all.stableRequests, all.stableFailures) = (stable.requests, stable.errors)
-            return [all, Evidence()]
+            return [all, OutcomeCounts()]
         }
         set { byKind = newValue }
     }
 
     /// What a step counts: reads only for a model that has never had another request.
-    package var main: Evidence {
-        let writes: Evidence = evidence[RequestKind.write.rawValue]
+    package var main: OutcomeCounts {
+        let writes: OutcomeCounts = evidence[RequestKind.write.rawValue]
         return writes.requests + writes.stableRequests > 0
             ? writes : evidence[RequestKind.read.rawValue]
     }
@@ -146,26 +146,26 @@ extension Trial {
 }
 
 extension RouteReport {
-    package var trial: TrialReport? {
-        get { findings.map { TrialReport($0.json) } }
+    package var trial: CanaryReport? {
+        get { findings.map { CanaryReport($0.json) } }
         set { findings = newValue.map { CodableJSON($0.json) } }
     }
 }
 
-extension TrialReport {
+extension CanaryReport {
     package init(_ json: JSON) {
         self.init(id: json["id"].stringValue ?? "")
         (candidate, stable) = (RequestCounts(json["candidate"]), RequestCounts(json["stable"]))
         (compared, disagreements) = (json["compared"].count, json["disagreements"].count)
         verdict = json["verdict"].stringValue
         (needsStable, checksPassed) = (json["needsStable"] == true, json["checksPassed"] == true)
-        webhook = WebhookAnswer(json["webhook"])
+        webhook = RolloutWebhookResponse(json["webhook"])
         sample = json["sample"].stringValue
         for part in json["parts"].objectValue?.members ?? [] {
-            parts[part.name] = Evidence(part.value)
+            parts[part.name] = OutcomeCounts(part.value)
         }
         byKind = json["evidence"].map { all in
-            RequestKind.allCases.map { Evidence(all[$0.rawValue]) }
+            RequestKind.allCases.map { OutcomeCounts(all[$0.rawValue]) }
         }
     }
 
@@ -187,7 +187,7 @@ extension TrialReport {
     }
 
     /// Adds the report of another gateway.
-    package mutating func add(_ other: TrialReport) {
+    package mutating func add(_ other: CanaryReport) {
         byKind = zip(evidence, other.evidence).map(+)
         parts.merge(other.parts, uniquingKeysWith: +)
         sample = sample ?? other.sample

@@ -9,7 +9,7 @@ extension ModelAccess {
     /// Limits the node's downloads for a pod to what the pod could reach itself. Its egress policy
     /// always holds; the rest holds under Pod Security.
     /// - Parameter reach: nil if no NetworkPolicy is enforced.
-    package mutating func confine(to namespace: JSON, _ reach: PodReach?) throws(ModelFailure) {
+    package mutating func confine(to namespace: JSON, _ reach: EgressPolicy?) throws(ModelFailure) {
         let level: String? = HostAccess.forbiddingLevel(of: namespace)
         isConfined = level != nil || reach?.isIsolated == true
         guard isConfined else { return }

@@ -152,7 +152,7 @@ private actor BlockingS3 {
         try client.list(bucket: bucket, prefix: prefix)
     }
 
-    func read(_ location: S3Location, from offset: Int, count: Int, _ activity: DraftActivity)
+    func read(_ location: S3Location, from offset: Int, count: Int, _ activity: DownloadActivity)
         throws -> Bytes
     {
         var bytes: Bytes = []

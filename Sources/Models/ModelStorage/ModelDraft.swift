@@ -52,14 +52,14 @@ package actor ModelDraft {
     /// The symbolic links of an image's layers: their targets by their names.
     private var links: [String: String] = [:]
     private let executor = QueueExecutor(label: "keelson.model")
-    let activity: DraftActivity
+    let activity: DownloadActivity
 
     /// The queue on which it waits for the disk. SAFETY: the actor keeps its executor.
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe executor.asUnownedSerialExecutor()
     }
 
-    init(_ path: String, in shelf: String, activity: DraftActivity = DraftActivity()) {
+    init(_ path: String, in shelf: String, activity: DownloadActivity = DownloadActivity()) {
         self.activity = activity
         self.path = path
         self.shelf = shelf

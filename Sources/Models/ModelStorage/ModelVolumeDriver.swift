@@ -101,7 +101,7 @@ package actor ModelVolumeDriver: VolumeDriver {
 
     package func prepare(
         _ pod: JSON, _ inputs: any VolumeInputs, now: Duration, wake: @escaping @Sendable () -> Void
-    ) async -> DrivenVolumes? {
+    ) async -> VolumeDriverStatus? {
         let wanted: [(name: String, volume: ModelVolume)] = ModelVolume.all(of: pod)
         guard !wanted.isEmpty else { return nil }
         let uid: String = Self.uid(of: pod)
@@ -114,7 +114,7 @@ package actor ModelVolumeDriver: VolumeDriver {
                 own.environments = try await prepareEnvironments(in: wanted[0].volume.namespace)
                 unprepared.remove(uid)
             } catch {
-                var result = DrivenVolumes(.failed("cannot prepare the cache of Python environments: \(error)"))
+                var result = VolumeDriverStatus(.failed("cannot prepare the cache of Python environments: \(error)"))
                 result.recheck = Self.progressInterval
                 return result
             }
@@ -136,13 +136,13 @@ package actor ModelVolumeDriver: VolumeDriver {
             }
             // A pod that has its model needs no credentials, also after a restart of the agent.
             if await cache.has(volume), wasFetched { continue }
-            var result: DrivenVolumes = DrivenVolumes(report)
+            var result: VolumeDriverStatus = VolumeDriverStatus(report)
             result.recheck = Self.progressInterval
             return result
         }
         let volumes: [ModelVolume] = wanted.map(\.volume)
         let states: [ModelShelf.State] = await cache.look(at: volumes, for: uid, wake: wake)
-        var result: DrivenVolumes = DrivenVolumes(
+        var result: VolumeDriverStatus = VolumeDriverStatus(
             ModelReport(zip(volumes, states).map { ($0, $1) }))
         for ((name, volume), state) in zip(wanted, states) {
             switch state {
@@ -152,7 +152,7 @@ package actor ModelVolumeDriver: VolumeDriver {
                 do throws(ModelFailure) {
                     result.directories[name] = try await cache.folder(of: model, keepingNameOf: volume)
                 } catch {
-                    result = DrivenVolumes(.failed("\(volume.shortURI): \(error)"))
+                    result = VolumeDriverStatus(.failed("\(volume.shortURI): \(error)"))
                     result.recheck = Self.progressInterval
                 }
             case .present(let model): result.directories[name] = cache.folder(of: model)
@@ -186,7 +186,7 @@ package actor ModelVolumeDriver: VolumeDriver {
     }
 
     /// Where a container finds the pod's first model.
-    package nonisolated func variables(of container: JSON, in pod: JSON, _ volumes: DrivenVolumes)
+    package nonisolated func variables(of container: JSON, in pod: JSON, _ volumes: VolumeDriverStatus)
         -> [String: String]
     {
         guard let name = ModelVolume.all(of: pod).first?.name,
@@ -217,7 +217,7 @@ package actor ModelVolumeDriver: VolumeDriver {
     private func access(to volume: ModelVolume, for pod: JSON, _ inputs: any VolumeInputs)
         async throws(ModelFailure) -> ModelAccess?
     {
-        let (reach, namespace): (PodReach?, JSON)
+        let (reach, namespace): (EgressPolicy?, JSON)
         do { reach = try await network.reach(of: pod) } catch { return nil }
         var access: ModelAccess = ModelAccess()
         do throws(APIFailure) {
@@ -248,7 +248,7 @@ package actor ModelVolumeDriver: VolumeDriver {
 
     private static func news(
         of state: ModelShelf.State, _ volume: ModelVolume, _ told: inout String?, wasFetched: Bool
-    ) -> PodNote? {
+    ) -> PodEventRecord? {
         let (uri, before): (String, String?) = (volume.shortURI, told)
         switch state {
         case .fetching:
@@ -269,7 +269,7 @@ package actor ModelVolumeDriver: VolumeDriver {
     }
 }
 
-extension DrivenVolumes {
+extension VolumeDriverStatus {
     package init(_ report: ModelReport) {
         self.init(conditionType: ModelReport.type, reason: report.reason, message: report.message)
         switch report {

@@ -14,7 +14,7 @@ package struct SourceClient: Sendable {
     let volume: ModelVolume
     let access: ModelAccess
     let web: HTTPConnectionPool
-    let activity: DraftActivity
+    let activity: DownloadActivity
 
     /// What a branch of the hub or a tag of a registry is now: a commit, or `sha256:DIGEST`.
     package static func revision(of volume: ModelVolume, _ access: ModelAccess) async throws
@@ -22,7 +22,7 @@ package struct SourceClient: Sendable {
     {
         let client: SourceClient = SourceClient(
             volume: volume, access: access, web: HTTPConnectionPool(access.identity),
-            activity: DraftActivity())
+            activity: DownloadActivity())
         var headers: [HTTPHeader] = []
         do {
             switch try ModelPlace(volume) {

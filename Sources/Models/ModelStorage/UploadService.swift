@@ -43,7 +43,7 @@ package actor UploadService {
     let archive: @Sendable () async throws -> (any UploadArchive)?
     /// Uploads under way, by the UID of their Model.
     var receipts: [String: Receipt] = [:]
-    var upkeep: UploadUpkeep = UploadUpkeep()
+    var upkeep: UploadMaintenance = UploadMaintenance()
     var peers: [String: HTTPConnectionPool] = [:]
     var lastPeer: String?
     var draftCount: Int = 0

@@ -176,9 +176,9 @@ package final class Exchange {
         if let choice { filter?.sent(to: choice) }
         stream.onEvent = { self.fromReplica($0) }
         if overdue == nil, counts, let choice,
-            let patience = route.observer?.patience(for: request, at: choice.revision)
+            let timeout = route.observer?.timeout(for: request, at: choice.revision)
         {
-            overdue = route.loop.assumeIsolated().scheduleTask(in: patience) {
+            overdue = route.loop.assumeIsolated().scheduleTask(in: timeout) {
                 guard self.status == nil, self.requestTrailers != nil else { return }
                 self.report(.overdue, at: .now())
             }

@@ -55,7 +55,7 @@ package protocol RouteObserver: AnyObject {
     func isLoad(_ request: MessageHead) -> Bool
     func steering(for request: MessageHead) -> RouteBalancer.Steering
     /// After how long without a response a request is reported as `overdue`.
-    func patience(for request: MessageHead, at revision: String) -> TimeAmount?
+    func timeout(for request: MessageHead, at revision: String) -> TimeAmount?
     /// Whether `finished` is to get the bodies of responses.
     var wantsResponses: Bool { get }
     /// Called once for a request.

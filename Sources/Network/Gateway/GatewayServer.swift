@@ -35,7 +35,7 @@ final class GatewayServer: @unchecked Sendable {
     private var leaving: [LiveRoute] = []
     private var ports: [String: Port] = [:]
     private var contexts: [String: TLSContext] = [:]
-    private let clients: ClientGuard = ClientGuard()
+    private let clients: ClientPolicyEnforcer = ClientPolicyEnforcer()
     private let budget: BodyBudget = BodyBudget()
     private var ingress: IngressMatcher?
     private var isDraining: Bool = false
@@ -204,8 +204,8 @@ final class GatewayServer: @unchecked Sendable {
                 HTTP2Link(in: connections) { self.peers.serve($1, on: $0) })
         }
         let usesTLS: Bool = target == .ingress(usesTLS: true)
-        let http: FirstBytes = FirstBytes { bytes, pipeline in
-            guard var wire = FirstBytes.wire(of: bytes) else { return false }
+        let http: ProtocolDetector = ProtocolDetector { bytes, pipeline in
+            guard var wire = ProtocolDetector.wire(of: bytes) else { return false }
             if wire == .other, case .ingress = target { wire = .http1 }
             try self.speak(wire, on: pipeline, usesTLS: usesTLS) {
                 self.serve($1, on: $0, at: target, from: peer)
@@ -216,8 +216,8 @@ final class GatewayServer: @unchecked Sendable {
             return try channel.pipeline.syncOperations.addHandler(http)
         }
         try channel.pipeline.syncOperations.addHandler(
-            FirstBytes { bytes, pipeline in
-                guard let name = FirstBytes.serverName(in: bytes) else { return false }
+            ProtocolDetector { bytes, pipeline in
+                guard let name = ProtocolDetector.serverName(in: bytes) else { return false }
                 try pipeline.addHandler(TLSHandler(server: try self.context(for: name)))
                 try pipeline.addHandler(http)
                 return true
@@ -225,7 +225,7 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     private func speak(
-        _ wire: FirstBytes.Wire, on pipeline: ChannelPipeline.SynchronousOperations, usesTLS: Bool,
+        _ wire: ProtocolDetector.Wire, on pipeline: ChannelPipeline.SynchronousOperations, usesTLS: Bool,
         accept: @escaping (any MessageStream, MessageHead) -> Void
     ) throws {
         guard wire != .http2 else {

@@ -13,7 +13,7 @@ package final class Peers {
     /// Nil without a pod network.
     package internal(set) var network: PeerNetwork?
 
-    let desk: PermitDesk = PermitDesk()
+    let desk: ConcurrencyLimiter = ConcurrencyLimiter()
     /// The permits of this gateway's requests, granted or not.
     var permits: [ObjectIdentifier: Permit] = [:]
     private let pool: ReplicaPool
@@ -92,7 +92,7 @@ package final class Peers {
         guard request.target == "/permits", !hasSuccessor, let replica = request["replica"],
             let limit = request["limit"].flatMap({ Int($0) })
         else { return client.respond(status: 404, type: "text/plain", "") }
-        let ticket: PermitDesk.Ticket = PermitDesk.Ticket(replica: replica, limit: limit) {
+        let ticket: ConcurrencyLimiter.Ticket = ConcurrencyLimiter.Ticket(replica: replica, limit: limit) {
             client.send(body: ByteBuffer(string: "\n"))
         }
         borrowers[ObjectIdentifier(ticket)] = client

@@ -1,7 +1,7 @@
 internal import NIOCore
 
 /// Counts the requests of all gateways at the replicas of this node, first come, first served.
-final class PermitDesk {
+final class ConcurrencyLimiter {
     final class Ticket {
         let replica: String
         let limit: Int
@@ -64,7 +64,7 @@ package final class Permit {
     var onEvent: ((Event) -> Void)?
     private let limit: Int
     private let peers: Peers
-    private var ticket: PermitDesk.Ticket?
+    private var ticket: ConcurrencyLimiter.Ticket?
     private var stream: (any MessageStream)?
     private var isHeld: Bool = false
     /// Whether the present stream has granted it. Otherwise a new claim waits for the next tick.
@@ -83,7 +83,7 @@ package final class Permit {
     func ask() {
         peers.permits[ObjectIdentifier(self)] = self
         guard let gateway = peers.keeper(of: replica) else {
-            let new: PermitDesk.Ticket = PermitDesk.Ticket(replica: replica, limit: limit) {
+            let new: ConcurrencyLimiter.Ticket = ConcurrencyLimiter.Ticket(replica: replica, limit: limit) {
                 self.grant()
             }
             ticket = new

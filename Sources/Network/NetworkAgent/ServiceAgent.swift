@@ -86,7 +86,7 @@ package actor ServiceAgent {
 
     /// Where NetworkPolicies let a pod of this node connect; nil if none is enforced.
     /// - Throws: until the node knows them.
-    package func reach(of pod: JSON) async throws(APIFailure) -> PodReach? {
+    package func reach(of pod: JSON) async throws(APIFailure) -> EgressPolicy? {
         guard settings.network.mode == .pod else { return nil }
         guard let known = await policies?.complete(), let network = await nodeNetwork,
             listed.count == 2
@@ -94,7 +94,7 @@ package actor ServiceAgent {
         guard known.policies.count > 0 else { return nil }
         let others: [String] = nodes.all.flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }
             .compactMap { $0["address"].stringValue }
-        return PodReach(
+        return EgressPolicy(
             pod: Resource(pod), policies: known, services: services, slices: slices,
             network: network, nodeAddresses: Set(others.compactMap { IPv4Address($0) } + Self.ownAddresses),
             routes: gateway?.policy)

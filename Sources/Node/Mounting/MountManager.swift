@@ -17,7 +17,7 @@ package actor MountManager {
         let client: ObjectClient
         let clockwork: Clockwork
         let registry: PluginRegistry
-        let ledger: MountLedger
+        let ledger: MountCheckpoint
     }
 
     /// One pod's use of a volume.
@@ -66,7 +66,7 @@ package actor MountManager {
             clockwork: clockwork,
             registry: PluginRegistry(
                 node: node, directory, client: client, clockwork: clockwork, log: log),
-            ledger: MountLedger(path: dataDirectory + "/mounts.json", log: log))
+            ledger: MountCheckpoint(path: dataDirectory + "/mounts.json", log: log))
         (self.recorder, self.log) = (recorder, log)
         // As many as the node's pods have volumes.
         (starts, start) = AsyncStream.makeStream()

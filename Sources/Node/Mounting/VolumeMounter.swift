@@ -270,22 +270,22 @@ struct VolumeMounter: Sendable {
     {
         var all: JSON = .emptyObject
         let now: Int64 = node.clockwork.wall().seconds
-        for wish in (driver["spec"]["tokenRequests"].arrayValue ?? []).map(TokenProjection.init) {
-            if tokens[request.target]?[wish.audience]?.renewAt ?? now <= now {
+        for projection in (driver["spec"]["tokenRequests"].arrayValue ?? []).map(TokenProjection.init) {
+            if tokens[request.target]?[projection.audience]?.renewAt ?? now <= now {
                 let address: ObjectClient.Address = ObjectClient.Address(
                     GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount"),
                     namespace: request.pod.namespace,
                     name: InClusterAccess.accountName(of: request.pod.json), subresource: "token")
                 let status: JSON =
-                    try await node.client.create(wish.request(for: request.pod.json), at: address)[
+                    try await node.client.create(projection.request(for: request.pod.json), at: address)[
                         "status"] ?? .null
                 let lifetime: Int64 =
                     (WallTime(status["expirationTimestamp"])?.seconds ?? now) - now
-                tokens[request.target, default: [:]][wish.audience] = (
+                tokens[request.target, default: [:]][projection.audience] = (
                     status, now + TokenProjection.renewalSeconds(lifetime: lifetime)
                 )
             }
-            all[wish.audience] = tokens[request.target]?[wish.audience]?.status
+            all[projection.audience] = tokens[request.target]?[projection.audience]?.status
         }
         return all == .emptyObject ? nil : all.encodedText
     }

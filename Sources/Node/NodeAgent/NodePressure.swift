@@ -18,12 +18,12 @@ actor NodePressure {
     private static let calmChecks: Int = 15
 
     private let settings: NodeSettings
-    private let kept: KeptVolumes
+    private let kept: RetainedVolumes
     private let log: Logger
     /// The signals under pressure, with the checks left until it ends.
     private var pressed: [Eviction.Signal: Int] = [:]
 
-    init(_ settings: NodeSettings, kept: KeptVolumes, log: Logger) {
+    init(_ settings: NodeSettings, kept: RetainedVolumes, log: Logger) {
         self.kept = kept
         self.settings = settings
         self.log = log

@@ -133,7 +133,7 @@ package actor NodeService {
     private func activePods() async -> [JSON] {
         var active: [JSON] = []
         for worker in workers.values {
-            let life: PodLife = await worker.life
+            let life: PodStateMachine = await worker.life
             if !life.isGone, life.rejection == nil, !PodPhase.isOver(life.pod, []) { active.append(life.pod) }
         }
         return active
@@ -147,8 +147,8 @@ package actor NodeService {
             .contains { wanted.contains(where: $0.conflicts) }
     }
 
-    package var pages: KubeletPages {
-        KubeletPages(
+    package var pages: KubeletHandlers {
+        KubeletHandlers(
             settings: settings, runtime: runtime, sampler: sampler,
             workers: workers.values.sorted { $0.uid < $1.uid })
     }
@@ -313,7 +313,7 @@ package actor NodeService {
                     return false
                 }
             }
-            await clockwork.pause(milliseconds: PodLife.retryInterval.milliseconds)
+            await clockwork.pause(milliseconds: PodStateMachine.retryInterval.milliseconds)
         }
         return false
     }
@@ -322,7 +322,7 @@ package actor NodeService {
     private func sweepStrangers() async {
         for await _ in sweeps {
             while !Task.isCancelled, (try? await removeStrangers()) == nil {
-                await clockwork.pause(milliseconds: PodLife.retryInterval.milliseconds)
+                await clockwork.pause(milliseconds: PodStateMachine.retryInterval.milliseconds)
             }
         }
     }

@@ -25,7 +25,7 @@ package struct NodeSettings: Sendable {
     package var addedMetrics: [@Sendable () async -> String] = []
     /// Whether the node listens for device plugins.
     package var hasDevicePlugins: Bool = true
-    let meter: NodeMeter = NodeMeter()
+    let meter: NodeMetricsRecorder = NodeMetricsRecorder()
     /// The name of the built-in pause image.
     package var pauseImage: String = ""
     /// Processors, in whole ones.

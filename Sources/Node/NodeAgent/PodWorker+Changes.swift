@@ -27,11 +27,11 @@ extension PodWorker {
         return nil
     }
 
-    func refusal(of wanted: JSON) async -> ResizeRefusal? {
+    func refusal(of wanted: JSON) async -> ResizeRejection? {
         let others: [JSON] = await node.activePods().filter {
             $0["metadata"]["uid"] != .string(uid)
         }
-        return ResizeRefusal(
+        return ResizeRejection(
             wanted, present: life.pod, beside: others,
             allocatable: NodeResources(node.settings).allocatable)
     }

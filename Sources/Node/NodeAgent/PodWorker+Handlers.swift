@@ -114,7 +114,7 @@ extension PodWorker {
             node.log.warning(
                 "failed to stop container",
                 metadata: ["pod": "\(name)", "container": "\(stop.name)", "reason": "\(error)"])
-            await node.clockwork.pause(milliseconds: PodLife.retryInterval.milliseconds)
+            await node.clockwork.pause(milliseconds: PodStateMachine.retryInterval.milliseconds)
         }
         take(.stopped(container: stop.name))
     }

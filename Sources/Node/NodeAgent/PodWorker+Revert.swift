@@ -18,7 +18,7 @@ extension PodWorker {
             } catch {
                 guard error.code == 429 || error.code > 500 else { return }
             }
-            await node.clockwork.pause(milliseconds: PodLife.retryInterval.milliseconds)
+            await node.clockwork.pause(milliseconds: PodStateMachine.retryInterval.milliseconds)
         }
     }
 }

@@ -30,7 +30,7 @@ struct NodeParts: Sendable {
     var now: Duration { .nanoseconds(clockwork.monotonic().nanoseconds) }
 }
 
-/// The shell of one pod's `PodLife`: it performs the effects in order, and tells the outcomes.
+/// The shell of one pod's `PodStateMachine`: it performs the effects in order, and tells the outcomes.
 actor PodWorker {
     /// The label of a container that names its pod, as in CRI.
     static let uidLabel = "io.kubernetes.pod.uid"
@@ -42,7 +42,7 @@ actor PodWorker {
     /// Whether the time to its start is still to be measured.
     var awaitsStart: Bool
     let factory: ContainerFactory
-    var life: PodLife
+    var life: PodStateMachine
     /// What `admit` has found, for the creation that follows.
     private var image: ImageRecord?
     private var alarms = Alarms()
@@ -56,7 +56,7 @@ actor PodWorker {
         firstSeen = node.now
         awaitsStart = pod["status"]["phase"] == "Pending"
         factory = ContainerFactory(pod, on: node)
-        life = PodLife(
+        life = PodStateMachine(
             pod, podAddress: podAddress, hostAddress: node.settings.address,
             hasEngine: node.runtime.images != nil, pace: pace)
     }

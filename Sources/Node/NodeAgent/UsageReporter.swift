@@ -27,7 +27,7 @@ struct UsageReporter {
     private static let periodMilliseconds: Int64 = 15_000
 
     let outbox: Outbox = Outbox()
-    let meter: NodeMeter
+    let meter: NodeMetricsRecorder
     let runtime: any ContainerRuntime
     let clockwork: Clockwork
 

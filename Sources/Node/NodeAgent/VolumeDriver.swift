@@ -16,9 +16,9 @@ package protocol VolumeDriver: Sendable {
     /// - Parameter wake: called when it is worth asking again.
     func prepare(
         _ pod: JSON, _ inputs: any VolumeInputs, now: Duration, wake: @escaping @Sendable () -> Void
-    ) async -> DrivenVolumes?
+    ) async -> VolumeDriverStatus?
     /// Environment variables for a container.
-    func variables(of container: JSON, in pod: JSON, _ volumes: DrivenVolumes) -> [String: String]
+    func variables(of container: JSON, in pod: JSON, _ volumes: VolumeDriverStatus) -> [String: String]
 }
 
 /// What a driver may read in a pod's namespace.

@@ -3,7 +3,7 @@ internal import Primitives
 internal import ResourceModel
 
 /// A response that the cache gives itself.
-final class LocalAnswer: APIAnswer {
+final class CachedResponse: APIAnswer {
     let status: Int
     private let pieces: AsyncStream<Bytes>
     private let end: AsyncStream<Bytes>.Continuation
@@ -27,7 +27,7 @@ final class LocalAnswer: APIAnswer {
 }
 
 /// A server's watch, which tells when it has ended.
-struct FollowedAnswer: APIAnswer {
+struct UpstreamWatch: APIAnswer {
     let answer: any APIAnswer
     let ended: @Sendable (_ isOrderly: Bool) async -> Void
 

@@ -91,7 +91,7 @@ package actor NodeCache: APITransport {
                 let mayStart: (Bytes) -> Bool =
                     selection.isNodePods && feed.version == 0 ? unconfirmedFilter() : { _ in true }
                 let prefix: String = namespace.map { $0 + "/" } ?? ""
-                return LocalAnswer(feed.list { $0.hasPrefix(prefix) && mayStart($1) })
+                return CachedResponse(feed.list { $0.hasPrefix(prefix) && mayStart($1) })
             }
             let (outcomes, outcome) = AsyncStream<Void>.makeStream()
             feeds[selection]?.waiters.append(outcome)
@@ -102,10 +102,10 @@ package actor NodeCache: APITransport {
 
     private func unconfirmedFilter() -> (Bytes) -> Bool {
         let volumes: JSON? = disk?.read(Selection(path: "/api/v1/persistentvolumes").fileName)
-        let claims: Set<String> = PodNeeds.localClaims(among: volumes["items"].arrayValue ?? [])
+        let claims: Set<String> = PodDependencies.localClaims(among: volumes["items"].arrayValue ?? [])
         // The cache has encoded them.
         return {
-            PodNeeds.mayStartUnconfirmed((try? JSON(parsing: $0)) ?? .null, localClaims: claims)
+            PodDependencies.mayStartUnconfirmed((try? JSON(parsing: $0)) ?? .null, localClaims: claims)
         }
     }
 
@@ -124,7 +124,7 @@ package actor NodeCache: APITransport {
             bufferingPolicy: .bufferingOldest(Feed.backlogMax))
         watchCount += 1
         feeds[selection]?.add(line, id: watchCount, after: version)
-        return LocalAnswer(lines, line)
+        return CachedResponse(lines, line)
     }
 
     private func object(_ selection: Selection) async throws(APIFailure) -> any APIAnswer {
@@ -147,7 +147,7 @@ package actor NodeCache: APITransport {
             let names: [Substring] = (selection.objectPath ?? "").split(separator: "/").suffix(2)
             throw APIFailure(404, .notFound, "\(names[0]) \"\(names[1])\" not found")
         }
-        return LocalAnswer(found)
+        return CachedResponse(found)
     }
 
     nonisolated var client: ObjectClient { ObjectClient(Upstream(cache: self), manager: "kubelet") }
@@ -179,7 +179,7 @@ package actor NodeCache: APITransport {
             }
         }
         tokens[name] = (pod, response ?? [], isNew)
-        return LocalAnswer(response ?? [], status: 201)
+        return CachedResponse(response ?? [], status: 201)
     }
 
     private struct Upstream: APITransport {

@@ -21,12 +21,12 @@ package enum PodStatusReport {
         /// Why the node will not run it at all, as in `Evicted`; makes it Failed.
         package var rejection: (reason: String, message: String)?
         /// How far the volumes of a driver are; nil if it has none.
-        package var volumes: DrivenVolumes?
+        package var volumes: VolumeDriverStatus?
 
         /// What is known.
         package init(
             now: String, startTime: String, hostAddress: String, podAddress: String,
-            rejection: (reason: String, message: String)? = nil, volumes: DrivenVolumes? = nil
+            rejection: (reason: String, message: String)? = nil, volumes: VolumeDriverStatus? = nil
         ) {
             self.now = now
             self.startTime = startTime

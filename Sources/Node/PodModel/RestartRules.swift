@@ -34,7 +34,7 @@ struct RestartRules {
 
 /// `RestartAllContainers` begins a new epoch of the pod. Each container is labelled with the epoch that started
 /// it, so the runtime alone tells which are still to be restarted, also after a crash of the agent.
-extension PodLife {
+extension PodStateMachine {
     package var epoch: Int { epoch(in: view) }
 
     var canRestartAll: Bool {

@@ -4,7 +4,7 @@ internal import Transport
 
 /// A client and a process that talk over a link, each on its channels.
 struct CommandConversation: Sendable {
-    let link: any CommandLink
+    let link: any ExecConnection
     let process: any PodProcess
     let streams: PodStreamSet
 

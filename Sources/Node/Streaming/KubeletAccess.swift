@@ -17,12 +17,12 @@ actor KubeletAccess {
 
     private let node: String
     private let client: ObjectClient
-    private let surroundings: Surroundings
+    private let surroundings: ServerEnvironment
     /// By subresource and credential.
     private var verdicts: [Bytes: (verdict: Verdict, endNanoseconds: Int64)] = [:]
     private var reviews: Int = 0
 
-    init(node: String, client: ObjectClient, surroundings: Surroundings) {
+    init(node: String, client: ObjectClient, surroundings: ServerEnvironment) {
         self.node = node
         self.client = client
         self.surroundings = surroundings

@@ -71,7 +71,7 @@ extension PodConnections {
             body: request.body,
             location: { proxy.rewrite(location: $0, authority: authority) })
         target.backend?.page = { page in
-            PageLinks.rewrite(page) { proxy.rewrite(location: $0, authority: authority) }
+            HTMLLinkRewriter.rewrite(page) { proxy.rewrite(location: $0, authority: authority) }
         }
         if destination.isKubelet { target.identity = try await kubeletIdentity() }
         var headers: [(name: String, value: String)] = Exchange.relayedHeaders(of: request).filter {

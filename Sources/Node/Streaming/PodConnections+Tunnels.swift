@@ -9,7 +9,7 @@ extension PodConnections {
     struct Parked: Sendable {
         /// By which the agent knows this server; it may know several.
         let address: String?
-        let tunnel: NIOLoopBound<ParkedTunnel>
+        let tunnel: NIOLoopBound<IdleTunnel>
     }
 
     static let tunnelRoute: [String] = ["keelson", "v1", "tunnel"]
@@ -25,7 +25,7 @@ extension PodConnections {
         let address: String? = exchange.request.header("host")
         do {
             try await loop.submit { [loop, inlet = exchange.inlet] in
-                guard let tunnel = try inlet.value.converse(ParkedTunnel.init) else { return }
+                guard let tunnel = try inlet.value.converse(IdleTunnel.init) else { return }
                 // It is counted with the request that uses it.
                 inlet.value.conversationEnded()
                 let new = Parked(address: address, tunnel: NIOLoopBound(tunnel, eventLoop: loop))
@@ -45,7 +45,7 @@ extension PodConnections {
     }
 
     /// Waits up to five seconds, since an agent opens the next connection only when one is taken.
-    func takeTunnel(of node: String?) async -> NIOLoopBound<ParkedTunnel>? {
+    func takeTunnel(of node: String?) async -> NIOLoopBound<IdleTunnel>? {
         guard let node, let cluster else { return nil }
         for _ in 0..<250 {
             while let tunnel = cluster.tunnels.withLock({ $0[node]?.popLast() })?.tunnel {

@@ -10,9 +10,9 @@ package struct PodConnections: Sendable {
     let facts: ServerFacts
     let loop: any EventLoop
     let podStreams: any PodStreams
-    let settledNetwork: SettledNetwork
+    let settledNetwork: ResolvedNetwork
     let external: AdmissionHooks
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
     /// Nil unless this is a server of a cluster.
     let cluster: NodeAccess?
@@ -82,12 +82,12 @@ package struct PodConnections: Sendable {
     ) async throws(APIFailure) {
         guard
             let socket = try await upgrade(
-                exchange, speaking: WebSocketLink.subprotocols, overSPDY: SPDYLink.subprotocols)
+                exchange, speaking: WebSocketExecConnection.subprotocols, overSPDY: SPDYExecConnection.subprotocols)
         else { return }
         defer { loop.execute { [inlet = exchange.inlet] in inlet.value.conversationEnded() } }
-        let link: (any CommandLink)? =
+        let link: (any ExecConnection)? =
             socket.isFramed
-            ? WebSocketLink(socket: socket) : await SPDYLink.accept(streams, on: socket, surroundings.clock)
+            ? WebSocketExecConnection(socket: socket) : await SPDYExecConnection.accept(streams, on: socket, surroundings.clock)
         guard let link else { return socket.close(.protocolError) }
         let listener = socket.isFramed ? HastyListener(userAgent: exchange.request.header("user-agent")) : nil
         async let isReady: Void? = listener?.makesStreams(on: socket, surroundings.clock)

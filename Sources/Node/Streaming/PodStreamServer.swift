@@ -17,12 +17,12 @@ package struct PodStreamServer: Sendable {
     private let access: KubeletAccess
     private let pods: PodLookup
     private let podStreams: any PodStreams
-    private let surroundings: Surroundings
+    private let surroundings: ServerEnvironment
     private let log: Logger
 
     package init(
         node: String, certificate: NodeCertificate, api: any APITransport,
-        podStreams: any PodStreams, surroundings: Surroundings, log: Logger
+        podStreams: any PodStreams, surroundings: ServerEnvironment, log: Logger
     ) {
         self.node = node
         self.certificate = certificate

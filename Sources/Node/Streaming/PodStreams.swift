@@ -2,7 +2,7 @@ internal import APIServer
 package import ResourceModel
 
 /// Reaches into running pods, wherever they run.
-package protocol PodStreams: NodePages {
+package protocol PodStreams: KubeletReadOnlyAPI {
     /// Reads the log of a container, giving it away in pieces.
     /// - Throws: in kubelet's words if there is no such log; whatever `give` throws.
     func readLog(

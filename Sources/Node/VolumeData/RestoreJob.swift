@@ -11,8 +11,8 @@ struct RestoreJob: Sendable {
     struct Postponed: Error {}
 
     let job: VolumeJob
-    let kept: KeptVolumes
-    let order: VolumeOrder
+    let kept: RetainedVolumes
+    let order: VolumeTask
 
     /// - Returns: what was done, for the user; nil if there is no backup and the volume may start
     ///   empty.

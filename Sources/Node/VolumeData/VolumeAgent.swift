@@ -22,8 +22,8 @@ package actor VolumeAgent {
         var failures: Int = 0
     }
 
-    package nonisolated let kept: KeptVolumes
-    private let expiry: KeptExpiry
+    package nonisolated let kept: RetainedVolumes
+    private let expiry: RetainedVolumeGC
     package var problem: String? { get async { await expiry.problem } }
     private let node: String
     private let directory: String
@@ -47,8 +47,8 @@ package actor VolumeAgent {
         self.mounts = mounts
         self.recorder = recorder
         self.log = log
-        kept = KeptVolumes(nodeDirectory: directory)
-        expiry = KeptExpiry(
+        kept = RetainedVolumes(nodeDirectory: directory)
+        expiry = RetainedVolumeGC(
             kept: kept, node: node, directory: directory,
             client: ObjectClient(transport, manager: "volume-backup"), log: log)
     }
@@ -222,7 +222,7 @@ package actor VolumeAgent {
     /// - Returns: the time until the server is asked again.
     private func ask(_ job: VolumeJob, _ claim: JSON?) async throws -> Duration {
         let state: JSON = ["hasData": .bool(await job.hasData()), "node": .string(node)]
-        return await perform(VolumeOrder(try await job.client.post("order", state)), job, claim)
+        return await perform(VolumeTask(try await job.client.post("order", state)), job, claim)
     }
 
     /// Sets aside this node's copy of a volume that has moved, once nothing runs on it.
@@ -232,7 +232,7 @@ package actor VolumeAgent {
         forget(job.name)
     }
 
-    private func perform(_ order: VolumeOrder, _ job: VolumeJob, _ claim: JSON?) async -> Duration {
+    private func perform(_ order: VolumeTask, _ job: VolumeJob, _ claim: JSON?) async -> Duration {
         let isRestore: Bool = order.action == .restore
         entries[job.name]?.isCleared =
             !isRestore && job.mountPoint == nil && !HostFiles.isFolder(job.path)
@@ -291,7 +291,7 @@ package actor VolumeAgent {
             ? .seconds(1) : backoff.delay(retry: failures, jitter: .random(in: 0...1))
     }
 
-    private nonisolated func work(_ order: VolumeOrder, _ job: VolumeJob) async throws -> String? {
+    private nonisolated func work(_ order: VolumeTask, _ job: VolumeJob) async throws -> String? {
         if order.action == .restore {
             return try await RestoreJob(job: job, kept: kept, order: order).run()
         }

@@ -80,7 +80,7 @@ package final class StoreNode: @unchecked Sendable {
     var isSliceScheduled: Bool = false
     /// Tokens and certificates of clients.
     var credentials: Credentials!
-    var upkeep: SpaceUpkeep = SpaceUpkeep()
+    var upkeep: SpaceMaintenance = SpaceMaintenance()
     var noLeaderTicks = 0
     /// When the present leader was first seen.
     var leaderSince: MonotonicInstant?

@@ -14,24 +14,24 @@ extension Simulation {
     /// Puts a client's change under some caller's name, or replaces it by one that tries the
     /// rules. Now and then the operator changes users or roles besides.
     mutating func authenticate(
-        _ wish: Wish, client: Int, _ ordinal: UInt64, at slot: Int
+        _ planned: Wish, client: Int, _ ordinal: UInt64, at slot: Int
     ) throws(RunFailure) -> Wish {
-        guard plan.ingredients.contains(.authentication) else { return wish }
+        guard plan.ingredients.contains(.authentication) else { return planned }
         var random: SplitMix64 = dice.generator(.authentication, UInt64(client), ordinal)
         if random.chance(permissions.isEnabled ? 0.1 : 0.5) {
             let change: AuthChange = missingChange() ?? randomChange(using: &random)
             try ask(slot, .command(.onBehalf(.system, .auth(change))), .other, by: .nobody)
         }
-        guard case .command(let command) = wish.request, case .operation = wish.purpose else {
-            return wish
+        guard case .command(let command) = planned.request, case .operation = planned.purpose else {
+            return planned
         }
         // Most go through, or the other faults would meet too few writes.
         guard random.chance(0.3) else {
-            return Wish(.command(.onBehalf(.system, command)), wish.purpose)
+            return Wish(.command(.onBehalf(.system, command)), planned.purpose)
         }
         let maker: WishMaker = WishMaker(
             knobs: knobs, client: clients[client], ordinal: ordinal, mayLackSpace: false)
-        let chosen: Wish = random.chance(0.4) ? maker.scatteredTransaction(using: &random) : wish
+        let chosen: Wish = random.chance(0.4) ? maker.scatteredTransaction(using: &random) : planned
         guard case .command(let change) = chosen.request, random.chance(0.95) else { return chosen }
         return Wish(.command(.onBehalf(token(at: slot, using: &random), change)), chosen.purpose)
     }

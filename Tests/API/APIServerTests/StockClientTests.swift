@@ -245,7 +245,7 @@ import Testing
     ])
     func `only the links of a page are rewritten`(page: String, rewritten: String) {
         #expect(
-            String(decoding: PageLinks.rewrite(Bytes(page.utf8)) { "P" + $0 }, as: UTF8.self)
+            String(decoding: HTMLLinkRewriter.rewrite(Bytes(page.utf8)) { "P" + $0 }, as: UTF8.self)
                 == rewritten)
     }
 }

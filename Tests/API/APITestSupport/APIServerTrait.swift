@@ -33,7 +33,7 @@ package struct APIServerTrait: SuiteTrait, TestTrait, TestScoping {
             log: log
         ) { _ in }
         try await store.start()
-        var surroundings = Surroundings.ofMachine
+        var surroundings = ServerEnvironment.ofMachine
         surroundings.bookmarkMilliseconds = 50
         let server = APIServerNode(
             settings: settings, store: store.client, surroundings: surroundings,

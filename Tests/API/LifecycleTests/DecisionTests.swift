@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test func `an agent gets a name that is free, its own, or given up by a restore`() {
-        func admit(_ name: NameUse, tokenTime: Int64 = 0, isRevoked: Bool = false) -> AgentAdmission
+        func admit(_ name: NodeNameUsage, tokenTime: Int64 = 0, isRevoked: Bool = false) -> AgentAdmission
         {
             var dated = token
             dated.restoreTime = tokenTime
@@ -24,12 +24,12 @@ import Testing
                 agent, name: name, token: dated, lastRestore: 7, isRevoked: isRevoked,
                 isRenewal: true)
         }
-        let lost = NameUse(
+        let lost = NodeNameUsage(
             hasNode: true, agent: AgentRecord(registration: "other"), awaited: .agent)
-        #expect(admit(NameUse()) == .register)
-        #expect(admit(NameUse(), isRevoked: true) == .refuseRemoved)
-        #expect(admit(NameUse(hasNode: true)) == .refuseName)
-        #expect(admit(NameUse(hasNode: true, agent: agent)) == .renew)
+        #expect(admit(NodeNameUsage()) == .register)
+        #expect(admit(NodeNameUsage(), isRevoked: true) == .refuseRemoved)
+        #expect(admit(NodeNameUsage(hasNode: true)) == .refuseName)
+        #expect(admit(NodeNameUsage(hasNode: true, agent: agent)) == .renew)
         #expect(admit(lost) == .refuseName)
         #expect(admit(lost, tokenTime: 7) == .replace)
     }
@@ -40,11 +40,11 @@ import Testing
         ]
         let verdicts = members.map {
             ServerAdmission(
-                name: NameUse(hasNode: true, awaited: .server), isMemberName: false, atAddress: $0)
+                name: NodeNameUsage(hasNode: true, awaited: .server), isMemberName: false, atAddress: $0)
         }
         #expect(verdicts == [.addLearner, .resume, .refuseAddress, .refuseAddress])
         #expect(
-            ServerAdmission(name: NameUse(hasNode: true), isMemberName: false, atAddress: nil)
+            ServerAdmission(name: NodeNameUsage(hasNode: true), isMemberName: false, atAddress: nil)
                 == .refuseName)
     }
 

@@ -26,7 +26,7 @@ import Testing
         for member in try yaml("{\(changes)}").objectValue?.members ?? [] {
             claims[member.name] = member.value.isNull ? nil : member.value
         }
-        do throws(TokenRefusal) {
+        do throws(TokenValidationError) {
             let user = try configuration.providers[0].identity(of: claims, now: 1_000)
             return "\(user.name) \(user.uid) \(user.groups) \(user.extra.encodedText)"
         } catch {

@@ -87,7 +87,7 @@ import Testing
         ) throws {
             var report = RouteReport()
             (report.inFlight, report.lastActive) = (inFlight, loop.cluster.now.seconds)
-            report.trial = GatewayContract.route(of: service)?.trial.map { TrialReport(id: $0.id) }
+            report.trial = GatewayContract.route(of: service)?.trial.map { CanaryReport(id: $0.id) }
             for index in 0..<requests {
                 report.trial?.candidate.record(isError: index < errors, microseconds: 1_000)
             }

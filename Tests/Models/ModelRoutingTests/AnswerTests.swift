@@ -8,8 +8,8 @@ struct AnswerTests {
         + "\n\n"
     private static let done = "data: [DONE]\n\n"
 
-    private func answer(_ text: String, isWhole: Bool = true) -> ModelAnswer {
-        ModelAnswer(Array(text.utf8), isWhole: isWhole)
+    private func answer(_ text: String, isWhole: Bool = true) -> InferenceResponse {
+        InferenceResponse(Array(text.utf8), isWhole: isWhole)
     }
 
     @Test(arguments: [
@@ -64,7 +64,7 @@ struct AnswerTests {
     }
 
     @Test func `streams agree by their text, and numbers within a tolerance`() {
-        func stream(_ words: String...) -> ModelAnswer {
+        func stream(_ words: String...) -> InferenceResponse {
             answer(
                 words.map {
                     #"data: {"id":"\#($0)","choices":[{"delta":{"content":"\#($0)"}}]}"# + "\n"
@@ -82,10 +82,10 @@ struct AnswerTests {
             RequestKind.route(method: "GET", path: "/v1/responses/resp_19a8f377")
                 == "GET /v1/responses/*")
         #expect(
-            ModelAnswer.responseID(in: Array(#"{"created":1,"id":"resp_a1","#.utf8)) == "resp_a1")
+            InferenceResponse.responseID(in: Array(#"{"created":1,"id":"resp_a1","#.utf8)) == "resp_a1")
     }
 
-    private func record(_ judge: inout TrialJudge<Int>, _ route: String, fails: Bool) {
+    private func record(_ judge: inout CanaryAnalyzer<Int>, _ route: String, fails: Bool) {
         judge.tick(hasStable: true, isTimed: true)
         judge.recordCandidate(
             .write, route: route, isFailure: fails, microseconds: 1, request: 0,
@@ -94,8 +94,8 @@ struct AnswerTests {
     }
 
     @Test func `a rare route that fails holds the step, and then rolls back`() {
-        var judge = TrialJudge<Int>(
-            Trial(id: "t", candidate: "new", stable: "old"), before: Track())
+        var judge = CanaryAnalyzer<Int>(
+            Trial(id: "t", candidate: "new", stable: "old"), before: RevisionOutcomes())
         for number in 1...250 {
             // More routes than are kept apart must not push it out.
             record(
@@ -104,7 +104,7 @@ struct AnswerTests {
             if number == 75 {
                 #expect(
                     !RolloutAnalysis.allowsNextStep(
-                        TrialReport(judge.report.json), RolloutMargins()))
+                        CanaryReport(judge.report.json), RolloutMargins()))
             }
         }
         #expect(judge.verdict?.contains("6 of 6 requests to POST /explain failed") == true)
@@ -112,8 +112,8 @@ struct AnswerTests {
     }
 
     @Test func `a long good record does not hide a revision that degrades`() {
-        var judge = TrialJudge<Int>(
-            Trial(id: "t", candidate: "new", stable: "old"), before: Track())
+        var judge = CanaryAnalyzer<Int>(
+            Trial(id: "t", candidate: "new", stable: "old"), before: RevisionOutcomes())
         for _ in 0..<20_000 { record(&judge, "POST /infer", fails: false) }
         var failures = 0
         while judge.verdict == nil, failures < 1_000 {

@@ -9,8 +9,8 @@ struct SeededRollout {
 
     private struct Node {
         /// Its requests are whether the input is bad.
-        var judge: TrialJudge<Bool>
-        var reported = TrialReport(id: "t")
+        var judge: CanaryAnalyzer<Bool>
+        var reported = CanaryReport(id: "t")
     }
 
     private(set) var failedRequests = 0
@@ -36,12 +36,12 @@ struct SeededRollout {
         let (history, count) = (any(0, 30, 200), count ?? any(1, 2, 5))
         (self.random, self.worse) = (random, worse)
         for _ in 0..<count {
-            var track = Track()
+            var track = RevisionOutcomes()
             for _ in 0..<history / count {
                 track.record(.write, isFailure: isBadInput() || chance(flaky), microseconds: 1)
             }
             let trial = Trial(id: "t", candidate: "new", stable: "old")
-            nodes.append(Node(judge: TrialJudge(trial, before: track)))
+            nodes.append(Node(judge: CanaryAnalyzer(trial, before: track)))
         }
     }
 
@@ -69,7 +69,7 @@ struct SeededRollout {
             serve(share: shares[min(stage, shares.count - 1)], hasStable: hasStable)
             guard clock - lastReport >= 0.5 else { continue }
             lastReport = clock
-            var sum = TrialReport(id: "t")
+            var sum = CanaryReport(id: "t")
             for index in nodes.indices {
                 // Reports are late or lost.
                 if chance(0.6) { nodes[index].reported = nodes[index].judge.report }

@@ -4,8 +4,8 @@ import Testing
 
 @Suite struct TrialTests {
     private var balancer = RouteBalancer()
-    private var judge = TrialJudge<Int>(
-        Trial(id: "1", candidate: "b", stable: "a"), before: Track())
+    private var judge = CanaryAnalyzer<Int>(
+        Trial(id: "1", candidate: "b", stable: "a"), before: RevisionOutcomes())
 
     init() {
         var route = Route()
@@ -101,7 +101,7 @@ import Testing
         (0, 100, 0, 120, false), (0, 100, 0, 400, true), (0, 1, 0, 3, false),
     ])
     func `only a candidate that is clearly worse is condemned`(_ row: (Int, Int, Int, Int, Bool)) {
-        var trial = TrialReport(id: "")
+        var trial = CanaryReport(id: "")
         for index in 0..<200 {
             trial.stable.record(isError: index < row.0, microseconds: row.1 * 1_000)
             trial.candidate.record(isError: index < row.2, microseconds: row.3 * 1_000)

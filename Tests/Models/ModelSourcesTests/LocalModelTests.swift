@@ -100,9 +100,9 @@ import Testing
     }
 
     @Test func `a copy is backed up only if the server that received it has not`() throws {
-        var upkeep = UploadUpkeep()
+        var upkeep = UploadMaintenance()
         let model = try upload("Stored")
-        func plan(_ seconds: Int, has: Bool = true, at location: String = "a") -> [UploadUpkeep.Job]
+        func plan(_ seconds: Int, has: Bool = true, at location: String = "a") -> [UploadMaintenance.Job]
         {
             upkeep.plan(
                 [model], stored: has ? [digest] : [], location: location, now: .seconds(seconds))
@@ -122,8 +122,8 @@ import Testing
     }
 
     @Test func `a file goes only when no list has named it for a while`() throws {
-        var upkeep = UploadUpkeep()
-        func plan(_ seconds: Int, _ uploads: [ModelUpload] = []) -> [UploadUpkeep.Job] {
+        var upkeep = UploadMaintenance()
+        func plan(_ seconds: Int, _ uploads: [ModelUpload] = []) -> [UploadMaintenance.Job] {
             upkeep.plan(uploads, stored: [digest], location: nil, now: .seconds(seconds))
         }
         #expect(plan(0) == [])

@@ -100,7 +100,7 @@ import Testing
         let report = ModelReport([(Self.volume, state)])
         let facts = PodStatusReport.Facts(
             now: "2026-01-01T00:00:00Z", startTime: "2026-01-01T00:00:00Z", hostAddress: "h",
-            podAddress: "p", volumes: DrivenVolumes(report))
+            podAddress: "p", volumes: VolumeDriverStatus(report))
         let status = PodStatusReport.status(of: Self.pod(), [], facts)
         let waiting = status["containerStatuses"][0]["state"]["waiting"]
         #expect(waiting["reason"].stringValue == reason)

@@ -308,11 +308,11 @@ import Testing
         try grant.add(response: await plugin.allocate(["b"]))
         #expect(grant.variables == ["GPU": "b"])
         try await plugin.preStart(["b"])
-        let wish: JSON = [
+        let wanted: JSON = [
             "available_deviceIDs": ["a", "b"], "must_include_deviceIDs": ["b"],
             "allocation_size": 1,
         ]
-        expect(try peer.request("GetPreferredAllocation"), ["container_requests": [wish]])
+        expect(try peer.request("GetPreferredAllocation"), ["container_requests": [wanted]])
         expect(try peer.request("Allocate"), ["container_requests": [["devicesIDs": ["b"]]]])
         expect(try peer.request("PreStartContainer"), ["devicesIDs": ["b"]])
     }

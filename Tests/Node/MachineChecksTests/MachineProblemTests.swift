@@ -56,14 +56,14 @@ import Testing
         #"[login --password hunter2]"#,
     ])
     func `text loses what looks like a credential`(_ text: String) {
-        let scrubbed = Scrubber().scrubbed(text: "before \n" + text + "\nafter")
+        let scrubbed = CredentialRedactor().scrubbed(text: "before \n" + text + "\nafter")
         #expect(
             !scrubbed.contains("hunter2") && scrubbed.hasPrefix("before \n")
                 && scrubbed.hasSuffix("\nafter"))
     }
 
     @Test func `objects lose free text and the values of Secrets`() {
-        var scrubber = Scrubber()
+        var scrubber = CredentialRedactor()
         scrubber.hideValues(of: ["kind": "Secret", "data": ["a": "aHVudGVyMgo="]])
         let pod: JSON = [
             "metadata": ["name": "web", "annotations": ["a": "one"]], "args": ["two"],

@@ -7,7 +7,7 @@ import Testing
 @Suite struct InterruptedPodTests {
     private struct Node {
         var pod: JSON
-        var life: PodLife
+        var life: PodStateMachine
         var runtime = RuntimeView()
         var starts: [String] = []
         var failsHook = false
@@ -30,8 +30,8 @@ import Testing
             life = Self.agent(pod)
         }
 
-        static func agent(_ pod: JSON) -> PodLife {
-            PodLife(
+        static func agent(_ pod: JSON) -> PodStateMachine {
+            PodStateMachine(
                 pod, podAddress: "", hostAddress: "h", hasEngine: true, pace: RestartBackOff.Pace())
         }
 

@@ -7,9 +7,9 @@ import Testing
 @Suite struct PodChangeTests {
     private struct Node {
         var pod: JSON
-        var life: PodLife
+        var life: PodStateMachine
         var runtime = RuntimeView()
-        var refusal: ResizeRefusal?
+        var refusal: ResizeRejection?
         var failsToResize = false
         var resizes = 0
         var statuses: [JSON] = []
@@ -24,8 +24,8 @@ import Testing
             settle()
         }
 
-        static func agent(_ pod: JSON) -> PodLife {
-            PodLife(
+        static func agent(_ pod: JSON) -> PodStateMachine {
+            PodStateMachine(
                 pod, podAddress: "", hostAddress: "h", hasEngine: true, pace: RestartBackOff.Pace())
         }
 
@@ -89,9 +89,9 @@ import Testing
 
     private static func size(_ cpu: JSON) -> JSON { ["requests": ["cpu": cpu]] }
 
-    private static func refusal(of cpu: JSON, beside other: JSON) -> ResizeRefusal? {
+    private static func refusal(of cpu: JSON, beside other: JSON) -> ResizeRejection? {
         func pod(_ cpu: JSON) -> JSON { ["spec": ["containers": [["resources": size(cpu)]]]] }
-        return ResizeRefusal(
+        return ResizeRejection(
             pod(cpu), present: pod("1"), beside: [pod(other)], allocatable: ["cpu": "4"])
     }
 

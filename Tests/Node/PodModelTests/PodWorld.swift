@@ -2,7 +2,7 @@ import PodModel
 import Primitives
 import ResourceModel
 
-/// One pod's API object and runtime, with a `PodLife` between them that is crashed, refused and
+/// One pod's API object and runtime, with a `PodStateMachine` between them that is crashed, refused and
 /// told things late.
 struct PodWorld {
     struct Violation: Error { let text: String }
@@ -12,8 +12,8 @@ struct PodWorld {
     var faultRate = 0
     private(set) var stored: JSON?
     private(set) var runtime = RuntimeView()
-    private var life: PodLife
-    private let bug: PodLife.Bug?
+    private var life: PodStateMachine
+    private let bug: PodStateMachine.Bug?
     private var now = Duration.zero
     private var watch: [PodEvent] = []
     private var background: [PodEffect] = []
@@ -21,7 +21,7 @@ struct PodWorld {
     private var hasImage = false
     private var lastID = 0
 
-    init(seed: UInt64, bug: PodLife.Bug?) {
+    init(seed: UInt64, bug: PodStateMachine.Bug?) {
         (random, self.bug) = (SplitMix64(seed: seed), bug)
         func containers(_ names: [String]) -> JSON {
             .array(names.map { ["name": .string($0), "image": "app:1"] })
@@ -38,8 +38,8 @@ struct PodWorld {
         life = Self.agent(for: pod, bug)
     }
 
-    private static func agent(for pod: JSON, _ bug: PodLife.Bug?) -> PodLife {
-        var life = PodLife(
+    private static func agent(for pod: JSON, _ bug: PodStateMachine.Bug?) -> PodStateMachine {
+        var life = PodStateMachine(
             pod, podAddress: "", hostAddress: "h", hasEngine: true, pace: RestartBackOff.Pace())
         life.bug = bug
         return life

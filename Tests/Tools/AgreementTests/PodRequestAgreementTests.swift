@@ -87,7 +87,7 @@ private struct RandomPod {
     }
 
     private func isAllocated(_ pod: JSON, on bytes: Int64) -> Bool {
-        ResizeRefusal(pod, present: [:], beside: [], allocatable: ["memory": .integer(bytes)])
+        ResizeRejection(pod, present: [:], beside: [], allocatable: ["memory": .integer(bytes)])
             == nil
     }
 

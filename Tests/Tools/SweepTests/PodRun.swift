@@ -7,7 +7,7 @@ import Runtimes
 /// A pod's life on a node that does all it is asked: start, a restart of the agent, deletion.
 final class PodRun {
     private var pod: JSON
-    private var life: PodLife
+    private var life: PodStateMachine
     private var runtime = RuntimeView()
     private let wallSeconds: Int64
     private var effects = 0
@@ -26,8 +26,8 @@ final class PodRun {
         (surroundings.secrets, sources.secrets) = (surroundings.configMaps, sources.configMaps)
     }
 
-    private static func agent(for pod: JSON) -> PodLife {
-        PodLife(
+    private static func agent(for pod: JSON) -> PodStateMachine {
+        PodStateMachine(
             pod, podAddress: "", hostAddress: "192.0.2.1", hasEngine: true,
             pace: RestartBackOff.Pace())
     }
@@ -91,7 +91,7 @@ final class PodRun {
         case .allocate(let wanted):
             return .allocated(
                 wanted,
-                refusal: ResizeRefusal(
+                refusal: ResizeRejection(
                     wanted, present: life.pod, beside: [wanted], allocatable: ["cpu": "4"]))
         case .createSandbox(let launch, let attempt):
             try Consumers.check(

@@ -22,7 +22,7 @@ struct World {
         services: IPv4Range(containing: IPv4Address(10, 96, 0, 0), prefixBits: 16))
     static let planners: [any Planner] =
         ControllerService.planners()
-        + ClusterFacts(network: network, apiAddress: { IPv4Address(192, 0, 2, 1) }, apiPort: 6443)
+        + ControllerConfiguration(network: network, apiAddress: { IPv4Address(192, 0, 2, 1) }, apiPort: 6443)
         .planners
         + [GarbageCollector(), ModelDeploymentPlanner(), ModelPlanner(), InferenceServicePlanner()]
 
@@ -72,11 +72,11 @@ struct World {
             guard let trial = GatewayContract.route(of: service)?.trial else { continue }
             var report = RouteReport()
             (report.lastActive, report.trial) = (
-                loop.cluster.now.seconds, TrialReport(id: trial.id)
+                loop.cluster.now.seconds, CanaryReport(id: trial.id)
             )
             report.trial?.candidate.record(isError: false, microseconds: 1_000)
             report.trial?.stable.record(isError: false, microseconds: 1_000)
-            report.trial?.evidence = [Evidence(), Evidence()]
+            report.trial?.evidence = [OutcomeCounts(), OutcomeCounts()]
             report.usage.engineLoad = 1.5
             report.usage.revisions = [trial.candidate: .init(), trial.stable: .init()]
             let lease = GatewayContract.lease(report, of: service, on: "n1", at: loop.cluster.now)

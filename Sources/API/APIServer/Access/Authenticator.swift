@@ -11,7 +11,7 @@ package struct Authenticator: Sendable {
     let store: ObjectStore
     let registry: ResourceRegistry
     let caches: NIOLoopBound<CacheDirectory>
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// As whom a request is made.
     func user(of request: HTTPRequest, _ entry: AuditEntry?) async throws(APIFailure) -> UserInfo {

@@ -74,10 +74,10 @@ extension RequestAuthorizer {
         let audience: String = given.first ?? ""
         if NodeRules.audiences(of: pod).contains(audience) { return }
         if try await driverAudiences(of: pod, in: account.namespace).contains(audience) { return }
-        let wish: AccessAttributes = AccessAttributes(
+        let requested: AccessAttributes = AccessAttributes(
             verb: NodeRules.audienceVerb, resource: audience, namespace: account.namespace,
             name: account.name)
-        if !audience.isEmpty, try await authorizer.decide(wish, by: user).isAllowed { return }
+        if !audience.isEmpty, try await authorizer.decide(requested, by: user).isAllowed { return }
         throw forbidden(
             "audience \(GoText.quoted(audience)) not found in pod spec volume, \(user.name) is not "
                 + "authorized to request tokens for this audience")

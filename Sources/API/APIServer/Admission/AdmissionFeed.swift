@@ -9,7 +9,7 @@ internal import StoreModel
 struct AdmissionFeed: Sendable {
     let admission: AdmissionState
     let store: ObjectStore
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// Must succeed before the first request, or that would pass unchecked.
     func loadAdmissionState() async throws(APIFailure) {

@@ -10,7 +10,7 @@ package struct AdmissionHooks: Sendable {
     let decoder: RequestDecoder
     let authorizer: Authorizer
     let webhooks: WebhookClient
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
 
     /// Both phases for a request that stores no object of its own: a deletion, a connection to a

@@ -99,13 +99,13 @@ struct MutatingAdmission: Sendable {
         async throws(APIFailure)
     {
         guard var spec = request.object["spec"], spec.objectValue != nil else { return }
-        let name: String = PodAdditions.accountName(in: spec)
+        let name: String = PodAdmissionDefaults.accountName(in: spec)
         if let old = request.oldObject["spec"] {
             var account: JSON?
             if spec["imagePullSecrets"] != old["imagePullSecrets"] {
                 account = try await serviceAccount(name, in: request.namespace, call)
             }
-            PodAdditions.restore(in: &spec, from: old, account: account)
+            PodAdmissionDefaults.restore(in: &spec, from: old, account: account)
             request.object?["spec"] = spec
             return
         }
@@ -116,9 +116,9 @@ struct MutatingAdmission: Sendable {
             // A controller is about to create it, with no settings.
             if account == nil, name == "default" { account = JSON.emptyObject }
             if account == nil { try missingAccount(name, request, call) }
-            PodAdditions.add(account: account, volumeName: Self.volumeName(metadata), to: &spec)
+            PodAdmissionDefaults.add(account: account, volumeName: Self.volumeName(metadata), to: &spec)
         }
-        PodAdditions.addTolerations(to: &spec)
+        PodAdmissionDefaults.addTolerations(to: &spec)
         request.object?["spec"] = spec
     }
 

@@ -8,7 +8,7 @@ internal import StoreModel
 /// The stage that may refuse a valid object. Quotas follow, in the transaction that stores it.
 struct ValidatingAdmission: Sendable {
     let external: AdmissionHooks
-    let settledNetwork: SettledNetwork
+    let settledNetwork: ResolvedNetwork
     let added: KindExtension
     /// Why a rehearsal takes no such pod.
     let podRefusal: (@Sendable (JSON) -> String?)?

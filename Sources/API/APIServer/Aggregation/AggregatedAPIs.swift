@@ -10,7 +10,7 @@ struct AggregatedAPIs: Sendable {
     let webhooks: WebhookClient
     let store: ObjectStore
     let registry: ResourceRegistry
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
     let aggregator: Aggregator = Aggregator()
 

@@ -30,7 +30,7 @@ struct ResourceUsage: Sendable {
     let registry: ResourceRegistry
     let reader: ObjectReader
     let decoder: RequestDecoder
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// An older report is that of a node that is down.
     private static let reportSecondsMax: Int64 = 90

@@ -10,7 +10,7 @@ struct Pages: Sendable {
     let metrics: APIMetrics
     let caches: NIOLoopBound<CacheDirectory>
     let store: ObjectStore
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let aggregation: AggregatedAPIs
     let accounts: AccountTokens
     let swagger: SwaggerCache = SwaggerCache()

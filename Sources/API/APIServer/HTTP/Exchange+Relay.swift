@@ -23,7 +23,7 @@ extension Exchange {
     package func relay(
         to target: RequestRelay.Target,
         headers: [(name: String, value: String)], failure: String,
-        takeTunnel: () async -> NIOLoopBound<ParkedTunnel>? = { nil }
+        takeTunnel: () async -> NIOLoopBound<IdleTunnel>? = { nil }
     ) async throws(APIFailure) {
         let loop: any EventLoop = inlet.eventLoop
         let relay: NIOLoopBound<RequestRelay>?
@@ -37,7 +37,7 @@ extension Exchange {
         }
         guard let relay else { return }
         defer { loop.execute { [inlet] in inlet.value.conversationEnded() } }
-        let tunnel: NIOLoopBound<ParkedTunnel>? = await takeTunnel()
+        let tunnel: NIOLoopBound<IdleTunnel>? = await takeTunnel()
         do {
             try await withTaskCancellationHandler {
                 try await loop.flatSubmit {

@@ -35,14 +35,14 @@ final class NodeHeartbeats: Sendable {
     private let store: ObjectStore
     private let caches: NIOLoopBound<CacheDirectory>
     private let external: AdmissionHooks
-    private let surroundings: Surroundings
+    private let surroundings: ServerEnvironment
     private let log: Logger
     private let state: Mutex<State> = Mutex(State())
     private let wakeups: Wakeups = Wakeups()
 
     init(
         store: ObjectStore, caches: NIOLoopBound<CacheDirectory>, external: AdmissionHooks,
-        surroundings: Surroundings, log: Logger
+        surroundings: ServerEnvironment, log: Logger
     ) {
         (self.store, self.caches, self.external) = (store, caches, external)
         (self.surroundings, self.log) = (surroundings, log)

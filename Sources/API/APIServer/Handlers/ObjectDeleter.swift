@@ -11,7 +11,7 @@ struct ObjectDeleter: Sendable {
     let reader: ObjectReader
     let external: AdmissionHooks
     let observer: WriteObserver
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// Deletes the object in the address, or marks it as to be deleted.
     func delete(_ call: ResourceCall) async throws(APIFailure) -> Answer {

@@ -7,7 +7,7 @@ package struct ObjectReader: Sendable {
     package let registry: ResourceRegistry
     let caches: NIOLoopBound<CacheDirectory>
     package let encoder: ResponseEncoder
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let writeQueues: WriteQueues
 
     var loop: any EventLoop { caches.eventLoop }

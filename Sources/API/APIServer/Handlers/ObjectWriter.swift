@@ -16,7 +16,7 @@ struct ObjectWriter: Sendable {
     let observer: WriteObserver
     let encoder: ResponseEncoder
     let registry: ResourceRegistry
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// Creates an object.
     func create(_ call: ResourceCall) async throws(APIFailure) -> Answer {

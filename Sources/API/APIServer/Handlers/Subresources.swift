@@ -13,7 +13,7 @@ struct Subresources: Sendable {
     let deleter: ObjectDeleter
     let tokens: TokenIssuer
     let usage: ResourceUsage
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// Answers a request for a part of an object.
     func answer(

@@ -10,7 +10,7 @@ package struct TokenIssuer: Sendable {
     let store: ObjectStore
     let registry: ResourceRegistry
     let decoder: RequestDecoder
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// Where the servers of a store have the key that signs tokens (docs/internals/formats/registry.md).
     private static let tokenKey = Bytes(RecordKey.tokenKey.utf8)

@@ -13,9 +13,9 @@ struct Bootstrap: Sendable {
     let registry: ResourceRegistry
     let tokens: TokenIssuer
     let facts: ServerFacts
-    let settledNetwork: SettledNetwork
+    let settledNetwork: ResolvedNetwork
     let added: KindExtension
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
 
     /// What passes before a store that took none of it is asked again.

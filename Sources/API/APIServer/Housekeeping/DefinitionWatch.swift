@@ -6,11 +6,11 @@ package import StoreModel
 package struct DefinitionWatch: Sendable {
     let keys: RegistryKeys
     let client: any KeyValueClient
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let wake: AsyncStream<Void>.Continuation
 
     package init(
-        keys: RegistryKeys, client: any KeyValueClient, surroundings: Surroundings,
+        keys: RegistryKeys, client: any KeyValueClient, surroundings: ServerEnvironment,
         wake: AsyncStream<Void>.Continuation
     ) {
         self.keys = keys

@@ -8,7 +8,7 @@ internal import ResourceModel
 struct FlowSchemaStatus: Sendable {
     let admission: AdmissionState
     let store: ObjectStore
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
 
     /// The same object if its condition is right. Other conditions stay.

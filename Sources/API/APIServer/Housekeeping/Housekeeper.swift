@@ -153,8 +153,8 @@ struct Housekeeper: Sendable {
 
     private func remains(
         afterEmptying resources: [ServedResource], in namespace: String
-    ) async -> NamespaceRemains {
-        var remains = NamespaceRemains()
+    ) async -> DeletionConditions {
+        var remains = DeletionConditions()
         for resource in resources {
             do throws(APIFailure) {
                 remains.add(try await empty(resource, namespace: namespace), of: resource.kind)

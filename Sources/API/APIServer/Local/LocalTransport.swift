@@ -11,10 +11,10 @@ package struct LocalTransport: APITransport {
     let connection: LocalConnection
     /// What shows that a request comes from within.
     var token: String
-    package var server: ServerPresence = ServerPresence()
+    package var server: APIServerInfo = APIServerInfo()
 
     package init(
-        connection: LocalConnection, token: String, server: ServerPresence = ServerPresence()
+        connection: LocalConnection, token: String, server: APIServerInfo = APIServerInfo()
     ) {
         self.connection = connection
         self.token = token
@@ -45,7 +45,7 @@ package struct LocalTransport: APITransport {
         do {
             let answer = connection.open(head, request.body)
             let (status, body) = try await answer.head()
-            return body.map { WholeAnswer(status: status, $0) } ?? LocalAPIAnswer(answer: answer, status: status)
+            return body.map { BufferedResponse(status: status, $0) } ?? LocalAPIAnswer(answer: answer, status: status)
         } catch {
             throw .stopping
         }
@@ -54,7 +54,7 @@ package struct LocalTransport: APITransport {
 
 /// An answer from within the process.
 private struct LocalAPIAnswer: APIAnswer {
-    let answer: LocalAnswer
+    let answer: CachedResponse
     let status: Int
 
     func next() async throws(APIFailure) -> Bytes? {

@@ -13,12 +13,12 @@ package final class APIService: Sendable {
     package let store: ObjectStore
     package let registry: ResourceRegistry
     package let caches: NIOLoopBound<CacheDirectory>
-    package let surroundings: Surroundings
+    package let surroundings: ServerEnvironment
     package let facts: ServerFacts
     package let metrics: APIMetrics
     let eventLeases: EventLeases
     package let webhooks: WebhookClient
-    package let settledNetwork: SettledNetwork
+    package let settledNetwork: ResolvedNetwork
     package let log: Logger
     package let authenticator: Authenticator
     let limiter: RequestLimiter
@@ -42,14 +42,14 @@ package final class APIService: Sendable {
     /// Gives each stage its inputs.
     init(
         store: ObjectStore, authentication: Authentication, accounts: AccountTokens,
-        caches: NIOLoopBound<CacheDirectory>, surroundings: Surroundings, facts: ServerFacts,
+        caches: NIOLoopBound<CacheDirectory>, surroundings: ServerEnvironment, facts: ServerFacts,
         added: KindExtension,
         wakeHousekeeper: @escaping @Sendable () -> Void, log: Logger
     ) {
         (self.store, self.caches, self.surroundings) = (store, caches, surroundings)
         (self.facts, self.log, webhooks) = (facts, log, caches.value.webhooks)
         (registry, metrics, settledNetwork) = (
-            .builtIn(adding: added.kinds, of: facts.release), APIMetrics(), SettledNetwork()
+            .builtIn(adding: added.kinds, of: facts.release), APIMetrics(), ResolvedNetwork()
         )
         eventLeases = EventLeases(
             client: store.client, ttlSeconds: ObjectCommitter.eventSeconds, now: surroundings.now)

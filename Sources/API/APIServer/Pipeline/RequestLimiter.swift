@@ -49,9 +49,9 @@ final class RequestLimiter: Sendable {
     private let state: Mutex<State>
     private let objects: AdmissionState
     private let loop: any EventLoop
-    private let surroundings: Surroundings
+    private let surroundings: ServerEnvironment
 
-    init(objects: AdmissionState, loop: any EventLoop, surroundings: Surroundings) {
+    init(objects: AdmissionState, loop: any EventLoop, surroundings: ServerEnvironment) {
         (self.objects, self.loop, self.surroundings) = (objects, loop, surroundings)
         var limits: Dispatcher.Limits = Dispatcher.Limits(flowSeats: max(2, System.coreCount))
         limits.restFactor = 4

@@ -4,7 +4,7 @@ package import ResourceModel
 
 /// The last stage of a request: the form of its response, as `Accept` asks.
 package struct ResponseEncoder: Sendable {
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
 
     /// The form in which a client wants objects.
     package func view(_ call: ResourceCall) throws(APIFailure) -> ObjectView {

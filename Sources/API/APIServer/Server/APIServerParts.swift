@@ -21,7 +21,7 @@ package struct APIServerParts: Sendable {
     /// Puts the parts together.
     package static func make(
         loop: any EventLoop, store: any KeyValueClient, authentication: Authentication,
-        facts: ServerFacts, surroundings: Surroundings,
+        facts: ServerFacts, surroundings: ServerEnvironment,
         added: KindExtension = KindExtension(), log: Logger
     ) async throws -> APIServerParts {
         try await loop.submit {
@@ -32,7 +32,7 @@ package struct APIServerParts: Sendable {
 
     private init(
         onLoop loop: any EventLoop, _ store: any KeyValueClient, _ authentication: Authentication,
-        _ facts: ServerFacts, _ surroundings: Surroundings,
+        _ facts: ServerFacts, _ surroundings: ServerEnvironment,
         _ added: KindExtension, _ log: Logger
     ) {
         // At most one feed for each cache, and those are bounded.

@@ -51,7 +51,7 @@ package struct NetworkRecord: Equatable {
 
 /// The outcome of comparing a server's network flags with the store. It is settled before the
 /// first request is served.
-package final class SettledNetwork: Sendable {
+package final class ResolvedNetwork: Sendable {
     private let outcome: Mutex<Result<ClusterNetwork, NetworkConflict>> = Mutex(.success(.loopback))
 
     package var network: ClusterNetwork { (try? get()) ?? .loopback }

@@ -18,10 +18,10 @@ struct ObjectCommitter: Sendable {
     let eventLeases: EventLeases
     /// Nil unless Events have a store of their own.
     let split: (store: SplitStore, leases: EventLeases)?
-    let surroundings: Surroundings
+    let surroundings: ServerEnvironment
     let log: Logger
     let uploadResource: GroupName?
-    let openNamespaces: OpenNamespaces = OpenNamespaces()
+    let openNamespaces: ActiveNamespaceCache = ActiveNamespaceCache()
 
     private typealias StoredQuota = (key: Bytes, revision: Revision, quota: ResourceQuota)
 

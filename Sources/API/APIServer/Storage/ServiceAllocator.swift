@@ -10,7 +10,7 @@ struct ServiceAllocator: Sendable {
     let store: ObjectStore
     let reader: ObjectReader
     let caches: NIOLoopBound<CacheDirectory>
-    let settledNetwork: SettledNetwork
+    let settledNetwork: ResolvedNetwork
     let writeQueues: WriteQueues
 
     /// Gives a service an address if it lacks one, or sees whether the one it asks for is free.

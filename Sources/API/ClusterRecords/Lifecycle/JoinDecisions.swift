@@ -24,7 +24,7 @@ package enum TokenCheck: Equatable, Sendable {
 }
 
 /// What the cluster has under the name that a machine asks for.
-package struct NameUse: Sendable {
+package struct NodeNameUsage: Sendable {
     let hasNode: Bool
     let agent: AgentRecord?
     let awaited: JoinRole?
@@ -48,7 +48,7 @@ package enum AgentAdmission: Equatable, Sendable {
     /// - Parameter lastRestore: a token from before it must not take the name of an agent that is
     ///   on its way.
     package init(
-        _ agent: AgentRecord, name: NameUse, token: TokenRecord, lastRestore: Int64?,
+        _ agent: AgentRecord, name: NodeNameUsage, token: TokenRecord, lastRestore: Int64?,
         isRevoked: Bool, isRenewal: Bool
     ) {
         self =
@@ -73,7 +73,7 @@ package enum ServerAdmission: Equatable, Sendable {
     case refuseName
 
     /// - Parameter atAddress: the member that has its peer URLs.
-    package init(name: NameUse, isMemberName: Bool, atAddress: (name: String, isLearner: Bool)?) {
+    package init(name: NodeNameUsage, isMemberName: Bool, atAddress: (name: String, isLearner: Bool)?) {
         self =
             if let atAddress, !atAddress.name.isEmpty || !atAddress.isLearner {
                 .refuseAddress

@@ -247,7 +247,7 @@ struct BackupUninstallCommand: ClusterCommand {
             try session.client.items(ClusterClient.path("pods", in: RecorderInstallation.namespace))
                 .first.map { "pod \($0.name) has not ended" }
         }
-        let leftovers = Leftovers(client: session.client)
+        let leftovers = OrphanCleaner(client: session.client)
         session.attempt { try leftovers.finishHooks() }
         try leftovers.removeWorkers(in: nil)
         try session.remove(installation.objects, isSaid: true)

@@ -78,7 +78,7 @@ struct BackupSourceOptions: ParsableArguments {
         }
         let server: ReadOnlyServer = try MultiThreadedEventLoopGroup.singleton.any()
             .makeFutureWithTask {
-                var surroundings: Surroundings = .ofMachine
+                var surroundings: ServerEnvironment = .ofMachine
                 // Ages are those of then.
                 if moment != nil { surroundings.now = { backup.state.milliseconds / 1_000 } }
                 return try await ReadOnlyServer.start(

@@ -31,7 +31,7 @@ struct SnapshotReader {
         }
         try readLists()
         let home: String = snapshot.namespace.isEmpty ? session.namespace : snapshot.namespace
-        snapshot.admissionFailure = try AdmissionTrial.failure(session, namespace: home).map {
+        snapshot.admissionFailure = try AdmissionDryRun.failure(session, namespace: home).map {
             (home, $0)
         }
         snapshot.reported = MachineFindings.all(in: snapshot) + ModelFindings.all(in: snapshot)

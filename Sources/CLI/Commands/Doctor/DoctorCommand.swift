@@ -86,7 +86,7 @@ package struct DoctorCommand: ParsableCommand {
         }
         let check: String = "container and Service"
         if let session, let own {
-            report.add(check, ContainerTrial(session, node: own).run())
+            report.add(check, ContainerSmokeTest(session, node: own).run())
         } else if LocalNode.hasPodNetwork {
             report.add(
                 check,

@@ -60,7 +60,7 @@ enum MachineNotes {
             owner.map { ["gzip", "-dc", "/usr/share/doc/\($0)/changelog.Debian.gz"] } ?? [
                 "rpm", "-qf", "--changelog", path,
             ])
-        let open: [String] = KnownEscape.unfixed(
+        let open: [String] = ContainerEscapeAdvisory.unfixed(
             in: package.name, version: version, changelog: changelog ?? "")
         guard !open.isEmpty else { return nil }
         return

@@ -8,7 +8,7 @@ internal import ResourceModel
 internal import Runtimes
 
 /// The archive of `keelson doctor --bundle`. It takes only the files, commands and kinds that are
-/// listed here, and all of them pass through a `Scrubber` before they reach the disk.
+/// listed here, and all of them pass through a `CredentialRedactor` before they reach the disk.
 final class SupportBundle {
     private static let logBytesMax: Int = 1 << 20
     private static let logs: [String] = [
@@ -37,7 +37,7 @@ final class SupportBundle {
     private let path: String
     /// Beside the archive, which shows early whether that can be written.
     private let draft: String
-    private var scrubber: Scrubber = Scrubber()
+    private var scrubber: CredentialRedactor = CredentialRedactor()
     private var texts: [String: String] = [:]
     private var objects: [String: JSON] = [:]
 

@@ -40,7 +40,7 @@ enum TemporaryCluster {
                 }
             }
             problems =
-                node.map { ContainerTrial(session, node: $0).run() } ?? ["no node has registered"]
+                node.map { ContainerSmokeTest(session, node: $0).run() } ?? ["no node has registered"]
             archive?.collect(session, as: "temporary-cluster")
         } catch {
             problems = ["\(error)"]

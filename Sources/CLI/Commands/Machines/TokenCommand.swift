@@ -27,8 +27,8 @@ struct TokenCommand: ParsableCommand {
             var made: JSON = .null
             for role in role.map({ [$0] }) ?? ["server", "agent"] {
                 var request: ClusterClient.Request = ClusterClient.Request("POST", path)
-                let wish: JSON = ["role": .string(role), "ttlSeconds": .integer(seconds)]
-                request.body = wish.encoded
+                let body: JSON = ["role": .string(role), "ttlSeconds": .integer(seconds)]
+                request.body = body.encoded
                 do {
                     made = try session.client.json(request)
                 } catch let failure as APIFailure

@@ -197,7 +197,7 @@ extension ServedModel {
         var refusal: APIFailure?
         for example in candidates {
             do {
-                let answer = ModelAnswer(
+                let answer = InferenceResponse(
                     try ask(example.path, body: Bytes(example.body.utf8), revision: revision))
                 guard let defect = answer.defect(at: example.path[...]) else { return example }
                 refusal = APIFailure(200, .unknown, defect)

@@ -27,7 +27,7 @@ extension AgentSettings {
         try machine.checkRuntime(in: dataDirectory)
         let cache: String = values["node-cache"] ?? "disk"
         guard ["disk", "memory"].contains(cache) else {
-            throw WrongValue(flag: "node-cache", text: cache, expected: "disk or memory")
+            throw InvalidFlagValue(flag: "node-cache", text: cache, expected: "disk or memory")
         }
         keepsCacheOnDisk = cache == "disk"
         let request: NetworkRequest = try machine.network.request(

@@ -10,7 +10,7 @@ enum DefaultRuntime {
             ["default-runtime"], from: arguments)
         guard let name = values["default-runtime"] else { return rest }
         guard ["process", "containerd"].contains(name) else {
-            throw WrongValue(
+            throw InvalidFlagValue(
                 flag: "default-runtime", text: name,
                 expected:
                     "process or containerd; a handler such as nvidia is for --default-runtime-handler"

@@ -5,7 +5,7 @@ struct FlagError: Error, CustomStringConvertible {
 }
 
 /// A flag's value that is none of those expected.
-struct WrongValue: Error, CustomStringConvertible {
+struct InvalidFlagValue: Error, CustomStringConvertible {
     var flag: String
     var text: String
     var expected: String

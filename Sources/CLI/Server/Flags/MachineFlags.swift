@@ -23,7 +23,7 @@ extension MachineSettings {
                 "model-cache", "eviction-hard", "process-memory-limit",
             ], from: others)
         if let name = values["node-name"], !NodeName.isValid(name) {
-            throw WrongValue(flag: "node-name", text: name, expected: NodeName.expected)
+            throw InvalidFlagValue(flag: "node-name", text: name, expected: NodeName.expected)
         }
         self.init(
             nodeName: values["node-name"] ?? NodeName.ofHost(ProcessInfo.processInfo.hostName))
@@ -44,7 +44,7 @@ extension MachineSettings {
         hasNodeName = values["node-name"] != nil
         guard let text = values["eviction-hard"] else { return }
         guard let given = Eviction(flag: text) else {
-            throw WrongValue(
+            throw InvalidFlagValue(
                 flag: "eviction-hard", text: text,
                 expected: "thresholds such as memory.available<100Mi,nodefs.available<10%")
         }
@@ -61,26 +61,26 @@ extension MachineSettings {
     }
 
     /// Reads `--pods-on-exit`.
-    private static func endsPods(_ text: String?) throws(WrongValue) -> Bool {
+    private static func endsPods(_ text: String?) throws(InvalidFlagValue) -> Bool {
         switch text {
         case nil, "keep": false
         case "stop": true
         default:
-            throw WrongValue(flag: "pods-on-exit", text: text ?? "", expected: "keep or stop")
+            throw InvalidFlagValue(flag: "pods-on-exit", text: text ?? "", expected: "keep or stop")
         }
     }
 
     /// Reads `--max-pods`.
-    private static func podsMax(_ text: String?) throws(WrongValue) -> Int {
+    private static func podsMax(_ text: String?) throws(InvalidFlagValue) -> Int {
         guard let text else { return 250 }
         guard let count = Int(text), (1...5_000).contains(count) else {
-            throw WrongValue(flag: "max-pods", text: text, expected: "1 to 5000")
+            throw InvalidFlagValue(flag: "max-pods", text: text, expected: "1 to 5000")
         }
         return count
     }
 
     /// Reads `--model-cache` and `--process-memory-limit`.
-    private static func size(_ text: String?, of flag: String) throws(WrongValue) -> Int64? {
+    private static func size(_ text: String?, of flag: String) throws(InvalidFlagValue) -> Int64? {
         guard let text else { return nil }
         do {
             let size: Int64 = try Quantity(parsing: text).roundedUp
@@ -88,20 +88,20 @@ extension MachineSettings {
         } catch {
             // It is wrong in either case.
         }
-        throw WrongValue(flag: flag, text: text, expected: "a size, as in 64Gi")
+        throw InvalidFlagValue(flag: flag, text: text, expected: "a size, as in 64Gi")
     }
 
-    private static func reserved(_ text: String) throws(WrongValue) -> SystemReserved {
+    private static func reserved(_ text: String) throws(InvalidFlagValue) -> SystemReserved {
         let machine: ProcessInfo = ProcessInfo.processInfo
         guard let reserved = SystemReserved(flag: text) else {
-            throw WrongValue(
+            throw InvalidFlagValue(
                 flag: "system-reserved", text: text,
                 expected: "a list such as cpu=500m,memory=1Gi,ephemeral-storage=10Gi")
         }
         guard reserved.cpuThousandths < machine.activeProcessorCount * 1_000,
             reserved.memoryBytes < machine.physicalMemory
         else {
-            throw WrongValue(
+            throw InvalidFlagValue(
                 flag: "system-reserved", text: text,
                 expected: "less than this machine's \(machine.activeProcessorCount) CPUs and "
                     + "\(machine.physicalMemory >> 20)Mi of memory")
@@ -109,12 +109,12 @@ extension MachineSettings {
         return reserved
     }
 
-    private static func gracePeriod(_ text: String) throws(WrongValue) -> Duration {
+    private static func gracePeriod(_ text: String) throws(InvalidFlagValue) -> Duration {
         // systemd forces a reboot that takes 30 minutes.
         guard let time = GoDuration.parse(text).map({ Duration.nanoseconds($0.nanoseconds) }),
             (.zero ... .seconds(1_500)).contains(time)
         else {
-            throw WrongValue(flag: "shutdown-grace-period", text: text, expected: "0s to 25m")
+            throw InvalidFlagValue(flag: "shutdown-grace-period", text: text, expected: "0s to 25m")
         }
         return time
     }

@@ -14,7 +14,7 @@ enum NetworkFlags {
         {
             guard let text = values[flag] else { return nil }
             if let value = read(text) { return value }
-            throw WrongValue(flag: flag, text: text, expected: expected)
+            throw InvalidFlagValue(flag: flag, text: text, expected: expected)
         }
         var flags: NetworkSettings = NetworkSettings()
         flags.asked.pods = try value("cluster-cidr", "an IPv4 range, such as 10.244.0.0/16") {

@@ -9,7 +9,7 @@ extension NodeRegistration {
         self.init()
         for text in try OwnFlags.takeList("node-label", from: &arguments) {
             guard text.contains("="), let (key, value) = Self.pair(text[...]) else {
-                throw WrongValue(
+                throw InvalidFlagValue(
                     flag: "node-label", text: text, expected: "a label, as in disk=ssd")
             }
             guard !NodeRules.isReserved(label: key) else {
@@ -24,7 +24,7 @@ extension NodeRegistration {
                 ["NoSchedule", "PreferNoSchedule", "NoExecute"].contains(parts[1]),
                 let (key, value) = Self.pair(parts[0])
             else {
-                throw WrongValue(
+                throw InvalidFlagValue(
                     flag: "node-taint", text: text,
                     expected: "KEY[=VALUE]:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute")
             }
@@ -37,7 +37,7 @@ extension NodeRegistration {
             guard externalAddress == nil, let address = IPv4Address(text), address.bits != 0,
                 !address.isLoopback
             else {
-                throw WrongValue(
+                throw InvalidFlagValue(
                     flag: "node-external-ip", text: text,
                     expected: "one IPv4 address, at which other machines reach this one")
             }

@@ -30,12 +30,12 @@ enum RuntimeFlags {
             let expected: String =
                 settings.endpoint == nil
                 ? "process or containerd" : "containerd with --container-runtime-endpoint"
-            throw WrongValue(flag: "runtime", text: text, expected: expected)
+            throw InvalidFlagValue(flag: "runtime", text: text, expected: expected)
         }
         let mirrorForm: String = "REGISTRY=URL, as in docker.io=https://mirror.example"
         for (registry, url) in try pairs("registry-mirror", mirrorForm, from: &rest) {
             guard url.wholeMatch(of: #/https?://[^/\s@]+(/\S*)?/#) != nil else {
-                throw WrongValue(flag: "registry-mirror", text: url, expected: mirrorForm)
+                throw InvalidFlagValue(flag: "registry-mirror", text: url, expected: mirrorForm)
             }
             settings.containerd.registries.mirrors[registry, default: []].append(url)
         }
@@ -43,7 +43,7 @@ enum RuntimeFlags {
             guard let path = HostMounts.canonical(file),
                 HostFiles.text(path)?.contains("-----BEGIN CERTIFICATE-----") == true
             else {
-                throw WrongValue(
+                throw InvalidFlagValue(
                     flag: "registry-ca", text: file, expected: "a PEM certificate file")
             }
             settings.containerd.registries.authorities[registry] = path
@@ -53,7 +53,7 @@ enum RuntimeFlags {
         }
         if let text = values["containerd-config-dir"] {
             guard let path = HostMounts.canonical(text), HostFiles.isFolder(path) else {
-                throw WrongValue(flag: "containerd-config-dir", text: text, expected: "a directory")
+                throw InvalidFlagValue(flag: "containerd-config-dir", text: text, expected: "a directory")
             }
             settings.containerd.dropInDirectory = path
         }
@@ -71,10 +71,10 @@ enum RuntimeFlags {
         return (settings, rest)
     }
 
-    static func socket(_ endpoint: String) throws(WrongValue) -> String {
+    static func socket(_ endpoint: String) throws(InvalidFlagValue) -> String {
         let path: String = String(endpoint.trimmingPrefix("unix://"))
         guard path.hasPrefix("/") else {
-            throw WrongValue(
+            throw InvalidFlagValue(
                 flag: "container-runtime-endpoint", text: endpoint, expected: "unix:///PATH")
         }
         return path
@@ -94,7 +94,7 @@ enum RuntimeFlags {
             arguments.removeSubrange(index..<end)
             for item in text.split(separator: ",", omittingEmptySubsequences: false) {
                 guard let match = item.wholeMatch(of: #/([A-Za-z0-9][A-Za-z0-9.:-]*)=(.+)/#) else {
-                    throw WrongValue(flag: flag, text: text, expected: form)
+                    throw InvalidFlagValue(flag: flag, text: text, expected: form)
                 }
                 pairs.append((String(match.1), String(match.2)))
             }

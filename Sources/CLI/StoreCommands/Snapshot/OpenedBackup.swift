@@ -93,7 +93,7 @@ package struct OpenedBackup: Sendable {
         try store.checkKeys(keys, for: chosen.snapshots[chosen.snapshots.count - 1].text)
         let history: BackupHistory = try BackupHistory(
             location: text, cluster: chosen.cluster, keys: keys,
-            log: Logger(label: "history") { _ in Complaints() }
+            log: Logger(label: "history") { _ in WarningLogHandler() }
         ) { providers.plain($0, at: $1) ?? $0 }
         let found: DatedRevision? = try MultiThreadedEventLoopGroup.singleton.any()
             .makeFutureWithTask {
@@ -195,7 +195,7 @@ package struct OpenedBackup: Sendable {
 }
 
 /// Shows a library's log as a command's warnings.
-private struct Complaints: LogHandler {
+private struct WarningLogHandler: LogHandler {
     var logLevel: Logger.Level = .warning
     var metadata: Logger.Metadata = [:]
 

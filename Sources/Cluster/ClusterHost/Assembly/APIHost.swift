@@ -99,7 +99,7 @@ struct APIHost: Sendable {
             isAlone: isAlone, in: environment, log: log)
         hooks.componentProblems = { plane.problems }
         if machine.roles.contains(.node) { hooks.ownNode = { await plane.awaitWay() } }
-        var surroundings: Surroundings = .ofMachine
+        var surroundings: ServerEnvironment = .ofMachine
         surroundings.storeSpaceProblem = spaceProblem
         let server: APIServerNode = APIServerNode(
             settings: api, store: overrides.store, surroundings: surroundings, hooks: hooks,
@@ -122,7 +122,7 @@ struct APIHost: Sendable {
         }
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
-                await Succession(settings: options).exitWhenSuperseded(store, environment, log)
+                await StaleMemberCheck(settings: options).exitWhenSuperseded(store, environment, log)
             }
             group.addTask { await keepEgressBlocked(options) }
             group.addTask { await address.run() }

@@ -20,7 +20,7 @@ package enum ClusterAgent {
         let session: AgentSession = try await environment.interruptible {
             try await AgentSession.open(options, log)
         }
-        let server: ServerPresence = try await session.presence()
+        let server: APIServerInfo = try await session.presence()
         let address: NodeAddress = options.nodeAddress(toward: server.host, log)
         let machine: MachineSettings = options.machine
         if server.network.mode == .loopback {

@@ -63,7 +63,7 @@ final class ControlPlane: Sendable {
     /// Runs both until something comes from `stop` or it ends; then the controllers hand over to
     /// those of another server. If the task is cancelled, both are killed.
     func run(
-        _ server: ServerPresence, until stop: AsyncStream<Void>,
+        _ server: APIServerInfo, until stop: AsyncStream<Void>,
         endsProcess: () async -> Bool = { true }, api: (Component) -> any APITransport
     ) async {
         let components: [Component] =
@@ -88,14 +88,14 @@ final class ControlPlane: Sendable {
         }
     }
 
-    private func child(_ component: Component, _ server: ServerPresence, _ api: any APITransport)
+    private func child(_ component: Component, _ server: APIServerInfo, _ api: any APITransport)
         -> ChildProcess
     {
         let isNode: Bool = component == .node
         let memory: Int64 = Int64(clamping: ProcessInfo.processInfo.physicalMemory)
         var definition: ChildProcess.Definition = ChildProcess.Definition(
             name: isNode ? "the node agent" : "the controllers' process",
-            memory: MemoryAllowance(limit: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)), machineBytes: memory),
+            memory: ChildMemoryLimit(limit: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)), machineBytes: memory),
             api: api
         ) { [environment, dataDirectory, log] in
             try await environment.launch(component, dataDirectory: dataDirectory, log)

@@ -122,7 +122,7 @@ final class ComponentContext: Sendable {
     var nodeDirectory: String { URL(filePath: dataDirectory + "/node").path(percentEncoded: false) }
 
     var network: ServiceAgentSettings {
-        var server: ServerPresence = ServerPresence()
+        var server: APIServerInfo = APIServerInfo()
         server.network = ClusterNetwork(described: parent.settings["network"]) ?? .loopback
         server.host = IPv4Address(parent.settings["apiHost"].stringValue ?? "") ?? .localhost
         server.port = UInt16(clamping: parent.settings["apiPort"].integerValue ?? 0)

@@ -27,7 +27,7 @@ final class ControllerComponent: ComponentWork {
             context.machine.instance, .ofMachine
         )
         let network: ServiceAgentSettings = context.network
-        var cluster: ClusterFacts = ClusterFacts(network)
+        var cluster: ControllerConfiguration = ControllerConfiguration(network)
         cluster.otherServers = { [context] in context.addresses("otherServers") }
         var controllers: ControllerService = ControllerService(
             api, instance: instance, cluster: cluster,
@@ -45,7 +45,7 @@ final class ControllerComponent: ComponentWork {
         let routes: ModelRoutePolicy = ModelRoutePolicy(node: network.nodeName)
         let outbound: OutboundGuard = OutboundGuard(api, isRehearsal: context.isRehearsal) {
             (pod) async throws(APIFailure) in
-            try await PodReach.listed(
+            try await EgressPolicy.listed(
                 for: pod, on: network, routes: routes,
                 ObjectClient(api, manager: "model-controller"))
         }

@@ -194,7 +194,7 @@ actor AgentSession {
     }
 
     /// The cluster's network, and a server for pods in loopback mode.
-    func presence() async throws -> ServerPresence {
+    func presence() async throws -> APIServerInfo {
         if state["network"]["mode"].stringValue != options.networkMode.rawValue {
             // The cluster may have been migrated while the agent was down.
             try? await checkIn(.emptyObject)
@@ -208,7 +208,7 @@ actor AgentSession {
             let runtime: String = network.mode == .pod ? "containerd" : "process"
             throw LifecycleError("this cluster's network needs --runtime \(runtime)")
         }
-        var server: ServerPresence = ServerPresence()
+        var server: APIServerInfo = APIServerInfo()
         (server.network, server.authorities) = (
             network, { [transport] in (transport.authority, []) }
         )

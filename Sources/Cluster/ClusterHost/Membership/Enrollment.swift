@@ -18,7 +18,7 @@ struct Enrollment {
         let directory: StoreDirectory = settings.storeDirectory
         var target: Startup.JoinTarget?
         if let join = settings.join {
-            let isSuperseded: Bool = await Succession(settings: settings, trustsToken: true)
+            let isSuperseded: Bool = await StaleMemberCheck(settings: settings, trustsToken: true)
                 .isSuperseded(by: join.url)
             target = isSuperseded ? .successor : .server
         }

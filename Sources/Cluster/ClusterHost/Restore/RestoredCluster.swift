@@ -19,7 +19,7 @@ struct RestoredCluster {
     /// - Returns: whether this start has ended a restore that other servers are to join.
     mutating func takeOver() async throws -> Bool {
         let directory: StoreDirectory = settings.storeDirectory
-        let separation: Separation = Separation(storeID: try directory.clusterID(), client: client)
+        let separation: RestoreFencing = RestoreFencing(storeID: try directory.clusterID(), client: client)
         guard var marker = try directory.marker(), marker["isFinished"] != true else {
             try await separation.run(marker: nil)
             return false
@@ -115,9 +115,9 @@ struct RestoredCluster {
     }
 
     private static func createToken(_ transport: LocalTransport) async throws -> JSON {
-        let wish: JSON = ["role": "server", "ttlSeconds": 86_400]
+        let body: JSON = ["role": "server", "ttlSeconds": 86_400]
         let request: APIRequest = APIRequest(
-            "POST", "/keelson/v1/tokens", contentType: "application/json", body: wish.encoded)
+            "POST", "/keelson/v1/tokens", contentType: "application/json", body: body.encoded)
         return try JSON(parsing: try await transport.send(request).body())
     }
 }

@@ -44,7 +44,7 @@ package struct NetworkSettings: Sendable {
     }
 
     func agentSettings(
-        _ server: ServerPresence, isRemote: Bool, nodeName: String, nodeDirectory: String,
+        _ server: APIServerInfo, isRemote: Bool, nodeName: String, nodeDirectory: String,
         address: @escaping @Sendable () -> IPv4Address
     ) -> ServiceAgentSettings {
         var settings: ServiceAgentSettings = ServiceAgentSettings(
@@ -62,7 +62,7 @@ extension ServiceAgentSettings {
     fileprivate var apiAddress: IPv4Address { apiHost.bits == 0 ? nodeAddress() : apiHost }
 }
 
-extension ClusterFacts {
+extension ControllerConfiguration {
     init(_ settings: ServiceAgentSettings) {
         self.init(
             network: settings.network, apiAddress: { settings.apiAddress },

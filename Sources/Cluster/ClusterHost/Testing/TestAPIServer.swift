@@ -14,7 +14,7 @@ internal import StoreModel
 package enum TestAPIServer {
     /// Runs until a signal comes.
     package static func run(
-        _ settings: APIServerSettings, store: RemoteSettings, _ choice: ControllerChoice,
+        _ settings: APIServerSettings, store: RemoteSettings, _ choice: EnabledControllers,
         until signals: TerminationSignals, _ log: Logger
     ) async throws {
         let client: RemoteClient = RemoteClient(store)
@@ -38,12 +38,12 @@ package enum TestAPIServer {
     }
 
     private static func control(
-        _ transport: LocalTransport, _ choice: ControllerChoice, _ log: Logger
+        _ transport: LocalTransport, _ choice: EnabledControllers, _ log: Logger
     ) async {
-        let server: ServerPresence = transport.server
+        let server: APIServerInfo = transport.server
         var controllers: ControllerService = ControllerService(
             transport.acting(as: .controllers), instance: "envtest",
-            cluster: ClusterFacts(
+            cluster: ControllerConfiguration(
                 network: server.network, apiAddress: { server.host }, apiPort: server.port),
             isAlone: { true }, clockwork: .ofMachine, log: log)
         controllers.addedPlanners = [IdleNodePlanner(count: choice.nodes)]

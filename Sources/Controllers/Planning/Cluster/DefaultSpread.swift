@@ -15,7 +15,7 @@ struct DefaultSpread {
     /// - Parameter nodes: ordered by name, as `replicas` are.
     init(
         of pod: SchedulingPod, _ replicas: [ReplicaIndex.Entry], among nodes: [NodeState],
-        _ rooms: [NodeRoom], zoneCount: Int
+        _ rooms: [FreeResources], zoneCount: Int
     ) {
         tierBases = [Int](repeating: 0, count: nodes.count)
         inZone = [Int](repeating: 0, count: zoneCount)

@@ -30,7 +30,7 @@ package struct NodeLifecyclePlanner: Planner {
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         switch object.kind {
         case .node:
-            return [object.reference] + (Conditions(object).isTrue("Ready") ? [] : [EvictionBrake.key])
+            return [object.reference] + (Conditions(object).isTrue("Ready") ? [] : [EvictionRateLimiter.key])
         case .leaseResource:
             // A quiet node is planned again when its last heartbeat would have expired.
             let reference = ObjectReference(.node, "", object.name)
@@ -54,7 +54,7 @@ package struct NodeLifecyclePlanner: Planner {
     package func plan(
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
-        if reference == EvictionBrake.key { return EvictionBrake(observed[.node].all).plan(at: now) }
+        if reference == EvictionRateLimiter.key { return EvictionRateLimiter(observed[.node].all).plan(at: now) }
         var plan = Plan()
         let pods = observed[.pod].pods(on: reference.name)
         guard let node = observed.object(reference) else {
@@ -146,7 +146,7 @@ package struct NodeLifecyclePlanner: Planner {
             return !own.contains(key) || key == wantedKey
         }
         // The brake hands out NoExecute; here it only changes its key.
-        let isEvicting: Bool = present.contains(where: EvictionBrake.evicts)
+        let isEvicting: Bool = present.contains(where: EvictionRateLimiter.evicts)
         for effect in ["NoSchedule"] + (isEvicting ? ["NoExecute"] : []) where wantedKey != nil {
             let key = JSON.string(wantedKey ?? "")
             if taints.contains(where: { $0["key"] == key && $0["effect"].stringValue == effect }) {
@@ -219,7 +219,7 @@ package struct NodeLifecyclePlanner: Planner {
         // A pod that came later has its time as well: whoever keeps pods there, as a daemon set
         // does, would make and lose them without a pause.
         var since = max(taint.timeAdded ?? now, min(pod.creation, now))
-        let isOwn = EvictionBrake.evicts(json)
+        let isOwn = EvictionRateLimiter.evicts(json)
         // The node may have come back unheard, and needs the time to say so.
         if isOwn, let listening {
             since = max(since, listening)

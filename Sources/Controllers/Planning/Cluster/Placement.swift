@@ -10,7 +10,7 @@ struct Placement {
     /// Ordered by name, which decides among equals.
     private(set) var nodes: [NodeState]
     /// At the same places.
-    private var rooms: [NodeRoom]
+    private var rooms: [FreeResources]
     /// Whether any pod on a node has an affinity term.
     private var hasTerms: Bool
     let namespaces: ObjectCache
@@ -53,7 +53,7 @@ struct Placement {
             if load.priorityMin < priorityMin { priorityMin = load.priorityMin }
             return NodeState(node, load)
         }
-        rooms = nodes.map(NodeRoom.init)
+        rooms = nodes.map(FreeResources.init)
         (self.hasTerms, self.priorityMin) = (hasTerms, priorityMin)
         namespaces = observed[.coreNamespace]
         (replicas, zoneCount) = (pods.replicas, known.zones.count)
@@ -63,7 +63,7 @@ struct Placement {
     /// - Parameter known: the pod's default spread, if it is at hand.
     mutating func add(_ pod: SchedulingPod, at place: Int, _ known: DefaultSpread? = nil) {
         nodes[place].add(pod)
-        rooms[place] = NodeRoom(nodes[place])
+        rooms[place] = FreeResources(nodes[place])
         hasTerms = hasTerms || !pod.terms.isEmpty
         guard let group = pod.group, var spread = known ?? defaultSpread(of: pod) else { return }
         spread.add(1, at: place, zone: rooms[place].zone)
@@ -128,7 +128,7 @@ struct Placement {
         var bestOfTier = [Candidate](repeating: Candidate(), count: spread?.tierCount ?? 1)
         var feasibleCount: Int = 0
         for place in rooms.indices {
-            let room: NodeRoom = rooms[place]
+            let room: FreeResources = rooms[place]
             guard room.fits(cpu: cpu, memory: memory),
                 room.isOpen || nodes[place].problems(for: pod).isEmpty
             else { continue }
@@ -170,7 +170,7 @@ struct Placement {
         var best = Candidate()
         for index in feasible.indices {
             let place: Int = feasible[index]
-            let room: NodeRoom = rooms[place]
+            let room: FreeResources = rooms[place]
             var score: Int64 = room.freeShare(with: pod.scored)
             if let spreading { score += spreading[index] }
             if let locality { score += locality[index] }

@@ -5,22 +5,22 @@ extension FilterTable {
     /// What of the traffic this table drops, with commands in the terms of the program that manages
     /// it: rules added behind its back are lost at its next reload.
     package func problems(for traffic: PodTraffic) -> [MachineProblem] {
-        var openings: [Opening] = []
+        var openings: [MissingFirewallRule] = []
         for packet in traffic.bridged {
             for chain in chains(dropping: packet) {
-                let sides: [Opening.Match] =
+                let sides: [MissingFirewallRule.Match] =
                     packet.hook == .forward
                     ? [.fromBridge, .toBridge] : [packet.hook == .input ? .fromBridge : .toBridge]
-                openings += sides.map { Opening(chain: chain, hook: packet.hook, match: $0) }
+                openings += sides.map { MissingFirewallRule(chain: chain, hook: packet.hook, match: $0) }
             }
         }
         var dropped: [String] = openings.isEmpty ? [] : ["the pods' packets"]
         // A port may be open to some nodes only, such as the store's to the servers.
         for packets in traffic.fromPeers
         where packets.allSatisfy({ !chains(dropping: $0).isEmpty }) {
-            let match: Opening.Match = .port(packets[0].transport, packets[0].port)
+            let match: MissingFirewallRule.Match = .port(packets[0].transport, packets[0].port)
             openings += chains(dropping: packets[0]).map {
-                Opening(chain: $0, hook: .input, match: match)
+                MissingFirewallRule(chain: $0, hook: .input, match: match)
             }
             dropped.append("the other nodes' packets to \(packets[0].port)/\(packets[0].transport)")
         }
@@ -38,7 +38,7 @@ extension FilterTable {
         return [MachineProblem(.firewall, message)]
     }
 
-    private func manager(of openings: [Opening]) -> Firewall {
+    private func manager(of openings: [MissingFirewallRule]) -> Firewall {
         if syntax == .nftables("inet firewalld") || chains["INPUT_ZONES"] != nil {
             return .firewalld
         }
@@ -56,7 +56,7 @@ extension FilterTable {
 }
 
 /// A rule that a base chain lacks.
-private struct Opening {
+private struct MissingFirewallRule {
     enum Match {
         case fromBridge, toBridge
         case port(String, UInt16)
@@ -99,7 +99,7 @@ private enum Firewall {
         }
     }
 
-    func commands(for opening: Opening, pods: IPv4Range) -> [String] {
+    func commands(for opening: MissingFirewallRule, pods: IPv4Range) -> [String] {
         let bridge: String = NodeNetwork.bridge
         let words: (ufw: String, iptables: String, nft: String) =
             switch opening.match {

@@ -37,7 +37,7 @@ extension ContainerFactory {
         if account == nil, name != "default" {
             throw PodFailure.delay(
                 reason: "FailedMount", message: "serviceaccount \(GoText.quoted(name)) not found",
-                milliseconds: PodLife.retryInterval.milliseconds)
+                milliseconds: PodStateMachine.retryInterval.milliseconds)
         }
         guard account != nil,
             try await object("ConfigMap", InClusterAccess.authorityConfigMap) != nil

@@ -8,7 +8,7 @@ internal import ResourceModel
 internal import Runtimes
 
 /// A volume whose content the node neither makes nor looks at: that could hang with its server.
-struct ForeignVolume: Sendable {
+struct ExternalVolume: Sendable {
     /// Of the directory or the device; for an image its ID.
     var path: String
     var isReadOnly: Bool = false
@@ -33,24 +33,24 @@ extension ContainerFactory {
                     ObjectClient.Address(.coreNamespace, name: Resource(pod).namespace))
                 request.isConfined = HostAccess.forbiddingLevel(of: namespace) != nil
             }
-            foreign[name] = ForeignVolume(
+            foreign[name] = ExternalVolume(
                 path: await node.mounts.request(request), isReadOnly: request.isReadOnly)
         }
     }
 
     /// Has a claim's volume mounted.
     /// - Returns: nil if it is a plain directory of the node.
-    func requestMount(of volume: PersistentVolume, claim: String) async -> ForeignVolume? {
+    func requestMount(of volume: PersistentVolume, claim: String) async -> ExternalVolume? {
         let uses: [JSON] = podVolumes.filter { PodReferences.claim(of: $0, in: pod) == claim }
         let isReadOnly: Bool = uses.allSatisfy { $0["persistentVolumeClaim"]["readOnly"] == true }
         let spec: JSON? = volume.json["spec"]
-        var found: ForeignVolume
+        var found: ExternalVolume
         if let request = MountRequest(volume, of: pod, isReadOnly: isReadOnly) {
-            found = ForeignVolume(
+            found = ExternalVolume(
                 path: await node.mounts.request(request), isReadOnly: request.isReadOnly)
         } else if volume.isBlock, let path = (spec["local"] ?? spec["hostPath"])["path"].stringValue
         {
-            found = ForeignVolume(path: path, isReadOnly: isReadOnly)
+            found = ExternalVolume(path: path, isReadOnly: isReadOnly)
         } else {
             return nil
         }
@@ -155,7 +155,7 @@ extension ContainerFactory {
         if policy != .always || volumePulls[given] == .done,
             let image = try await store.image(reference.description)
         {
-            foreign[name] = ForeignVolume(path: image.id, isReadOnly: true, isImage: true)
+            foreign[name] = ExternalVolume(path: image.id, isReadOnly: true, isImage: true)
             return
         }
         guard policy != .never else {

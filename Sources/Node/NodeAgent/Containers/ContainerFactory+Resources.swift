@@ -19,7 +19,7 @@ extension ContainerFactory {
                 reason: "FailedCreatePodSandBox",
                 message:
                     "Failed to create pod sandbox: RuntimeClass \(GoText.quoted(name)) not found",
-                milliseconds: PodLife.refreshInterval.milliseconds)
+                milliseconds: PodStateMachine.refreshInterval.milliseconds)
         }
         return found["handler"].stringValue ?? ""
     }

@@ -232,7 +232,7 @@ extension ContainerFactory {
         let hasToken: Bool = HostFiles.isFolder("\(folder)/volumes/\(InClusterAccess.volumeName)")
         // After a restart of the node, mounts are expanded and republished once they are requested.
         let hasMounts: Bool = foreign.isEmpty ? await node.mounts.holders.contains(uid) : false
-        guard hasToken || hasMounts || PodLife.hasVolumesFromAPI(pod) else { return }
+        guard hasToken || hasMounts || PodStateMachine.hasVolumesFromAPI(pod) else { return }
         if hasToken { automounts = true }
         let (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
         _ = try await prepareVolumes(sources, surroundings)

@@ -13,7 +13,7 @@ actor ContainerFactory: VolumeInputs {
     private(set) var podAddress: String = ""
     private(set) var epoch: Int = 0
     /// What a volume driver has brought.
-    private(set) var driven: DrivenVolumes?
+    private(set) var driven: VolumeDriverStatus?
     /// Whether the node mounts the ServiceAccount token; nil until that is decided.
     var automounts: Bool?
     /// Each with the wall-clock second of its renewal.
@@ -21,7 +21,7 @@ actor ContainerFactory: VolumeInputs {
     /// Volumes that were given to `fsGroup`.
     var ownedVolumes: Set<String> = []
     /// By volume name.
-    var foreign: [String: ForeignVolume] = [:]
+    var foreign: [String: ExternalVolume] = [:]
     /// By the image's name.
     var volumePulls: [String: VolumePull] = [:]
     var hasKubeletDirectory: Bool = false
@@ -29,7 +29,7 @@ actor ContainerFactory: VolumeInputs {
     var terminationMessages: [String: String] = [:]
     /// By container ID; nil for a container that is known to have none.
     var stopRecords: [String: StopRecord?] = [:]
-    private var warnings: [PodNote] = []
+    private var warnings: [PodEventRecord] = []
     let createdAt: Duration
     nonisolated let uid: String
     nonisolated let folder: String
@@ -49,7 +49,7 @@ actor ContainerFactory: VolumeInputs {
     var runtime: any ContainerRuntime { node.runtime }
     var hasEngine: Bool { runtime.images != nil }
 
-    func follow(_ life: PodLife) {
+    func follow(_ life: PodStateMachine) {
         (pod, podAddress, driven) = (life.pod, life.podAddress, life.volumes)
         epoch = life.epoch
     }
@@ -58,7 +58,7 @@ actor ContainerFactory: VolumeInputs {
         warnings.append(.warning(reason, message))
     }
 
-    func takeWarnings() -> [PodNote] { exchange(&warnings, with: []) }
+    func takeWarnings() -> [PodEventRecord] { exchange(&warnings, with: []) }
 
     /// - Throws: why the container must not run on this node.
     func admit(_ container: JSON, isProcess: Bool, isFirstRun: Bool) async throws {

@@ -21,7 +21,7 @@ actor DeviceManager {
     private let client: ObjectClient
     private let clockwork: Clockwork
     private let log: Logger
-    private var ledger: DeviceLedger = DeviceLedger()
+    private var ledger: DeviceAllocations = DeviceAllocations()
     private var plugins: [String: (plugin: DevicePlugin, options: DevicePlugin.Options)] = [:]
     private let changes: Wakeups = Wakeups()
 
@@ -35,7 +35,7 @@ actor DeviceManager {
         self.log = log
         guard let data = FileManager.default.contents(atPath: path) else { return }
         do {
-            var stored: DeviceLedger = try JSONDecoder().decode(DeviceLedger.self, from: data)
+            var stored: DeviceAllocations = try JSONDecoder().decode(DeviceAllocations.self, from: data)
             for resource in Array(stored.health.keys) { stored.lose(resource) }
             ledger = stored
         } catch {
@@ -145,7 +145,7 @@ actor DeviceManager {
         for limit in container["resources"]["limits"].objectValue?.members ?? []
         where ledger.health[limit.name] != nil {
             guard let count = Self.count(limit.value), count > 0 else { continue }
-            let wanted: DeviceLedger.Claim = DeviceLedger.Claim(
+            let wanted: DeviceAllocations.Claim = DeviceAllocations.Claim(
                 pod: Resource(pod).uid, container: container["name"].stringValue ?? "",
                 resource: limit.name, isTemporary: isTemporary)
             do {
@@ -160,11 +160,11 @@ actor DeviceManager {
         return grant
     }
 
-    private func allocate(_ count: Int, for wanted: DeviceLedger.Claim) async throws -> [UInt8] {
+    private func allocate(_ count: Int, for wanted: DeviceAllocations.Claim) async throws -> [UInt8] {
         guard let (plugin, options) = plugins[wanted.resource] else {
             throw ConfigurationFailure("its device plugin is not running")
         }
-        var claim: DeviceLedger.Claim = ledger.existing(wanted) ?? wanted
+        var claim: DeviceAllocations.Claim = ledger.existing(wanted) ?? wanted
         if claim.response == nil {
             // Left by an agent that stopped in between.
             ledger.cancel(wanted)

@@ -1,10 +1,10 @@
 package import ResourceModel
 
-/// What `PodLife` asks of its shell. The shell gives it the outcome as a `PodEvent` before it asks
+/// What `PodStateMachine` asks of its shell. The shell gives it the outcome as a `PodEvent` before it asks
 /// for the next effect, except for those that run in the background.
 package enum PodEffect: Sendable, Equatable {
     case observe
-    case record(PodNote)
+    case record(PodEventRecord)
     case driveVolumes
     case refreshVolumes
     case measureStorage
@@ -46,15 +46,15 @@ package enum PodEvent: Sendable {
     case rejected(reason: String, message: String)
     case shutdownBegan
     /// For a Warning that is recorded once.
-    case warned(PodNote)
+    case warned(PodEventRecord)
 
     case observed(RuntimeView)
-    case volumesDriven(DrivenVolumes?)
+    case volumesDriven(VolumeDriverStatus?)
     case storageMeasured(EphemeralStorage)
     case admitted(Launch, hasImage: Bool)
     case sandboxCreated(Launch, RuntimeView.Sandbox)
     case containerCreated(Launch, id: String)
-    case allocated(JSON, refusal: ResizeRefusal?)
+    case allocated(JSON, refusal: ResizeRejection?)
     case statusStored(JSON)
     /// Any other effect has succeeded.
     case performed(PodEffect)
@@ -120,22 +120,22 @@ package struct ProbeKey: Sendable, Equatable {
 }
 
 /// An Event about the pod.
-package struct PodNote: Sendable, Equatable {
+package struct PodEventRecord: Sendable, Equatable {
     package var isWarning: Bool
     package var reason: String
     package var message: String
 
-    package static func normal(_ reason: String, _ message: String) -> PodNote {
-        PodNote(isWarning: false, reason: reason, message: message)
+    package static func normal(_ reason: String, _ message: String) -> PodEventRecord {
+        PodEventRecord(isWarning: false, reason: reason, message: message)
     }
 
-    package static func warning(_ reason: String, _ message: String) -> PodNote {
-        PodNote(isWarning: true, reason: reason, message: message)
+    package static func warning(_ reason: String, _ message: String) -> PodEventRecord {
+        PodEventRecord(isWarning: true, reason: reason, message: message)
     }
 }
 
 /// How far a volume driver is with a pod. It becomes a condition of the pod.
-package struct DrivenVolumes: Sendable {
+package struct VolumeDriverStatus: Sendable {
     package var conditionType: String
     package var reason: String
     package var message: String
@@ -145,7 +145,7 @@ package struct DrivenVolumes: Sendable {
     package var directories: [String: String] = [:]
     /// By volume name: writable directories that outlive the pod, in place of its emptyDirs.
     package var caches: [String: String] = [:]
-    package var notes: [PodNote] = []
+    package var notes: [PodEventRecord] = []
     package var recheck: Duration?
     /// A second condition, which is true: what the driver has found in the volumes.
     package var finding: (type: String, reason: String, message: String)?

@@ -24,7 +24,7 @@ package enum StopRecord: Sendable, Equatable {
     }
 }
 
-extension PodLife {
+extension PodStateMachine {
     /// Shows a container as waiting if only the node's stop has made it exit with 0.
     func markInterrupted(_ observations: inout [ContainerObservation], in view: RuntimeView) {
         for (index, container) in observations.enumerated() {

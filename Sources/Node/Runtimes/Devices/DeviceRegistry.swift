@@ -59,7 +59,7 @@ package final class DeviceRegistry: @unchecked Sendable {
         guard request.version == Self.version else {
             return refuse("unsupported API version; this node supports \(Self.version)")
         }
-        guard DeviceLedger.isExtendedResource(resource) else {
+        guard DeviceAllocations.isExtendedResource(resource) else {
             return refuse("the resource name must be an extended resource, such as example.com/gpu")
         }
         guard !endpoint.isEmpty, !endpoint.utf8.contains(UInt8(ascii: "/")) else {

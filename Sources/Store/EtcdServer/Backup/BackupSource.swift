@@ -69,11 +69,11 @@ package struct BackupSource: Sendable {
         let work: SnapshotWork = SnapshotWork(start: start, write: write)
         // No timeout: the closures must not outlive the call.
         try call(timeoutSeconds: nil) { (node, done: @escaping Done<Void>) in
-            var patience: BackendPatience = BackendPatience(wanted: node.member.appliedIndex)
+            var commitWait: BackendPatience = BackendPatience(wanted: node.member.appliedIndex)
             node.member.receive(.commitSoon)
             node.turn.schedule()
             node.wait { [unowned node] in
-                switch patience.verdict(
+                switch commitWait.verdict(
                     durable: node.member.durableIndex, waitsForSpace: node.member.waitsForSpace,
                     HostClock.instant)
                 {

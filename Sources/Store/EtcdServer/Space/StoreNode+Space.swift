@@ -14,7 +14,7 @@ final class SpaceReport: Sendable {
 }
 
 /// The state of `StoreNode.manageSpace`.
-struct SpaceUpkeep {
+struct SpaceMaintenance {
     var nextCheck: MonotonicInstant?
     var checkCount: Int = 0
     /// When the next step out of a full quota is due; nil without an alarm.

@@ -127,7 +127,7 @@ private final class Response: @unchecked Sendable {
     }
 
     /// In the server's process.
-    func relay(_ answer: LocalAnswer) async {
+    func relay(_ answer: CachedResponse) async {
         defer { answer.close() }
         do {
             let (status, whole): (Int, Bytes?) = try await answer.head()

@@ -114,13 +114,13 @@ final class SimulatedHost: HostEnvironment {
 
         var process: Int32 { Int32(simulated.id) }
 
-        func enforceLimits(_ allowance: inout MemoryAllowance) -> Bool { false }
+        func enforceLimits(_ allowance: inout ChildMemoryLimit) -> Bool { false }
         func kill() { simulated.end(code: nil) }
 
-        func finish() -> ChildEnding {
+        func finish() -> ChildTermination {
             simulated.end(code: nil)
             link.close()
-            return ChildEnding(cause: simulated.exitCode == 0 ? nil : "killed")
+            return ChildTermination(cause: simulated.exitCode == 0 ? nil : "killed")
         }
     }
 }

@@ -126,8 +126,8 @@ final class TestClock: Sendable {
         set { seconds.withLock { $0 = newValue } }
     }
 
-    var surroundings: Surroundings {
-        Surroundings(
+    var surroundings: ServerEnvironment {
+        ServerEnvironment(
             now: { self.now }, monotonic: { 0 },
             random: { self.generator.withLock { $0.next() } }, clock: ContinuousClock.continuous)
     }

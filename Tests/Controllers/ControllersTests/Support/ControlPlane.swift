@@ -70,7 +70,7 @@ struct ControlPlane: Sendable {
     ) async throws {
         var authentication = try Authentication(tokenFile: "")
         authentication.admit(localToken: "local")
-        var surroundings = Surroundings(
+        var surroundings = ServerEnvironment(
             now: { 1_800_000_000 }, monotonic: { 0 },
             random: {
                 var generator = SystemRandomNumberGenerator()

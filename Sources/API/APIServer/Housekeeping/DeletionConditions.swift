@@ -1,0 +1,73 @@
+internal import Objects
+internal import ResourceModel
+
+/// What a terminating namespace waits for, and the conditions with which Kubernetes says so.
+struct DeletionConditions {
+    /// Why a resource could not be emptied.
+    var failure: String?
+    /// Objects by `RESOURCE.GROUP`.
+    private var objectCounts: [String: Int] = [:]
+    private var finalizerCounts: [String: Int] = [:]
+
+    var isEmpty: Bool { objectCounts.isEmpty && failure == nil }
+
+    mutating func add(_ objects: [VersionedObject], of kind: KindDefinition) {
+        for object in objects {
+            objectCounts["\(kind.resource).\(kind.group)", default: 0] += 1
+            let finalizers: JSON? = StoredObject(object.bytes)?.value(at: "metadata.finalizers")
+            for name in (finalizers.arrayValue ?? []).compactMap(\.stringValue) {
+                finalizerCounts[name, default: 0] += 1
+            }
+        }
+    }
+
+    /// The namespace with its conditions; equal to the given one if they are up to date.
+    func reported(in namespace: JSON, nowSeconds: Int64) -> JSON {
+        var conditions: Conditions = Conditions(of: namespace)
+        func set(_ type: String, _ isTrue: Bool, _ reason: String, _ message: String) {
+            conditions.set(
+                type, isTrue ? "True" : "False", reason, message, at: WallTime(seconds: nowSeconds))
+        }
+        set(
+            "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
+            "All resources successfully discovered")
+        set(
+            "NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions",
+            "All legacy kube types successfully parsed")
+        if let failure {
+            set(
+                "NamespaceDeletionContentFailure", true, "ContentDeletionFailed",
+                "Failed to delete all resource types, 1 remaining: \(failure)")
+        } else {
+            set(
+                "NamespaceDeletionContentFailure", false, "ContentDeleted",
+                "All content successfully deleted, may be waiting on finalization")
+        }
+        let removed: String = "All content successfully removed"
+        if objectCounts.isEmpty {
+            set("NamespaceContentRemaining", false, "ContentRemoved", removed)
+        } else {
+            set(
+                "NamespaceContentRemaining", true, "SomeResourcesRemain",
+                "Some resources are remaining: " + Self.list(objectCounts, "has"))
+        }
+        if finalizerCounts.isEmpty {
+            set(
+                "NamespaceFinalizersRemaining", false, "ContentHasNoFinalizers",
+                "All content-preserving finalizers finished")
+        } else {
+            set(
+                "NamespaceFinalizersRemaining", true, "SomeFinalizersRemain",
+                "Some content in the namespace has finalizers remaining: "
+                    + Self.list(finalizerCounts, "in"))
+        }
+        var result: JSON = namespace
+        result["status", default: .emptyObject]["conditions"] = conditions.json
+        return result
+    }
+
+    private static func list(_ counts: [String: Int], _ word: String) -> String {
+        counts.map { "\($0.key) \(word) \($0.value) resource instances" }.sorted()
+            .joined(separator: ", ")
+    }
+}

@@ -1,0 +1,72 @@
+internal import Environment
+internal import HostSystem
+internal import Logging
+internal import ResourceModel
+
+/// What the server takes from the world around it.
+package struct ServerEnvironment: Sendable {
+    /// Seconds since 1970.
+    package var now: @Sendable () -> Int64
+    /// Nanoseconds of a clock that never goes back.
+    package var monotonic: @Sendable () -> Int64
+    /// Bits that nobody can guess.
+    package var random: @Sendable () -> UInt64
+    /// What passes between attempts is measured by it.
+    package var clock: any Clock<Duration>
+    /// Watchers that wish it are told so often how far things are known.
+    package var bookmarkMilliseconds: Int64 = 5_000
+    /// Why the store of this process lacks space, if it does; /readyz fails meanwhile.
+    package var storeSpaceProblem: @Sendable () -> String? = { nil }
+
+    /// Names them.
+    package init(
+        now: @escaping @Sendable () -> Int64, monotonic: @escaping @Sendable () -> Int64,
+        random: @escaping @Sendable () -> UInt64, clock: any Clock<Duration>
+    ) {
+        self.now = now
+        self.monotonic = monotonic
+        self.random = random
+        self.clock = clock
+    }
+}
+
+extension ServerEnvironment {
+    /// The machine's clocks and its entropy.
+    package static var ofMachine: ServerEnvironment {
+        ServerEnvironment(
+            now: { HostClock.unixSeconds }, monotonic: { HostClock.instant.nanoseconds },
+            random: { .random(in: 0 ... .max) }, clock: ContinuousClock())
+    }
+
+    func uid() -> String { GeneratedName.uid(random(), random()) }
+
+    func birth(in namespace: String?) -> ObjectMetadata.Birth {
+        ObjectMetadata.Birth(namespace: namespace, uid: uid(), nowSeconds: now())
+    }
+
+    /// Calls `work` after each wake-up, and also after each `period`, until the task is cancelled.
+    func serve(
+        _ wakeups: Wakeups, period: Duration, log: Logger, tick: @escaping @Sendable () -> Void,
+        _ work: () async throws(APIFailure) -> Void
+    ) async {
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                repeat { tick() } while (try? await clock.sleep(for: period)) != nil
+            }
+            for await _ in wakeups.stream {
+                var pause: Duration = .milliseconds(100)
+                do throws(APIFailure) {
+                    try await work()
+                } catch {
+                    log.warning(
+                        "status update failed; retrying", metadata: ["reason": "\(error.message)"])
+                    pause = .seconds(2)
+                    wakeups.send()
+                }
+                // Bursts of changes share one round.
+                try? await clock.sleep(for: pause)
+            }
+            group.cancelAll()
+        }
+    }
+}

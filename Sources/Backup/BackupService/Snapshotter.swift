@@ -1,0 +1,214 @@
+internal import BackupArchive
+internal import BackupPolicies
+internal import Backups
+internal import Environment
+internal import EtcdServer
+internal import Logging
+internal import Primitives
+internal import Synchronization
+
+/// Takes snapshots on schedule and applies retention. Each member takes its own; in a shared
+/// location only the leader does, for the whole cluster.
+final class Snapshotter {
+    private static let pollMilliseconds: Int64 = 200
+
+    private let service: BackupService
+    private let source: any ChangeSource
+    private var store: (any BackupStore)?
+    /// Nil until the location has been listed.
+    private var due: Int64?
+    private var failures: Int = 0
+    /// Another member takes the snapshots.
+    private var isIdle: Bool = false
+    private var audit: LocationAudit = LocationAudit()
+    private var retry: ContinuousClock.Instant = .now
+
+    init(_ service: BackupService, _ source: any ChangeSource) {
+        self.service = service
+        self.source = source
+    }
+
+    func run() {
+        repeat {
+            do {
+                try step()
+            } catch {
+                failures += 1
+                // Opening it again picks up rotated credentials.
+                store = nil
+                retry = .now + .milliseconds(service.schedule.retryDelay(failures: failures))
+                service.failed(.snapshot, error)
+            }
+        } while service.sleep(milliseconds: isIdle ? 1_000 : Self.pollMilliseconds)
+    }
+
+    func step() throws {
+        let state: BackupSource.State = try source.state()
+        let isActive: Bool = state.isLeader || service.writers != .leader
+        isIdle = !isActive && state.hasLeader
+        service.report.withLock { report in
+            report.isActive = isActive
+            if !isActive { (report.problems, report.findings) = ([:], []) }
+        }
+        guard isActive else {
+            (due, failures, retry) = (nil, 0, .now)
+            return
+        }
+        // Without a leader, this member's data may be stale.
+        guard state.hasLeader, ContinuousClock.now >= retry else { return }
+        let wanted: Revision? = service.wantedRevision.withLock { $0 }
+        guard wanted != nil || BackupService.now >= min(due ?? .min, audit.dueMilliseconds) else {
+            return
+        }
+
+        let store: any BackupStore =
+            try self.store ?? service.openStore { [service] in service.isStopping }
+        self.store = store
+        let cluster: String = try service.identity(source)
+        var own: [SnapshotName] = try store.scheduledSnapshots().filter { isOwn($0, cluster) }
+        if try service.forksIfBehind(own.map(\.revision).max() ?? .zero, source) { return }
+        // The archiver asks for the first snapshot. An earlier one would be followed by a gap.
+        if service.archives(state), own.isEmpty, wanted == nil,
+            service.report.withLock({ $0.archivedMilliseconds == nil })
+        {
+            return
+        }
+        note(own)
+        review(own, cluster, store)
+        if try isDue(own, wanted, store) {
+            let name: SnapshotName = try take(cluster, store)
+            own = own.filter { $0 != name } + [name]
+            note(own)
+            prune(own, cluster, store)
+            review(own, cluster, store)
+        }
+        service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
+        failures = 0
+        service.succeeded(.snapshot)
+    }
+
+    private func review(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
+        let found: [String] = audit.findings(
+            own, of: cluster, in: store, keys: service.keys, now: BackupService.now)
+        let known: [String] = service.report.withLock { report in
+            defer { report.findings = found }
+            return report.findings
+        }
+        for finding in found where !known.contains(finding) {
+            service.log.warning(
+                "earlier backups cannot be restored", metadata: ["reason": "\(finding)"])
+        }
+    }
+
+    private func isOwn(_ name: SnapshotName, _ cluster: String) -> Bool {
+        name.cluster == cluster
+            && (service.writers == .leader || name.member == SnapshotName.plain(service.member)
+                || name.member == service.formerMember)
+    }
+
+    private func isDue(
+        _ own: [SnapshotName], _ wanted: Revision?, _ store: any BackupStore
+    ) throws -> Bool {
+        guard let newest = own.last, BackupService.now < due ?? .min,
+            newest.revision >= wanted ?? .zero
+        else { return true }
+        // A changed key takes effect with a new snapshot; so does an unreadable header.
+        let start: Bytes = try store.start(of: newest.text)
+        guard PackHeader.isPack(start) else { return !service.keys.isEmpty }
+        return (try? PackHeader(start, path: ""))?.isCurrent(service.keys) != true
+    }
+
+    private func note(_ own: [SnapshotName]) {
+        let now: Int64 = BackupService.now
+        due = service.schedule.next(after: own.map(\.milliseconds), now: now)
+        let newest: SnapshotName? = own.last { $0.milliseconds <= now }
+        service.report.withLock { report in
+            report.snapshotMilliseconds = newest?.milliseconds
+            report.snapshotRevision = newest?.revision ?? .zero
+        }
+    }
+
+    private func take(_ cluster: String, _ store: any BackupStore) throws -> SnapshotName {
+        let member: String = SnapshotName.plain(service.member)
+        if let directory = store as? DirectoryStore {
+            try directory.localDisk?.createDirectory(directory.path(of: ""))
+            try directory.removeLeftovers(in: "") {
+                $0.hasPrefix(member + "-") && $0.hasSuffix(".snapshot")
+            }
+        }
+        var name: SnapshotName = SnapshotName(
+            member: member, milliseconds: 0, cluster: cluster, revision: .zero)
+        var upload: SnapshotUpload?
+        defer { upload?.abort() }
+        try source.snapshot { [service] revision in
+            (name.revision, name.milliseconds) = (revision, BackupService.now)
+            upload = SnapshotUpload(
+                try store.create(name.text, replaces: true), keys: service.keys,
+                compresses: service.settings.compresses, checksSum: false)
+        } write: { [service] bytes in
+            guard !service.isStopping else { throw BackupSource.Failure.stopped }
+            try upload?.write(bytes)
+        }
+        try upload?.finish()
+        // Only a snapshot that reads back may displace older ones.
+        let bytes: Int
+        do {
+            guard let size = try store.check(name.text), size == upload?.storedBytes else {
+                throw ArchiveError.failed("\(store.path(of: name.text)) reads back differently")
+            }
+            bytes = size
+        } catch {
+            // The first error is the one to report.
+            if !service.isStopping { try? store.remove([name.text]) }
+            throw error
+        }
+        service.log.info("made backup", metadata: ["name": "\(name.text)", "bytes": "\(bytes)"])
+        let (message, time): (String, Int64) =
+            ("saved \(store.path(of: name.text))", name.milliseconds)
+        service.report.withLock { report in
+            report.snapshotBytes = bytes
+            report.notice("BackupCompleted", message, isWarning: false, now: time)
+        }
+        return name
+    }
+
+    private func prune(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
+        let settings: BackupSettings = service.settings
+        var retention: BackupFolder.Retention = BackupFolder.Retention(
+            count: settings.count,
+            ageSecondsMax: settings.ageNanosecondsMax.map { $0 / 1_000_000_000 })
+        (retention.daily, retention.weekly, retention.monthly) =
+            (settings.daily, settings.weekly, settings.monthly)
+        // The one just taken comes first, whatever the clock said for the others.
+        let entries: [BackupFolder.Entry] = own.reversed().map {
+            BackupFolder.Entry(
+                name: $0.text, state: .success(0), writtenSeconds: $0.milliseconds / 1_000)
+        }
+        do {
+            // In a shared directory, the snapshots of other members need their segments too.
+            let needed: Revision? =
+                service.writers == .leader || !settings.isContinuous
+                ? nil
+                : try store.scheduledSnapshots().filter {
+                    $0.cluster == cluster && !isOwn($0, cluster)
+                }.map(\.revision).min()
+            try RetentionPlan(
+                entries,
+                segments: try store.segments(of: cluster).filter { $0.last <= needed ?? $0.last },
+                retention,
+                nowSeconds: BackupService.now / 1_000
+            ).perform(in: store)
+            service.succeeded(.retention)
+        } catch ArchiveError.deletionDenied(let path) {
+            service.succeeded(.retention)
+            service.report.withLock {
+                $0.notice(
+                    "RetentionDenied",
+                    "\(ArchiveError.deletionDenied(path: path)): its lifecycle rules have to remove old backups",
+                    isWarning: false, now: BackupService.now)
+            }
+        } catch {
+            service.failed(.retention, error)
+        }
+    }
+}

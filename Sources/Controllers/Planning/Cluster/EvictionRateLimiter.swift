@@ -1,0 +1,104 @@
+import ResourceModel
+
+/// Decides which nodes that are not ready get their NoExecute taint, and so lose their pods.
+///
+/// When many nodes fall silent together the fault is likely at the servers' end, and there is
+/// nowhere to move the pods to. The thresholds and rates are kube-controller-manager's defaults.
+struct EvictionRateLimiter {
+    /// The one key under which all nodes are looked at; no node can have this name.
+    static let key: ObjectReference = ObjectReference(.node, "", "*")
+
+    private struct Zone {
+        /// Nodes with the label `node.kubernetes.io/exclude-disruption` count as neither.
+        var ready: Int = 0
+        var notReady: Int = 0
+        /// All its nodes that are not ready.
+        var failed: [Resource] = []
+
+        /// Seconds from one node's taint to the next; nil if none gets one.
+        var interval: Int64? {
+            // A zone that is down altogether is drained at the normal rate.
+            guard ready > 0, notReady > 2, notReady * 100 >= (ready + notReady) * 55 else {
+                return 10
+            }
+            return ready + notReady > 50 ? 100 : nil
+        }
+    }
+
+    private var zones: [String: Zone] = [:]
+
+    init(_ nodes: [Resource]) {
+        for node in nodes where !node.name.isEmpty {
+            let labels: JSON? = node.json["metadata"]["labels"]
+            let name: String = ["region", "zone"].map {
+                labels["topology.kubernetes.io/" + $0].stringValue ?? ""
+            }.joined(separator: "/")
+            let count: Int = labels["node.kubernetes.io/exclude-disruption"] == nil ? 1 : 0
+            if Conditions(node).isTrue("Ready") {
+                zones[name, default: Zone()].ready += count
+            } else {
+                zones[name, default: Zone()].notReady += count
+                zones[name, default: Zone()].failed.append(node)
+            }
+        }
+    }
+
+    func plan(at now: WallTime) -> Plan {
+        var plan: Plan = Plan()
+        let isAllDown: Bool =
+            zones.values.allSatisfy { $0.ready == 0 } && zones.values.contains { $0.notReady > 0 }
+        for (_, zone) in zones.sorted(by: { $0.key < $1.key }) where !zone.failed.isEmpty {
+            if let interval = zone.interval, !isAllDown {
+                taintNext(of: zone, every: interval, at: now, &plan)
+                continue
+            }
+            // Also from those that fell silent first, while it looked like a fault of their own.
+            for node in zone.failed where Self.taints(of: node).contains(where: Self.evicts) {
+                plan.setTaints(of: node, to: Self.taints(of: node).filter { !Self.evicts($0) })
+            }
+            // A node that joins changes the shares.
+            plan.append(.requeue(afterSeconds: 60))
+        }
+        return plan
+    }
+
+    private func taintNext(
+        of zone: Zone, every interval: Int64, at now: WallTime, _ plan: inout Plan
+    ) {
+        // Its NoSchedule taint comes first.
+        let next: Resource? = zone.failed.first { node in
+            let key: JSON = .string(NodeLifecyclePlanner.taintKey(of: node) ?? "")
+            return Self.taints(of: node).contains { $0["key"] == key }
+                && !Self.taints(of: node).contains(where: Self.evicts)
+        }
+        guard let node = next else { return }
+        let last: WallTime? = zone.failed.flatMap(Self.taints).filter(Self.evicts)
+            .compactMap { WallTime($0["timeAdded"]) }.filter { $0 <= now }.max()
+        let left: Int64 = last?.adding(seconds: interval).seconds(since: now) ?? 0
+        guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
+        let key: JSON = .string(NodeLifecyclePlanner.taintKey(of: node) ?? "")
+        let taint: JSON = ["key": key, "effect": "NoExecute", "timeAdded": now.json]
+        plan.setTaints(of: node, to: Self.taints(of: node) + [taint])
+    }
+
+    private static func taints(of node: Resource) -> [JSON] {
+        node.json.value(at: "spec.taints").arrayValue ?? []
+    }
+
+    /// Whether a taint is one of those that this hands out.
+    static func evicts(_ taint: JSON) -> Bool {
+        taint["effect"] == "NoExecute"
+            && [NodeLifecyclePlanner.notReady, NodeLifecyclePlanner.unreachable]
+                .contains(taint["key"].stringValue ?? "")
+    }
+}
+
+extension Plan {
+    mutating func setTaints(of node: Resource, to taints: [JSON]) {
+        let patch: JSON = [
+            "metadata": ["resourceVersion": .string(node.resourceVersion)],
+            "spec": ["taints": .array(taints)],
+        ]
+        append(.patch(node.reference, patch))
+    }
+}

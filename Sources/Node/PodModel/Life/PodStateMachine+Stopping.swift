@@ -1,0 +1,101 @@
+internal import Objects
+internal import ResourceModel
+
+extension PodStateMachine {
+    /// Connections to a pod that ends are waited for so long, and for half of its grace period at
+    /// most.
+    private static let drainMilliseconds: Int64 = 10_000
+
+    package var graceSeconds: Int64 {
+        let seconds: Int64 =
+            pod["metadata"]["deletionGracePeriodSeconds"].integerValue
+            ?? pod["spec"]["terminationGracePeriodSeconds"].integerValue ?? 30
+        // Any number may stand for "for ever".
+        return seconds < 0 ? 1 : min(seconds, Int64(Int32.max))
+    }
+
+    mutating func stop(_ name: String, _ reason: PodAction.StopReason) {
+        guard let run = view.containers.last(where: { $0.name == name && $0.isRunning }) else {
+            return
+        }
+        // An eviction gives no grace, as with the kubelet's hard thresholds.
+        var deadline: Duration =
+            now
+            + .seconds(rejection?.reason == "Evicted" || reason == .allRestart ? 0 : graceSeconds)
+        if reason == .podEnds {
+            // Sidecars, which end later, share the pod's one grace period.
+            deadline = min(deadline, podEndsAt ?? deadline)
+            podEndsAt = deadline
+        }
+        // A second deletion may give it less time than it was promised.
+        if let promised = self[name].stopsBy, promised <= deadline { return }
+        let next: ContainerStop = stop(run, reason, by: deadline)
+        outbox.append(.stop(next))
+    }
+
+    /// The next stage of stops when the machine shuts down: the containers, then one sidecar after
+    /// the other. It is outside the rounds, which may wait for an API server that has gone first.
+    ///
+    /// A pod that always restarts does so at the next boot. Another fails, as in Kubernetes: its
+    /// exit code would not tell that its work was cut short.
+    package mutating func shutdownStops(
+        of view: RuntimeView, by deadline: Duration, at now: Duration
+    )
+        -> [ContainerStop]
+    {
+        self.now = now
+        var situation: PodSituation = PodSituation()
+        (situation.containers, situation.isEnding) = (observations(of: view), true)
+        let actions: [PodAction] = PodPlan.actions(for: pod, situation)
+        let running: [ContainerRun] = view.containers.filter {
+            $0.isRunning && actions.contains(.stop(container: $0.name, reason: .podEnds))
+        }
+        if !running.isEmpty, RestartPolicy(of: pod) != .always, rejection == nil,
+            !PodPhase.isOver(pod, situation.containers)
+        {
+            rejection = ("Terminated", "Pod was terminated in response to imminent node shutdown.")
+        }
+        return running.map { stop($0, .podEnds, by: deadline) }
+    }
+
+    private mutating func stop(
+        _ run: ContainerRun, _ reason: PodAction.StopReason, by deadline: Duration
+    ) -> ContainerStop {
+        var stop: ContainerStop = ContainerStop(id: run.id, name: run.name, deadline: deadline)
+        defer { self[run.name].stopsBy = deadline }
+        stop.record = rejection.map { .podFailure(reason: $0.reason, message: $0.message) }
+        // One that is being stopped has had its hook, and its requests are not waited for again.
+        guard self[run.name].stopsBy == nil, rejection?.reason != "Evicted" else { return stop }
+        let message: String =
+            switch reason {
+            case .podEnds: "Stopping container \(run.name)"
+            case .probeFailed(let purpose):
+                "Container \(run.name) failed \(purpose.rawValue.lowercased()) probe, will be restarted"
+            case .imageChanged: "Container \(run.name) definition changed, will be restarted"
+            case .resized: "Container \(run.name) resize requires restart"
+            case .allRestart: "Stopping container \(run.name) to restart all containers"
+            case .hookFailed: "FailedPostStartHook"
+            case .resumed(let message): message
+            }
+        // A restart of all containers is on record in their epochs.
+        if reason != .podEnds, reason != .allRestart { stop.record = .restart(message: message) }
+        record(.normal("Killing", message))
+        stop.runsPreStop = graceSeconds > 0 && reason != .allRestart
+        guard reason == .podEnds else { return stop }
+        // At shutdown its endpoints may never leave, so hook and signal keep most of the time.
+        let spare: Int64 =
+            isShuttingDown ? min(Self.drainMilliseconds, (deadline - now).milliseconds / 6) : .max
+        stop.drainMilliseconds = [
+            min(spare, graceSeconds * 900), min(spare, Self.drainMilliseconds, graceSeconds * 500),
+        ]
+        return stop
+    }
+}
+
+extension Duration {
+    /// In whole milliseconds, rounded up.
+    package var milliseconds: Int64 {
+        components.seconds * 1_000
+            + (components.attoseconds + 999_999_999_999_999) / 1_000_000_000_000_000
+    }
+}
