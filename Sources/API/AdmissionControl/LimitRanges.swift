@@ -5,7 +5,9 @@ package import ResourceModel
 package struct LimitRanges: Sendable {
     private let limits: [CoreV1.LimitRangeItem]
 
-    package init(_ objects: [JSON]) { limits = objects.flatMap { CoreV1.LimitRange($0).spec.limits } }
+    package init(_ objects: [JSON]) {
+        limits = objects.flatMap { CoreV1.LimitRange($0).spec.limits }
+    }
 
     /// Gives containers the default requests and limits that they lack.
     package func setDefaults(in pod: inout JSON) {

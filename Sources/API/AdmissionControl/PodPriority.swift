@@ -24,7 +24,8 @@ package enum PodPriority {
         var spec: PodSpec = pod.spec
         let name: String = spec.priorityClassName
         let known: [SchedulingV1.PriorityClass] = classes.map(SchedulingV1.PriorityClass.init)
-        var chosen: SchedulingV1.PriorityClass? = known.first { $0.name == name } ?? systemClasses[name]
+        var chosen: SchedulingV1.PriorityClass? =
+            known.first { $0.name == name } ?? systemClasses[name]
         if name.isEmpty {
             chosen = known.filter(\.globalDefault).min { $0.value < $1.value }
             if let chosen { spec.priorityClassName = chosen.name }

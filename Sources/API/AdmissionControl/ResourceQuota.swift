@@ -94,7 +94,8 @@ package struct ResourceQuota: Sendable {
     }
 
     private func isInScope(_ object: JSON, _ resource: GroupName) -> Bool {
-        var scopes: [CoreV1.ScopedResourceSelectorRequirement] = quota.spec.scopeSelector?.matchExpressions ?? []
+        var scopes: [CoreV1.ScopedResourceSelectorRequirement] =
+            quota.spec.scopeSelector?.matchExpressions ?? []
         scopes += quota.spec.scopes.map { name in .with { $0.scopeName = name } }
         return scopes.allSatisfy { scope in
             let wanted: String =
@@ -104,7 +105,9 @@ package struct ResourceQuota: Sendable {
     }
 
     /// A scope without an operator stands for `Exists`.
-    private static func matches(_ scope: CoreV1.ScopedResourceSelectorRequirement, _ object: JSON) -> Bool {
+    private static func matches(_ scope: CoreV1.ScopedResourceSelectorRequirement, _ object: JSON)
+        -> Bool
+    {
         let spec: PodSpec = Pod(object).spec
         let name: String = scope.scopeName
         switch name {
@@ -115,16 +118,21 @@ package struct ResourceQuota: Sendable {
         case "CrossNamespacePodAffinity":
             var terms: [CoreV1.PodAffinityTerm] = []
             if let rules = spec.affinity?.podAffinity {
-            terms += rules.requiredDuringSchedulingIgnoredDuringExecution
-            terms += rules.preferredDuringSchedulingIgnoredDuringExecution.map(\.podAffinityTerm)
+                terms += rules.requiredDuringSchedulingIgnoredDuringExecution
+                terms += rules.preferredDuringSchedulingIgnoredDuringExecution.map(
+                    \.podAffinityTerm)
             }
             if let rules = spec.affinity?.podAntiAffinity {
-            terms += rules.requiredDuringSchedulingIgnoredDuringExecution
-            terms += rules.preferredDuringSchedulingIgnoredDuringExecution.map(\.podAffinityTerm)
+                terms += rules.requiredDuringSchedulingIgnoredDuringExecution
+                terms += rules.preferredDuringSchedulingIgnoredDuringExecution.map(
+                    \.podAffinityTerm)
             }
             return terms.contains { !$0.namespaces.isEmpty || $0.namespaceSelector != nil }
         default:
-            let value: String = name == "PriorityClass" ? spec.priorityClassName : PersistentVolumeClaim(object).spec.volumeAttributesClassName ?? ""
+            let value: String =
+                name == "PriorityClass"
+                ? spec.priorityClassName
+                : PersistentVolumeClaim(object).spec.volumeAttributesClassName ?? ""
             switch scope.operator {
             case "In": return scope.values.containsExactly(value)
             case "NotIn": return !scope.values.containsExactly(value)

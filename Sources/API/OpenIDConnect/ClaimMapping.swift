@@ -61,7 +61,9 @@ enum ClaimMapping: Sendable {
     func string(of claims: JSON) throws(TokenValidationError) -> String? {
         let (value, prefix): (Value, String) = try value(of: claims)
         if case .null = value { return nil }
-        guard let text = value.stringValue else { throw TokenValidationError("\(self.name) is no string") }
+        guard let text = value.stringValue else {
+            throw TokenValidationError("\(self.name) is no string")
+        }
         return text.isEmpty ? nil : prefix + text
     }
 

@@ -173,7 +173,9 @@ package final class BackupHistory: HistoryArchive {
     private func perform<Value: Sendable>(
         on queue: DispatchQueue, _ work: @escaping @Sendable () throws -> Value
     ) async -> Result<Value, APIFailure> {
-        let result: Result<Value, any Error> = await runBlocking(on: queue) { Result(catching: work) }
+        let result: Result<Value, any Error> = await runBlocking(on: queue) {
+            Result(catching: work)
+        }
         return result.mapError { error in
             if let failure = error as? APIFailure { return failure }
             log.warning("failed to read history from the backup", metadata: ["reason": "\(error)"])

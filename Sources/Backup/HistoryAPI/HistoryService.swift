@@ -36,7 +36,9 @@ package final class HistoryService: APIRoutes {
         performRestore = restore
     }
 
-    package func serve(_ exchange: Exchange, for user: UserInfo) async throws(APIFailure) -> Outcome? {
+    package func serve(_ exchange: Exchange, for user: UserInfo) async throws(APIFailure)
+        -> Outcome?
+    {
         try await answer(to: exchange.request, from: user).map(Outcome.answer)
     }
 

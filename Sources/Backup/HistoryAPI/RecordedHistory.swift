@@ -37,7 +37,8 @@ package struct RecordedHistory: Sendable {
         try await ReadOnlyServer.serveDefinitions(service, in: store)
         var authorizer: Authorizer = service.access.authorizer
         authorizer.delegate = review
-        let history = HistoryService(service, archive: archive, store: store, authorizer: authorizer)
+        let history = HistoryService(
+            service, archive: archive, store: store, authorizer: authorizer)
         history.past.note(newest)
         guard
             let answer = try await history.answer(

@@ -31,7 +31,8 @@ extension ClusterClient {
 
     /// Nil if the object or its kind does not exist.
     @discardableResult
-    package func callIfFound(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON? {
+    package func callIfFound(_ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON?
+    {
         do {
             return try call(method, path, body)
         } catch let failure as APIFailure where failure.code == 404 {

@@ -16,7 +16,8 @@ package final class SavedClaims {
     /// The claims that should get data, and have no backup.
     package private(set) var missing: Set<ObjectName> = []
     /// The first choice stays: the restore point adds a backup.
-    package private(set) var chosen: [ObjectName: (origin: ClaimIdentity, backup: VolumeBackup)] = [:]
+    package private(set) var chosen: [ObjectName: (origin: ClaimIdentity, backup: VolumeBackup)] =
+        [:]
     private let objects: ObjectList
     private let isCopy: Bool
 

@@ -164,7 +164,8 @@ struct ClaimRoutes {
         try await VolumeService.isReady(node, in: service.store)
     }
 
-    private func submit(_ request: VolumeRequest, _ situation: VolumeBackupState) async throws -> JSON
+    private func submit(_ request: VolumeRequest, _ situation: VolumeBackupState) async throws
+        -> JSON
     {
         if situation.isMounted {
             let pods: [JSON] = try await service.pods(of: situation.identity)

@@ -74,7 +74,8 @@ package struct VolumeCheck {
                 namespace: object("/registry/core/namespaces/" + claim.namespace), policy: policy,
                 nowSeconds: 0)
             guard situation.exemption == nil,
-                situation.annotation(VolumeBackupState.place) == "\(policy.locationMark)/\(directory)"
+                situation.annotation(VolumeBackupState.place)
+                    == "\(policy.locationMark)/\(directory)"
             else { continue }
             do {
                 if let repository = try Self.repository(of: claim, in: archive), usesRestic {

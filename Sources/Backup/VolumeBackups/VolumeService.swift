@@ -300,7 +300,8 @@ package struct VolumeService: Sendable {
     /// Gives a volume to another node, which restores its last backup. One transaction changes the
     /// node, which the API keeps immutable, and with it who may write to the repository.
     /// - Parameter isForced: the old node will not confirm the end of its pods.
-    func reassign(_ situation: VolumeBackupState, _ move: VolumeRequest, isForced: Bool) async throws
+    func reassign(_ situation: VolumeBackupState, _ move: VolumeRequest, isForced: Bool)
+        async throws
     {
         let target: String = move.target ?? ""
         var request: VolumeRequest = move

@@ -133,9 +133,12 @@ private func openSocket(
         let offset = MemoryLayout<curl_sockaddr>.offset(of: \.addr)
     else { return -1 }
     let wanted: curl_sockaddr = unsafe place.pointee
-    let gate: SocketAddressFilter = unsafe Unmanaged<SocketAddressFilter>.fromOpaque(context).takeUnretainedValue()
+    let gate: SocketAddressFilter = unsafe Unmanaged<SocketAddressFilter>.fromOpaque(context)
+        .takeUnretainedValue()
     guard [AF_INET, AF_INET6].contains(wanted.family),
-        gate.allows(unsafe SocketAddressFilter.destination(UnsafeRawPointer(place) + offset, wanted.addrlen))
+        gate.allows(
+            unsafe SocketAddressFilter.destination(UnsafeRawPointer(place) + offset, wanted.addrlen)
+        )
     else { return -1 }
     return socket(wanted.family, wanted.socktype | Int32(SOCK_CLOEXEC.rawValue), wanted.protocol)
 }

@@ -50,6 +50,7 @@ package enum DurationText {
 
     /// Takes no sign and no fraction, and needs a unit even after 0. The duration may exceed 292 years.
     package static func wholeMilliseconds(_ text: String, units: [String]) -> Int64? {
-        text == "0" || text.utf8.contains(where: "+-.".utf8.contains) ? nil : sum(text, units: units).map { Int64($0 / 1_000_000) }
+        text == "0" || text.utf8.contains(where: "+-.".utf8.contains)
+            ? nil : sum(text, units: units).map { Int64($0 / 1_000_000) }
     }
 }

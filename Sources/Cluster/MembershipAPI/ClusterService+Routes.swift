@@ -16,9 +16,9 @@ extension ClusterState {
         var restore: HistoryService.Restore?
         if let perform = hooks.restore {
             restore = { [self] call async throws(APIFailure) in
-        guard let transport = changing.withLock({ $0.transport }) else {
-            throw .serviceUnavailable("the server is starting")
-        }
+                guard let transport = changing.withLock({ $0.transport }) else {
+                    throw .serviceUnavailable("the server is starting")
+                }
                 return try await perform(call, transport)
             }
         }
@@ -26,8 +26,10 @@ extension ClusterState {
             HistoryService(service, archive: hooks.archive, restore: restore),
             PodConnections(service, podStreams: podStreams, cluster: nodes),
             ClusterService(
-                cluster: self, facts: service.facts, store: service.store, authorizer: service.access.authorizer,
-                decoder: service.access.decoder, tokens: service.tokens, settledNetwork: service.settledNetwork,
+                cluster: self, facts: service.facts, store: service.store,
+                authorizer: service.access.authorizer,
+                decoder: service.access.decoder, tokens: service.tokens,
+                settledNetwork: service.settledNetwork,
                 surroundings: service.surroundings, log: service.log),
         ]
     }
@@ -46,7 +48,8 @@ extension ClusterService: APIRoutes {
     func run() async {
         await withDiscardingTaskGroup { group in
             if facts.features.contains(.certificateSigning) {
-                let signer = CertificateSigner(cluster: cluster, store: store, surroundings: surroundings, log: log)
+                let signer = CertificateSigner(
+                    cluster: cluster, store: store, surroundings: surroundings, log: log)
                 group.addTask { await signer.run() }
             }
             group.addTask { await maintainCluster() }

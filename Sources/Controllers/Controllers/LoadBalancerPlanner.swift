@@ -43,7 +43,7 @@ struct LoadBalancerPlanner: Planner {
         guard present != wanted else { return plan }
         var status: CoreV1.ServiceStatus = CoreV1.Service(service.json).status
         status.loadBalancer = .with { balancer in
-        for address in wanted { balancer.ingress.append(.with { $0.ip = address }) }
+            for address in wanted { balancer.ingress.append(.with { $0.ip = address }) }
         }
         plan.append(
             .updateStatus(reference, status: status.json, resourceVersion: service.resourceVersion))
@@ -81,7 +81,9 @@ struct LoadBalancerPlanner: Planner {
     }
 
     private static func ports(of service: Resource) -> [String] {
-        CoreV1.Service(service.json).spec.ports.map { ReservedPorts.name(Int64($0.port), $0.transport) }
+        CoreV1.Service(service.json).spec.ports.map {
+            ReservedPorts.name(Int64($0.port), $0.transport)
+        }
     }
 
     private static func isOurs(_ service: Resource) -> Bool {
@@ -113,7 +115,9 @@ struct LoadBalancerPlanner: Planner {
     }
 
     private static func address(of node: Resource) -> String? {
-        let entry: CoreV1.NodeAddress? = Node(node.json).status.addresses.first { $0.type == "InternalIP" }
+        let entry: CoreV1.NodeAddress? = Node(node.json).status.addresses.first {
+            $0.type == "InternalIP"
+        }
         guard Node(node.json).isReady, node.labels[exclusionLabel] == nil,
             let address = IPv4Address(entry?.address ?? ""), !address.isLoopback
         else { return nil }

@@ -34,7 +34,9 @@ final class CanaryObserver: RouteObserver {
             if judge?.trial.checks != trial.checks { hasBegunChecks = false }
             judge?.trial = trial
         } else {
-            judge = trial.map { CanaryAnalyzer($0, before: tracks[$0.stable] ?? RevisionOutcomes()) }
+            judge = trial.map {
+                CanaryAnalyzer($0, before: tracks[$0.stable] ?? RevisionOutcomes())
+            }
             hasBegunChecks = false
         }
         return others

@@ -21,7 +21,9 @@ final class ModelHandler: RouteHandler {
     private let ledger: APIKeyUsageTracker
     private let scraper: EngineScraper = EngineScraper()
 
-    init(_ route: LiveRoute, ledger: APIKeyUsageTracker) { (self.route, self.ledger) = (route, ledger) }
+    init(_ route: LiveRoute, ledger: APIKeyUsageTracker) {
+        (self.route, self.ledger) = (route, ledger)
+    }
 
     func update(_ new: Route) {
         // A route that is being removed has lost its policy, and must not lose its keys.

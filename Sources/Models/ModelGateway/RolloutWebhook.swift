@@ -15,7 +15,8 @@ final class RolloutWebhook {
     private var secondsLeft: Int = 0
 
     func tick(
-        _ route: LiveRoute, _ webhook: JSON?, isTimed: Bool, done: @escaping (RolloutWebhookResponse) -> Void
+        _ route: LiveRoute, _ webhook: JSON?, isTimed: Bool,
+        done: @escaping (RolloutWebhookResponse) -> Void
     ) {
         if isTimed { secondsLeft -= 1 }
         guard let webhook, let callee = route.balancer.route.callee, let port = callee.ports[""],

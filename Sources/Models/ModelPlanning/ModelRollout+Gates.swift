@@ -14,7 +14,9 @@ extension ModelRollout {
     /// trial's verdict.
     mutating func webhookPasses(step: Int) -> Bool {
         guard hasWebhook else { return true }
-        let answer: RolloutWebhookResponse? = trialReport?.webhook.flatMap { $0.step == step ? $0 : nil }
+        let answer: RolloutWebhookResponse? = trialReport?.webhook.flatMap {
+            $0.step == step ? $0 : nil
+        }
         guard answer?.verdict != .pass else { return true }
         asksWebhook = true
         let webhook: JSON? = rolloutSpec["webhook"]

@@ -131,7 +131,9 @@ package struct CanaryAnalyzer<Request> {
     /// The route if there is room for it. One that nothing speaks against makes room.
     private mutating func admitted(_ route: String?) -> String? {
         guard let route, routes[route] == nil, routes.count >= Self.routesMax else { return route }
-        let harmless: [String: OutcomeCounts] = routes.filter { $0.value.failures == $0.value.excused }
+        let harmless: [String: OutcomeCounts] = routes.filter {
+            $0.value.failures == $0.value.excused
+        }
         guard
             let least = harmless.min(by: { ($0.value.telling, $0.key) < ($1.value.telling, $1.key) }
             )

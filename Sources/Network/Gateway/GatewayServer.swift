@@ -225,7 +225,8 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     private func speak(
-        _ wire: ProtocolDetector.Wire, on pipeline: ChannelPipeline.SynchronousOperations, usesTLS: Bool,
+        _ wire: ProtocolDetector.Wire, on pipeline: ChannelPipeline.SynchronousOperations,
+        usesTLS: Bool,
         accept: @escaping (any MessageStream, MessageHead) -> Void
     ) throws {
         guard wire != .http2 else {

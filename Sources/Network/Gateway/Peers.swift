@@ -92,7 +92,9 @@ package final class Peers {
         guard request.target == "/permits", !hasSuccessor, let replica = request["replica"],
             let limit = request["limit"].flatMap({ Int($0) })
         else { return client.respond(status: 404, type: "text/plain", "") }
-        let ticket: ConcurrencyLimiter.Ticket = ConcurrencyLimiter.Ticket(replica: replica, limit: limit) {
+        let ticket: ConcurrencyLimiter.Ticket = ConcurrencyLimiter.Ticket(
+            replica: replica, limit: limit
+        ) {
             client.send(body: ByteBuffer(string: "\n"))
         }
         borrowers[ObjectIdentifier(ticket)] = client

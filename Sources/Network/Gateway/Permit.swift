@@ -83,7 +83,9 @@ package final class Permit {
     func ask() {
         peers.permits[ObjectIdentifier(self)] = self
         guard let gateway = peers.keeper(of: replica) else {
-            let new: ConcurrencyLimiter.Ticket = ConcurrencyLimiter.Ticket(replica: replica, limit: limit) {
+            let new: ConcurrencyLimiter.Ticket = ConcurrencyLimiter.Ticket(
+                replica: replica, limit: limit
+            ) {
                 self.grant()
             }
             ticket = new

@@ -42,8 +42,10 @@ extension NetworkPolicies {
 
     /// Nil unless a policy isolates all pods of the namespace.
     private func rules(ofClosed namespace: String) -> [ClientPolicy.Rule]? {
-        let specs: [NetworkingV1.NetworkPolicySpec] = policies.all { $0.namespace == namespace && Self.has("Ingress", $0) }
-            .map { NetworkingV1.NetworkPolicy($0.json).spec }
+        let specs: [NetworkingV1.NetworkPolicySpec] = policies.all {
+            $0.namespace == namespace && Self.has("Ingress", $0)
+        }
+        .map { NetworkingV1.NetworkPolicy($0.json).spec }
         let isClosed: Bool = specs.contains {
             $0.podSelector.matchLabels.isEmpty && $0.podSelector.matchExpressions.isEmpty
         }

@@ -70,7 +70,9 @@ struct NetworkPolicies: Sendable {
     }
 
     /// Those in which an entry of `from` or `to` selects pods.
-    private func namespaces(of entry: NetworkingV1.NetworkPolicyPeer, in namespace: String) -> [String] {
+    private func namespaces(of entry: NetworkingV1.NetworkPolicyPeer, in namespace: String)
+        -> [String]
+    {
         guard let given = entry.namespaceSelector else { return [namespace] }
         let chosen: LabelSelector? = Self.selector(given)
         return namespaces.all { chosen?.matches($0.labels) ?? false }.map(\.name)
@@ -78,9 +80,9 @@ struct NetworkPolicies: Sendable {
 
     /// An absent selector matches everything. Nil for a malformed one, which the API refuses.
     private static func selector(_ given: MetaV1.LabelSelector?) -> LabelSelector? {
-    try? LabelSelector(object: .object(given?.json.objectValue ?? JSONObject()))
+        try? LabelSelector(object: .object(given?.json.objectValue ?? JSONObject()))
     }
-    
+
     static func has(_ type: String, _ policy: Resource) -> Bool {
         let types: [String] = NetworkingV1.NetworkPolicy(policy.json).spec.policyTypes
         return types.isEmpty ? type == "Ingress" : types.contains(type)
@@ -171,7 +173,9 @@ struct NetworkPolicies: Sendable {
         )
     }
 
-    private static func ingress(_ entries: [NetworkingV1.NetworkPolicyPort], from peers: AddressSet?, to pod: Resource)
+    private static func ingress(
+        _ entries: [NetworkingV1.NetworkPolicyPort], from peers: AddressSet?, to pod: Resource
+    )
         -> [PodIsolation.Allowance]
     {
         guard !entries.isEmpty else {
@@ -183,7 +187,9 @@ struct NetworkPolicies: Sendable {
     }
 
     /// A port name may stand for another number at each destination pod.
-    private func egress(_ entries: [NetworkingV1.NetworkPolicyPort], to peers: AddressSet?) -> [PodIsolation.Allowance] {
+    private func egress(_ entries: [NetworkingV1.NetworkPolicyPort], to peers: AddressSet?)
+        -> [PodIsolation.Allowance]
+    {
         guard !entries.isEmpty else {
             return [PodIsolation.Allowance(peers: peers, ports: nil)]
         }
@@ -203,7 +209,9 @@ struct NetworkPolicies: Sendable {
     }
 
     /// Nil for a name that the pod does not have.
-    private static func ports(_ entry: NetworkingV1.NetworkPolicyPort, at pod: Resource?) -> PodIsolation.Ports? {
+    private static func ports(_ entry: NetworkingV1.NetworkPolicyPort, at pod: Resource?)
+        -> PodIsolation.Ports?
+    {
         let name: String = entry.protocol ?? "TCP"
         guard let transport = PodIsolation.Ports.Transport(rawValue: name.lowercased()) else {
             return nil

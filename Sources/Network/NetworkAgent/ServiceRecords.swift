@@ -38,13 +38,18 @@ extension ServiceRecord {
     }
 
     /// Hints count if every ready endpoint has them, and some name this node, or else its zone.
-    private static func preferred(in slices: [DiscoveryV1.EndpointSlice], from node: Resource) -> Set<IPv4Address> {
-        let ready: [DiscoveryV1.Endpoint] = slices.flatMap(\.endpoints).filter { $0.conditions.ready != false }
+    private static func preferred(in slices: [DiscoveryV1.EndpointSlice], from node: Resource)
+        -> Set<IPv4Address>
+    {
+        let ready: [DiscoveryV1.Endpoint] = slices.flatMap(\.endpoints).filter {
+            $0.conditions.ready != false
+        }
         let places: [(String?, (DiscoveryV1.Endpoint) -> [String])] = [
-        (node.name, { $0.hints?.forNodes.map(\.name) ?? [] }),
-        (node.zone.stringValue, { $0.hints?.forZones.map(\.name) ?? [] }),
+            (node.name, { $0.hints?.forNodes.map(\.name) ?? [] }),
+            (node.zone.stringValue, { $0.hints?.forZones.map(\.name) ?? [] }),
         ]
-        for case (let place?, let hints) in places where !ready.contains(where: { hints($0).isEmpty }) {
+        for case (let place?, let hints) in places
+        where !ready.contains(where: { hints($0).isEmpty }) {
             let near: [DiscoveryV1.Endpoint] = ready.filter { hints($0).contains(place) }
             if !near.isEmpty { return Set(near.compactMap(address)) }
         }
@@ -55,10 +60,13 @@ extension ServiceRecord {
         IPv4Address(endpoint.addresses.first ?? "")
     }
 
-    private static func slices(of service: Resource, in slices: ObjectCache) -> [DiscoveryV1.EndpointSlice] {
+    private static func slices(of service: Resource, in slices: ObjectCache) -> [DiscoveryV1
+        .EndpointSlice]
+    {
         slices.matching(
             LabelSelector([.init("kubernetes.io/service-name", .equals, [service.name])]),
-            in: service.namespace).map { DiscoveryV1.EndpointSlice($0.json) }
+            in: service.namespace
+        ).map { DiscoveryV1.EndpointSlice($0.json) }
     }
 
     private static func port(_ number: Int?) -> UInt16? {
@@ -66,8 +74,8 @@ extension ServiceRecord {
     }
 
     private static func exposure(of object: Resource) -> ServiceExposure {
-    let service = CoreV1.Service(object.json)
-    let spec: CoreV1.ServiceSpec = service.spec
+        let service = CoreV1.Service(object.json)
+        let spec: CoreV1.ServiceSpec = service.spec
         var exposure: ServiceExposure = ServiceExposure()
         for entry in spec.ports { exposure.nodePorts[entry.name] = port(entry.nodePort) }
         exposure.externalIPs = spec.externalIPs.compactMap { IPv4Address($0) }
@@ -75,7 +83,7 @@ extension ServiceRecord {
         exposure.isInternalLocal = spec.internalTrafficPolicy == "Local"
         guard spec.type == "LoadBalancer" else { return exposure }
         exposure.loadBalancerIPs = service.status.loadBalancer.ingress
-        .filter { $0.ipMode != "Proxy" }.compactMap { IPv4Address($0.ip) }
+            .filter { $0.ipMode != "Proxy" }.compactMap { IPv4Address($0.ip) }
         var ranges: [String] = spec.loadBalancerSourceRanges
         if ranges.isEmpty,
             let text = service.annotation("service.beta.kubernetes.io/load-balancer-source-ranges")

@@ -91,7 +91,8 @@ extension CRIRuntime {
             labels: [CRIRequests.uidLabel: uid])
         guard !others.contains(where: { $0.state == .ready }) else { return }
         // What the kernel still counts as in use must not keep a pod from being deleted.
-        try? await runBlocking { () throws(RuntimeFailure) in try PodCgroups(owning: name).remove(name)
+        try? await runBlocking { () throws(RuntimeFailure) in
+            try PodCgroups(owning: name).remove(name)
         }
     }
 

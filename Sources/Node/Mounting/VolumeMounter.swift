@@ -270,14 +270,17 @@ struct VolumeMounter: Sendable {
     {
         var all: JSON = .emptyObject
         let now: Int64 = node.clockwork.wall().seconds
-        for projection in (driver["spec"]["tokenRequests"].arrayValue ?? []).map(TokenProjection.init) {
+        for projection in (driver["spec"]["tokenRequests"].arrayValue ?? []).map(
+            TokenProjection.init)
+        {
             if tokens[request.target]?[projection.audience]?.renewAt ?? now <= now {
                 let address: ObjectClient.Address = ObjectClient.Address(
                     GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount"),
                     namespace: request.pod.namespace,
                     name: InClusterAccess.accountName(of: request.pod.json), subresource: "token")
                 let status: JSON =
-                    try await node.client.create(projection.request(for: request.pod.json), at: address)[
+                    try await node.client.create(
+                        projection.request(for: request.pod.json), at: address)[
                         "status"] ?? .null
                 let lifetime: Int64 =
                     (WallTime(status["expirationTimestamp"])?.seconds ?? now) - now

@@ -18,7 +18,8 @@ package protocol VolumeDriver: Sendable {
         _ pod: JSON, _ inputs: any VolumeInputs, now: Duration, wake: @escaping @Sendable () -> Void
     ) async -> VolumeDriverStatus?
     /// Environment variables for a container.
-    func variables(of container: JSON, in pod: JSON, _ volumes: VolumeDriverStatus) -> [String: String]
+    func variables(of container: JSON, in pod: JSON, _ volumes: VolumeDriverStatus) -> [String:
+        String]
 }
 
 /// What a driver may read in a pod's namespace.

@@ -102,10 +102,12 @@ package actor NodeCache: APITransport {
 
     private func unconfirmedFilter() -> (Bytes) -> Bool {
         let volumes: JSON? = disk?.read(Selection(path: "/api/v1/persistentvolumes").fileName)
-        let claims: Set<String> = PodDependencies.localClaims(among: volumes["items"].arrayValue ?? [])
+        let claims: Set<String> = PodDependencies.localClaims(
+            among: volumes["items"].arrayValue ?? [])
         // The cache has encoded them.
         return {
-            PodDependencies.mayStartUnconfirmed((try? JSON(parsing: $0)) ?? .null, localClaims: claims)
+            PodDependencies.mayStartUnconfirmed(
+                (try? JSON(parsing: $0)) ?? .null, localClaims: claims)
         }
     }
 

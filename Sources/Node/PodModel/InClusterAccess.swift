@@ -51,7 +51,9 @@ package enum InClusterAccess {
 
     /// Whether a container has its own mount at the token's place.
     package static func isMounted(in container: JSON) -> Bool {
-        Container(container).volumeMounts.contains { BytePath("/" + $0.mountPath).isSame(as: mountPath) }
+        Container(container).volumeMounts.contains {
+            BytePath("/" + $0.mountPath).isSame(as: mountPath)
+        }
     }
 
     /// The pod with `automountServiceAccountToken` in place of the volume that admission added.

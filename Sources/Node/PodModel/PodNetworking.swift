@@ -134,7 +134,9 @@ package struct HostPort: Sendable, Equatable {
         PodContainers.all(of: pod).flatMap { Container($0).ports }.compactMap { port in
             guard port.hostPort > 0 else { return nil }
             return HostPort(
-                transport: port.transport, containerPort: Int64(port.containerPort == 0 ? port.hostPort : port.containerPort), hostPort: Int64(port.hostPort), hostAddress: port.hostIP)
+                transport: port.transport,
+                containerPort: Int64(port.containerPort == 0 ? port.hostPort : port.containerPort),
+                hostPort: Int64(port.hostPort), hostAddress: port.hostIP)
         }
     }
 }
@@ -179,9 +181,10 @@ package struct PodIsolation: Sendable, Equatable {
         hasUserNamespace = spec.hostUsers == false
         sharesPID = spec.shareProcessNamespace == true
         let contexts: [CoreV1.SecurityContext] = PodContainers.includingEphemeral(of: pod)
-        .compactMap { Container($0).securityContext }
+            .compactMap { Container($0).securityContext }
         isPrivileged = contexts.contains { $0.privileged == true }
-        let options: [CoreV1.SELinuxOptions?] = [spec.securityContext?.seLinuxOptions] + contexts.map(\.seLinuxOptions)
+        let options: [CoreV1.SELinuxOptions?] =
+            [spec.securityContext?.seLinuxOptions] + contexts.map(\.seLinuxOptions)
         let labels: [[String]] = options.map(Self.seLinuxLabel)
         seLinux = labels.allSatisfy(\.isEmpty) ? nil : labels[0]
         for sysctl in spec.securityContext?.sysctls ?? [] {

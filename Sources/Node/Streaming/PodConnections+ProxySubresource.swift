@@ -43,7 +43,8 @@ extension PodConnections {
         case "Node":
             if let page = try await nodePage(of: object, proxy, call, exchange) { return page }
             destination = try self.destination(node: object, proxy)
-        default: destination = try await self.destination(service: CoreV1.Service(object), proxy, call)
+        default:
+            destination = try await self.destination(service: CoreV1.Service(object), proxy, call)
         }
         let isLoopbackMode: Bool = settledNetwork.network.mode == .loopback
         guard ProxyRequest.allows(destination.host, isLoopbackMode: isLoopbackMode) else {
@@ -120,7 +121,9 @@ extension PodConnections {
 
     private func destination(node: JSON, _ proxy: ProxyRequest) throws(APIFailure) -> Destination {
         let status: NodeStatus = Node(node).status
-        let address: CoreV1.NodeAddress? = status.addresses.first { $0.type == "InternalIP" } ?? status.addresses.first { $0.type == "ExternalIP" }
+        let address: CoreV1.NodeAddress? =
+            status.addresses.first { $0.type == "InternalIP" }
+            ?? status.addresses.first { $0.type == "ExternalIP" }
         guard let host = address?.address else {
             throw .serviceUnavailable("node \(GoText.quoted(proxy.name)) has no address")
         }
@@ -139,7 +142,8 @@ extension PodConnections {
     private func gateway(of service: CoreV1.Service, portName: String) -> Destination? {
         let spec: CoreV1.ServiceSpec = service.spec
         guard facts.nodeName != nil || cluster != nil,
-            service.annotation("keelson.dev/gateway") != nil, !spec.selector.isEmpty, IPv4Address(spec.clusterIP) != nil,
+            service.annotation("keelson.dev/gateway") != nil, !spec.selector.isEmpty,
+            IPv4Address(spec.clusterIP) != nil,
             let port = spec.ports.first(where: { $0.name == portName })
         else { return nil }
         return Destination(host: spec.clusterIP, port: port.port, isGateway: true)
@@ -174,7 +178,9 @@ extension PodConnections {
         var failure: APIFailure = .serviceUnavailable(
             "no endpoints available for service \(GoText.quoted(call.name))")
         for slice in slices.shuffled().map(DiscoveryV1.EndpointSlice.init) {
-            guard let number = slice.ports.first(where: { $0.name ?? "" == portName })?.port else { continue }
+            guard let number = slice.ports.first(where: { $0.name ?? "" == portName })?.port else {
+                continue
+            }
             for endpoint in slice.endpoints.shuffled() where endpoint.conditions.ready != false {
                 guard let name = endpoint.targetRef?.name,
                     let stored = try await store.object(

@@ -13,7 +13,10 @@ package final class NodeAccess: Sendable {
     /// The idle tunnels of each agent.
     let tunnels = Mutex<[String: [PodConnections.Parked]]>([:])
 
-    package init(ownNode: (@Sendable () async -> JSON?)?, kubeletClient: @escaping @Sendable () async throws -> String) {
+    package init(
+        ownNode: (@Sendable () async -> JSON?)?,
+        kubeletClient: @escaping @Sendable () async throws -> String
+    ) {
         self.ownNode = ownNode
         self.kubeletClient = kubeletClient
     }
@@ -22,12 +25,15 @@ package final class NodeAccess: Sendable {
 extension PodConnections: APIRoutes {
     package init(_ service: APIService, podStreams: any PodStreams, cluster: NodeAccess? = nil) {
         self.init(
-            store: service.store, facts: service.facts, loop: service.caches.eventLoop, podStreams: podStreams,
+            store: service.store, facts: service.facts, loop: service.caches.eventLoop,
+            podStreams: podStreams,
             settledNetwork: service.settledNetwork, external: service.external,
             surroundings: service.surroundings, log: service.log, cluster: cluster)
     }
 
-    package func serve(_ exchange: Exchange, for user: UserInfo) async throws(APIFailure) -> Outcome? {
+    package func serve(_ exchange: Exchange, for user: UserInfo) async throws(APIFailure)
+        -> Outcome?
+    {
         guard exchange.request.segments == Self.tunnelRoute else { return nil }
         try await park(exchange, of: user)
         return .stream

@@ -109,7 +109,9 @@ struct BackupJob: Sendable {
         _ snapshot: String, _ restic: Restic, _ path: String, _ method: BackupMethod,
         frozen: Duration?, isRepair: Bool
     ) async throws -> String {
-        let (bytes, dataBytes): (Int64, Int64) = try await runBlocking { try VolumeFiles.sizes(path) }
+        let (bytes, dataBytes): (Int64, Int64) = try await runBlocking {
+            try VolumeFiles.sizes(path)
+        }
         let backup: VolumeBackup = VolumeBackup(
             milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
         let result: JSON = try await job.client.post(

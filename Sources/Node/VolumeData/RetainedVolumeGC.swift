@@ -32,7 +32,8 @@ actor RetainedVolumeGC {
             : "kept volumes cannot be reported, so a restore may miss them: \(failures.reason)"
     }
 
-    init(kept: RetainedVolumes, node: String, directory: String, client: ObjectClient, log: Logger) {
+    init(kept: RetainedVolumes, node: String, directory: String, client: ObjectClient, log: Logger)
+    {
         (self.kept, self.node, self.directory) = (kept, node, directory)
         (self.client, self.log) = (client, log)
     }

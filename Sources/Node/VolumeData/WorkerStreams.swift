@@ -57,7 +57,8 @@ final class WorkerStreams: APITransport {
                     "target": .string(request.target),
                 ], body: request.body))
         for await frame in responses {
-            return BufferedResponse(status: Int(frame.head["status"].integerValue ?? 500), frame.body)
+            return BufferedResponse(
+                status: Int(frame.head["status"].integerValue ?? 500), frame.body)
         }
         throw .serviceUnavailable("the request was cancelled")
     }

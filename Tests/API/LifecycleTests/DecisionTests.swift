@@ -16,7 +16,8 @@ import Testing
     }
 
     @Test func `an agent gets a name that is free, its own, or given up by a restore`() {
-        func admit(_ name: NodeNameUsage, tokenTime: Int64 = 0, isRevoked: Bool = false) -> AgentAdmission
+        func admit(_ name: NodeNameUsage, tokenTime: Int64 = 0, isRevoked: Bool = false)
+            -> AgentAdmission
         {
             var dated = token
             dated.restoreTime = tokenTime
@@ -40,7 +41,8 @@ import Testing
         ]
         let verdicts = members.map {
             ServerAdmission(
-                name: NodeNameUsage(hasNode: true, awaited: .server), isMemberName: false, atAddress: $0)
+                name: NodeNameUsage(hasNode: true, awaited: .server), isMemberName: false,
+                atAddress: $0)
         }
         #expect(verdicts == [.addLearner, .resume, .refuseAddress, .refuseAddress])
         #expect(

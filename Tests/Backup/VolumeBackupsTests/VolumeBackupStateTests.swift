@@ -139,7 +139,8 @@ import VolumeProtocol
         let recent = Timestamp.text(seconds: 10 * Self.day)
         var situation = try situation(volume: [VolumeKeys.lastBackup: recent])
         #expect(situation.problem == nil && situation.order(hasData: true).action == .idle)
-        situation.volume["metadata"]["annotations"][VolumeBackupState.place] = "0123456789ab/volumes"
+        situation.volume["metadata"]["annotations"][VolumeBackupState.place] =
+            "0123456789ab/volumes"
         #expect(situation.problem?.contains("location has changed") == true)
         #expect(situation.order(hasData: true).action == .backup)
         situation.volume["spec"] = ["hostPath": ["path": "/files"]]

@@ -46,7 +46,9 @@ import Testing
         let rows = try text("docs/reference/NODE-POWERS.md").split(separator: "\n").filter {
             $0.hasPrefix("| `")
         }
-        #expect(rows == PrivilegedFeature.all.map { "| `\($0.name)` | \($0.power) | \($0.safeguard) |" })
+        #expect(
+            rows == PrivilegedFeature.all.map { "| `\($0.name)` | \($0.power) | \($0.safeguard) |" }
+        )
         let tried = try text("Tests/Scenarios/API/node-powers.sh")
             .matches(of: /\ntry_(\w+)\(\)/).map { $0.1.replacing("_", with: "-") }
         #expect(tried == PrivilegedFeature.all.map { $0.name[...] })

@@ -82,7 +82,8 @@ struct AnswerTests {
             RequestKind.route(method: "GET", path: "/v1/responses/resp_19a8f377")
                 == "GET /v1/responses/*")
         #expect(
-            InferenceResponse.responseID(in: Array(#"{"created":1,"id":"resp_a1","#.utf8)) == "resp_a1")
+            InferenceResponse.responseID(in: Array(#"{"created":1,"id":"resp_a1","#.utf8))
+                == "resp_a1")
     }
 
     private func record(_ judge: inout CanaryAnalyzer<Int>, _ route: String, fails: Bool) {

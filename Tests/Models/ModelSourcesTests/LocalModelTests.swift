@@ -102,7 +102,8 @@ import Testing
     @Test func `a copy is backed up only if the server that received it has not`() throws {
         var upkeep = UploadMaintenance()
         let model = try upload("Stored")
-        func plan(_ seconds: Int, has: Bool = true, at location: String = "a") -> [UploadMaintenance.Job]
+        func plan(_ seconds: Int, has: Bool = true, at location: String = "a") -> [UploadMaintenance
+            .Job]
         {
             upkeep.plan(
                 [model], stored: has ? [digest] : [], location: location, now: .seconds(seconds))

@@ -9,14 +9,17 @@ import Testing
         ("containerd", [2, 4, 0], 0),
     ])
     func `each branch has its own fix`(program: String, version: [Int], count: Int) {
-        #expect(ContainerEscapeAdvisory.unfixed(in: program, version: version, changelog: "").count == count)
+        #expect(
+            ContainerEscapeAdvisory.unfixed(in: program, version: version, changelog: "").count
+                == count)
     }
 
     @Test func `a backport counts`() {
         let changelog = "Fix CVE-2024-21626\nBackport CVE-2025-31133, CVE-2025-52565"
         #expect(
-            ContainerEscapeAdvisory.unfixed(in: "runc", version: [1, 1, 5], changelog: changelog) == [
-                "CVE-2025-52881"
-            ])
+            ContainerEscapeAdvisory.unfixed(in: "runc", version: [1, 1, 5], changelog: changelog)
+                == [
+                    "CVE-2025-52881"
+                ])
     }
 }

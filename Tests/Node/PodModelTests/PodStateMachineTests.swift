@@ -4,7 +4,9 @@ import Testing
 
 @Suite struct PodStateMachineTests {
     /// Faults, then calm, in which the status must come right, then a deletion among faults.
-    private func live(seed: UInt64, faultRate: Int, crashAt: Int? = nil, bug: PodStateMachine.Bug? = nil)
+    private func live(
+        seed: UInt64, faultRate: Int, crashAt: Int? = nil, bug: PodStateMachine.Bug? = nil
+    )
         throws
     {
         var world = PodWorld(seed: seed, bug: bug)

@@ -22,7 +22,9 @@ struct World {
         services: IPv4Range(containing: IPv4Address(10, 96, 0, 0), prefixBits: 16))
     static let planners: [any Planner] =
         ControllerService.planners()
-        + ControllerConfiguration(network: network, apiAddress: { IPv4Address(192, 0, 2, 1) }, apiPort: 6443)
+        + ControllerConfiguration(
+            network: network, apiAddress: { IPv4Address(192, 0, 2, 1) }, apiPort: 6443
+        )
         .planners
         + [GarbageCollector(), ModelDeploymentPlanner(), ModelPlanner(), InferenceServicePlanner()]
 

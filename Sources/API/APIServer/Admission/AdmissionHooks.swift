@@ -35,7 +35,9 @@ package struct AdmissionHooks: Sendable {
     }
 
     /// Admits the subresources that do not go through `modify`.
-    package func admit(subresource: String, _ call: ResourceCall, _ verb: String) async throws(APIFailure) {
+    package func admit(subresource: String, _ call: ResourceCall, _ verb: String)
+        async throws(APIFailure)
+    {
         guard !hooks(for: call).isEmpty else { return }
         let query: QueryParameters = call.request.query
         let options: [String: String] = [

@@ -116,7 +116,8 @@ struct MutatingAdmission: Sendable {
             // A controller is about to create it, with no settings.
             if account == nil, name == "default" { account = JSON.emptyObject }
             if account == nil { try missingAccount(name, request, call) }
-            PodAdmissionDefaults.add(account: account, volumeName: Self.volumeName(metadata), to: &spec)
+            PodAdmissionDefaults.add(
+                account: account, volumeName: Self.volumeName(metadata), to: &spec)
         }
         PodAdmissionDefaults.addTolerations(to: &spec)
         request.object?["spec"] = spec

@@ -69,7 +69,9 @@ extension NodeEndpoint {
     }
 
     /// The way to a node; nil if none is known.
-    package static func find(_ node: String, _ store: ObjectStore) async throws(APIFailure) -> NodeEndpoint? {
+    package static func find(_ node: String, _ store: ObjectStore) async throws(APIFailure)
+        -> NodeEndpoint?
+    {
         try await store.records(.endpoints).get(node)
     }
 }

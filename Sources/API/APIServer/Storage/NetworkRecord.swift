@@ -56,7 +56,9 @@ package final class ResolvedNetwork: Sendable {
 
     package var network: ClusterNetwork { (try? get()) ?? .loopback }
 
-    package func get() throws(NetworkConflict) -> ClusterNetwork { try outcome.withLock { $0 }.get() }
+    package func get() throws(NetworkConflict) -> ClusterNetwork {
+        try outcome.withLock { $0 }.get()
+    }
 
     func set(_ new: Result<ClusterNetwork, NetworkConflict>) { outcome.withLock { $0 = new } }
 }

@@ -15,7 +15,9 @@ package struct RecordTable<Record: ClusterRecord>: Sendable {
         try await read(KeyRange(key: key(name)), isLocal: isLocal).first?.record
     }
 
-    package func all(isLocal: Bool = false) async throws(APIFailure) -> [(name: String, record: Record)] {
+    package func all(isLocal: Bool = false) async throws(APIFailure) -> [(
+        name: String, record: Record
+    )] {
         try await read(KeyRange(key: key(""), end: key("").dropLast() + [0x30]), isLocal: isLocal)
     }
 

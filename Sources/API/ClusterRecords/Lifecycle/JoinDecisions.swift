@@ -73,7 +73,9 @@ package enum ServerAdmission: Equatable, Sendable {
     case refuseName
 
     /// - Parameter atAddress: the member that has its peer URLs.
-    package init(name: NodeNameUsage, isMemberName: Bool, atAddress: (name: String, isLearner: Bool)?) {
+    package init(
+        name: NodeNameUsage, isMemberName: Bool, atAddress: (name: String, isLearner: Bool)?
+    ) {
         self =
             if let atAddress, !atAddress.name.isEmpty || !atAddress.isLearner {
                 .refuseAddress

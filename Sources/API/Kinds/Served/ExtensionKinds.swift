@@ -145,7 +145,9 @@ extension KindDefinition {
             .age, .text("SignerName", at: "spec.signerName", "The requested signer."),
             .text("Requestor", at: "spec.username", "The requesting user."),
             .shown("RequestedDuration", "The requested lifetime.") { object in
-                object["spec"]["expirationSeconds"].integerValue.map { HumanDuration.text(seconds: $0) }
+                object["spec"]["expirationSeconds"].integerValue.map {
+                    HumanDuration.text(seconds: $0)
+                }
                     ?? "<none>"
             },
             .shown("Condition", "Whether it is approved and issued.") { object in

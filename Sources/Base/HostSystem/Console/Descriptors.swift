@@ -21,7 +21,9 @@ package enum Descriptors {
             pollfd(fd: input ?? -1, events: Int16(POLLIN), revents: 0),
             pollfd(fd: signals ?? -1, events: Int16(POLLIN), revents: 0),
         ]
-        guard unsafe poll(&list, nfds_t(list.count), milliseconds) > 0 else { return (false, false) }
+        guard unsafe poll(&list, nfds_t(list.count), milliseconds) > 0 else {
+            return (false, false)
+        }
         return (list[1].revents != 0, list[2].revents != 0)
     }
 

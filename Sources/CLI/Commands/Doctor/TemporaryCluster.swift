@@ -40,7 +40,9 @@ enum TemporaryCluster {
                 }
             }
             problems =
-                node.map { ContainerSmokeTest(session, node: $0).run() } ?? ["no node has registered"]
+                node.map { ContainerSmokeTest(session, node: $0).run() } ?? [
+                    "no node has registered"
+                ]
             archive?.collect(session, as: "temporary-cluster")
         } catch {
             problems = ["\(error)"]

@@ -53,7 +53,8 @@ enum RuntimeFlags {
         }
         if let text = values["containerd-config-dir"] {
             guard let path = HostMounts.canonical(text), HostFiles.isFolder(path) else {
-                throw InvalidFlagValue(flag: "containerd-config-dir", text: text, expected: "a directory")
+                throw InvalidFlagValue(
+                    flag: "containerd-config-dir", text: text, expected: "a directory")
             }
             settings.containerd.dropInDirectory = path
         }

@@ -122,7 +122,8 @@ struct APIHost: Sendable {
         }
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
-                await StaleMemberCheck(settings: options).exitWhenSuperseded(store, environment, log)
+                await StaleMemberCheck(settings: options).exitWhenSuperseded(
+                    store, environment, log)
             }
             group.addTask { await keepEgressBlocked(options) }
             group.addTask { await address.run() }

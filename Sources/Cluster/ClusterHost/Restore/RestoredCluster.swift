@@ -19,7 +19,8 @@ struct RestoredCluster {
     /// - Returns: whether this start has ended a restore that other servers are to join.
     mutating func takeOver() async throws -> Bool {
         let directory: StoreDirectory = settings.storeDirectory
-        let separation: RestoreFencing = RestoreFencing(storeID: try directory.clusterID(), client: client)
+        let separation: RestoreFencing = RestoreFencing(
+            storeID: try directory.clusterID(), client: client)
         guard var marker = try directory.marker(), marker["isFinished"] != true else {
             try await separation.run(marker: nil)
             return false

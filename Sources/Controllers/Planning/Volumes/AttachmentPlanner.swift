@@ -100,7 +100,8 @@ package struct AttachmentPlanner: Planner {
     private func users(of volume: PersistentVolume, _ handle: CSIHandle, in observed: Observed)
         -> [Pod]
     {
-        guard observed.spec(ofDriver: handle.driver)?.attachRequired != false, !volume.claimUID.isEmpty,
+        guard observed.spec(ofDriver: handle.driver)?.attachRequired != false,
+            !volume.claimUID.isEmpty,
             let claim = observed[.persistentVolumeClaim].object(uid: volume.claimUID)
                 .map({ VolumeClaim($0.json) }), volume.isBound(to: claim)
         else { return [] }
@@ -119,7 +120,8 @@ package struct AttachmentPlanner: Planner {
         guard let node, !node.isOutOfService,
             Node(node.json).status.volumesInUse.containsExactly(handle.uniqueName)
         else { return .over }
-        guard let ready = Node(node.json).status.conditions.first(where: { $0.type == "Ready" }), ready.status != "True", let since = ready.lastTransitionTime
+        guard let ready = Node(node.json).status.conditions.first(where: { $0.type == "Ready" }),
+            ready.status != "True", let since = ready.lastTransitionTime
         else { return .lasts(seconds: nil) }
         let left: Int64 = Self.unmountSecondsMax - now.seconds(since: since)
         return left > 0 ? .lasts(seconds: left) : .over

@@ -54,20 +54,22 @@ extension Observed {
 
     /// How many volumes each driver can have on a node; drivers without a limit are left out.
     func volumeLimits(of node: String) -> [(driver: String, limit: Int)] {
-        drivers(on: node).compactMap { driver in driver.allocatable?.count.map { (driver.name, $0) } }
+        drivers(on: node).compactMap { driver in driver.allocatable?.count.map { (driver.name, $0) }
         }
-        
-        private func drivers(on node: String) -> [StorageV1.CSINodeDriver] {
+    }
+
+    private func drivers(on node: String) -> [StorageV1.CSINodeDriver] {
         self[.csiNode][ObjectKey("", node)].map { StorageV1.CSINode($0.json).spec.drivers } ?? []
-        }
-        
-        func spec(ofDriver name: String) -> StorageV1.CSIDriverSpec? {
+    }
+
+    func spec(ofDriver name: String) -> StorageV1.CSIDriverSpec? {
         self[.csiDriver][ObjectKey("", name)].map { StorageV1.CSIDriver($0.json).spec }
     }
 
     /// Whether a driver with `preventPodSchedulingIfMissing` has yet to register on a node.
     func awaitsDriver(_ driver: String, on node: String) -> Bool {
-        spec(ofDriver: driver)?.preventPodSchedulingIfMissing == true && !drivers(on: node).contains { $0.name == driver }
+        spec(ofDriver: driver)?.preventPodSchedulingIfMissing == true
+            && !drivers(on: node).contains { $0.name == driver }
     }
 
     /// The names of a driver's volumes that the pods of a node use.
@@ -87,7 +89,8 @@ extension Observed {
         let suitable: [Resource] = self[.csiStorageCapacity].all { object in
             let offer = StorageV1.CSIStorageCapacity(object.json)
             let size: Quantity = offer.maximumVolumeSize ?? offer.capacity ?? Quantity(Int64(0))
-            guard offer.storageClassName == storageClass.name, size >= wanted, let topology = offer.nodeTopology?.json
+            guard offer.storageClassName == storageClass.name, size >= wanted,
+                let topology = offer.nodeTopology?.json
             else { return false }
             // Admission refuses what is no selector.
             return (try? LabelSelector(object: topology))?.matches(node.labels) ?? false

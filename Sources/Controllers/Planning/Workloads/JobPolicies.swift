@@ -26,11 +26,11 @@ struct PodFailure {
         }
         guard let codes = rule.onExitCodes else { return nil }
         for status in pod.status.containerStatuses + pod.status.initContainerStatuses {
-                guard let code = status.state.terminated?.exitCode, code != 0,
-                    codes.containerName == nil || codes.containerName == status.name,
-                    codes.values.contains(code) == (codes.operator == "In")
-                else { continue }
-                return "Container \(status.name) for pod \(pod.key) failed with exit code \(code)"
+            guard let code = status.state.terminated?.exitCode, code != 0,
+                codes.containerName == nil || codes.containerName == status.name,
+                codes.values.contains(code) == (codes.operator == "In")
+            else { continue }
+            return "Container \(status.name) for pod \(pod.key) failed with exit code \(code)"
         }
         return nil
     }
@@ -116,26 +116,27 @@ struct JobIndexes {
 
     /// Gives a pod its index: as annotation, label, variable and hostname.
     func assign(_ index: Int, to object: inout JSON) {
-    var pod = Pod(object)
-    pod.metadata.annotations[Self.indexKey] = "\(index)"
-    pod.metadata.labels[Self.indexKey] = "\(index)"
+        var pod = Pod(object)
+        pod.metadata.annotations[Self.indexKey] = "\(index)"
+        pod.metadata.labels[Self.indexKey] = "\(index)"
         if job.backoffLimitPerIndex != nil {
             pod.metadata.annotations[Self.failuresKey] = "\(failures[index] ?? 0)"
         }
         let hostname: String = "\(job.name)-\(index)"
         if NameRule.dns1123Label.allows(hostname) { pod.spec.hostname = hostname }
         let field = CoreV1.ObjectFieldSelector.with {
-        $0.apiVersion = "v1"
-        $0.fieldPath = "metadata.labels['\(Self.indexKey)']"
+            $0.apiVersion = "v1"
+            $0.fieldPath = "metadata.labels['\(Self.indexKey)']"
         }
         let variable = CoreV1.EnvVar.with {
-        $0.name = "JOB_COMPLETION_INDEX"
-        $0.valueFrom = .with { $0.fieldRef = field }
+            $0.name = "JOB_COMPLETION_INDEX"
+            $0.valueFrom = .with { $0.fieldRef = field }
         }
         for list in [\PodSpec.initContainers, \PodSpec.containers] {
-        for (place, container) in pod.spec[keyPath: list].enumerated() where !container.env.contains(where: { $0.name == variable.name }) {
-        pod.spec[keyPath: list][place].env.append(variable)
-        }
+            for (place, container) in pod.spec[keyPath: list].enumerated()
+            where !container.env.contains(where: { $0.name == variable.name }) {
+                pod.spec[keyPath: list][place].env.append(variable)
+            }
         }
         object = pod.json
     }

@@ -120,15 +120,20 @@ struct IngressRules {
         if name.isEmpty {
             problem = "Only Services are supported as backends"
         } else if let service {
-            let port: CoreV1.ServicePort? = GatewayRoutes.ports(of: service).map(CoreV1.ServicePort.init).first {
+            let port: CoreV1.ServicePort? = GatewayRoutes.ports(of: service).map(
+                CoreV1.ServicePort.init
+            ).first {
                 wanted.name.isEmpty ? $0.port == wanted.number : $0.name == wanted.name
             }
-            if CoreV1.Service(service.json).spec.type == "ExternalName" || IngressContract.isEntry(service) {
+            if CoreV1.Service(service.json).spec.type == "ExternalName"
+                || IngressContract.isEntry(service)
+            {
                 problem = "Service \(name) has no endpoints of its own, so it cannot be a backend"
             } else if let port {
                 return routes.target(of: service, port: port.name)
             } else {
-                let text: String = wanted.name.isEmpty ? "\(wanted.number)" : GoText.quoted(wanted.name)
+                let text: String =
+                    wanted.name.isEmpty ? "\(wanted.number)" : GoText.quoted(wanted.name)
                 problem = "Service \(name) has no TCP port \(text)"
             }
         } else {

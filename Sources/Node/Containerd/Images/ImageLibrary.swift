@@ -124,7 +124,8 @@ package actor ImageLibrary: ImageStore {
 
     private nonisolated func begin() async throws(RuntimeFailure) -> PendingWrite? {
         guard let paths else { return nil }
-        return try await runBlocking { () throws(RuntimeFailure) in try PendingWrite(beginningIn: paths)
+        return try await runBlocking { () throws(RuntimeFailure) in
+            try PendingWrite(beginningIn: paths)
         }
     }
 

@@ -11,7 +11,9 @@ extension FilterTable {
                 let sides: [MissingFirewallRule.Match] =
                     packet.hook == .forward
                     ? [.fromBridge, .toBridge] : [packet.hook == .input ? .fromBridge : .toBridge]
-                openings += sides.map { MissingFirewallRule(chain: chain, hook: packet.hook, match: $0) }
+                openings += sides.map {
+                    MissingFirewallRule(chain: chain, hook: packet.hook, match: $0)
+                }
             }
         }
         var dropped: [String] = openings.isEmpty ? [] : ["the pods' packets"]

@@ -11,7 +11,8 @@ extension ContainerFactory {
     /// If the disk fails, the record lasts as long as the agent: a full disk must not prevent an eviction.
     func save(_ record: StopRecord, of id: String) async {
         guard stopRecords.updateValue(record, forKey: id) != .some(record) else { return }
-        let failure: String? = try? await runBlocking { [folder, path = stopPath(id)] () -> String? in
+        let failure: String? = try? await runBlocking {
+            [folder, path = stopPath(id)] () -> String? in
             do {
                 try HostFiles.makeFolder(folder + "/stops")
                 try HostFiles.replaceDurably(path, with: record.json.encoded)

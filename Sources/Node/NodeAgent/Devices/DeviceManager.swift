@@ -35,7 +35,8 @@ actor DeviceManager {
         self.log = log
         guard let data = FileManager.default.contents(atPath: path) else { return }
         do {
-            var stored: DeviceAllocations = try JSONDecoder().decode(DeviceAllocations.self, from: data)
+            var stored: DeviceAllocations = try JSONDecoder().decode(
+                DeviceAllocations.self, from: data)
             for resource in Array(stored.health.keys) { stored.lose(resource) }
             ledger = stored
         } catch {
@@ -160,7 +161,8 @@ actor DeviceManager {
         return grant
     }
 
-    private func allocate(_ count: Int, for wanted: DeviceAllocations.Claim) async throws -> [UInt8] {
+    private func allocate(_ count: Int, for wanted: DeviceAllocations.Claim) async throws -> [UInt8]
+    {
         guard let (plugin, options) = plugins[wanted.resource] else {
             throw ConfigurationFailure("its device plugin is not running")
         }
