@@ -11,7 +11,7 @@ extension ContainerFactory {
     /// If the disk fails, the record lasts as long as the agent: a full disk must not prevent an eviction.
     func save(_ record: StopRecord, of id: String) async {
         guard stopRecords.updateValue(record, forKey: id) != .some(record) else { return }
-        let failure: String? = try? await runBlocking {
+        let failure: String? = await runBlocking {
             [folder, path = stopPath(id)] () -> String? in
             do {
                 try HostFiles.makeFolder(folder + "/stops")
