@@ -37,6 +37,8 @@ struct ServerReports {
         if servers.count(where: { $0["member"] != nil }) == 2 {
             warnings.insert(ServerCount.warningForTwo)
         }
+        var divergences: Set<String> = []
+        var unreachable: [(name: String, member: String)] = []
         var skews: [(name: String, skew: ClockSkew)] = []
         for (index, server) in servers.enumerated() {
             let url: String = server["url"].stringValue ?? ""
@@ -47,10 +49,7 @@ struct ServerReports {
             guard let report = Self.get("status", options) else {
                 unreachableURLs.append(url)
                 store.rows.append([title, "does not answer", url, "", ""])
-                store.problems.append(
-                    "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
-                        + ". If its address has changed, restart it with --advertise-address"
-                )
+                unreachable.append((name, title))
                 continue
             }
             let sent: Int64 = Standard.nowSeconds
@@ -63,6 +62,7 @@ struct ServerReports {
                 let message: String = problem["message"].stringValue ?? ""
                 switch problem["reason"].stringValue {
                 case "LoopbackNetwork": warnings.insert(message)
+                case "MemberDiverged": divergences.insert(message)
                 case "NoLeader": store.problems.append("server \(name): \(message)")
                 default: problems.append("server \(name): \(message)")
                 }
@@ -79,6 +79,15 @@ struct ServerReports {
                 "\(member["term"].integerValue ?? 0)",
             ])
         }
+        // A diverged server has stopped itself, so starting it would not help.
+        for (name, member) in unreachable
+        where !divergences.contains(where: { $0.contains(" member \(member) (") }) {
+            store.problems.append(
+                "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
+                    + ". If its address has changed, restart it with --advertise-address"
+            )
+        }
+        store.problems += divergences.sorted()
         problems += ClockSkew.problems(ofServers: skews)
         store.rows.sort { $0[0] < $1[0] }
     }
