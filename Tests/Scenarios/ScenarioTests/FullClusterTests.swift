@@ -9,6 +9,10 @@ struct FullClusterTests {
         try Scenario.run("Cluster/renewal")
     }
 
+    @Test func `a diverged server stops, is named, and can join again`() throws {
+        try Scenario.run("Cluster/diverged")
+    }
+
     @Test func `problems show in status, metrics and Events`() throws {
         try Scenario.run("Cluster/problems")
     }
