@@ -22,6 +22,8 @@ package struct Finding: Sendable {
         package let isPrevious: Bool
         /// Their values are masked in the lines.
         package let secrets: [ObjectID]
+        /// Stands in for the lines, if the container has left one.
+        package var terminationMessage: String = ""
     }
 
     /// The object that is broken or missing. A pod's trouble belongs to its workload.

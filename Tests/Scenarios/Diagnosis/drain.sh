@@ -20,4 +20,5 @@ step "a lost node"
 stop a1 -KILL
 eventually says 'Affects: deployment/web in default, service/web' k status service/web
 must says '^1 problem' k status service/web
+must fails_with 'node/a1: not ready' k status "$(k get pods -o name | head -1)"
 passed

@@ -97,6 +97,9 @@ def stays_well(shop, *_):
     for replicas, restarts in (2, False), (2, True), (0, False), (1, False):
         shop.k(*(["rollout", "restart"] if restarts else ["scale", f"--replicas={replicas}"]), "deployment/web")
         until("the rollout", is_settled, pause=0.2)
+
+
+def commands_explain(shop, *_):
     assert re.search(r"ingress.*\n(.*\n)*.*→ service/web(.*\n)*.*→ statefulset.apps/db", shop.k("tree", "ingress/shop", "--as", "tenant"))
     shop.k("set", "image", "deployment/web", "web=localhost/hello:2")
     for command in "rollout status deployment/web --timeout 1s", "status ingress/shop":
@@ -106,7 +109,7 @@ def stays_well(shop, *_):
 
 def run(number, plan):
     check, breakages, as_tenant = plan
-    name = (" + ".join(one.name for one in breakages) or "healthy") + " as a tenant" * as_tenant
+    name = (" + ".join(one.name for one in breakages) or check.__name__) + " as a tenant" * as_tenant
     shop, start = Shop(f"shop-{number}", options.stock), time.monotonic()
     try:
         shop.install()
@@ -128,7 +131,8 @@ front, back = ([one for one in chosen if re.match(pattern, one.name) and one.nam
 sets = [[one] for one in source.sample(chosen, min(options.count, len(chosen)))]
 sets += [[source.choice(front), source.choice(back)] for _ in range(options.pairs)]
 plans = [(trial, one, number % 2 == 1 and not re.match(CLUSTER_WIDE, one[0].name)) for number, one in enumerate(sets)]
+plans = [(check, [], False) for check in (stays_well, commands_explain) if re.search(options.only, check.__name__)] + plans
 with concurrent.futures.ThreadPoolExecutor(options.width) as pool:
-    results = list(pool.map(run, range(len(plans) + 1), [(stays_well, [], False), *plans]))
+    results = list(pool.map(run, range(len(plans)), plans))
 print(f"seed {options.seed}: {sum(results)} of {len(results)} passed")
 sys.exit(not all(results))

@@ -9,7 +9,7 @@ struct DiagnosisScenarioTests {
     {
         try Scenario.run(
             "Diagnosis/run", "--pairs=1",
-            "--only=tls-expired|service-target-number|config-password|policy-port")
+            "--only=tls-expired|service-target-number|config-password|policy-port|commands")
     }
 }
 

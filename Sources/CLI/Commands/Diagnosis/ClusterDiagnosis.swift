@@ -22,8 +22,13 @@ struct ClusterDiagnosis {
         guard earlier.contains(where: \.mayBeTransient) else { return }
         Standard.pause(Self.settlingTime)
         self = try Self(once: session, namespace, objects)
-        let broken = Set(earlier.flatMap { [$0.object] + $0.affects })
-        report.findings.removeAll { $0.mayBeTransient && !broken.contains($0.object) }
+        // Two different passing states, one after the other, are a rollout that makes progress.
+        let repeated = Set(earlier.map { $0.reason + $0.object.description })
+        let broken = Set(earlier.filter { !$0.mayBeTransient }.flatMap { [$0.object] + $0.affects })
+        report.findings.removeAll {
+            $0.mayBeTransient && !broken.contains($0.object)
+                && !repeated.contains($0.reason + $0.object.description)
+        }
     }
 
     private init(once session: Session, _ namespace: String, _ objects: [ObjectID]?) throws {

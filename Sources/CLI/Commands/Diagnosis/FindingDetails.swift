@@ -60,7 +60,10 @@ final class FindingDetails {
             ("container", source.container), ("previous", source.isPrevious ? "true" : ""),
             ("tailLines", "\(Self.logLineCount)"), ("limitBytes", "65536"),
         ]
-        let text = String(decoding: try session.client.bytes(request), as: UTF8.self)
+        var text: String = source.terminationMessage
+        if text.isEmpty {
+            text = String(decoding: try session.client.bytes(request), as: UTF8.self)
+        }
         let secrets: [String] = secretValues(of: source.secrets)
         return text.split(whereSeparator: \.isNewline).suffix(Self.logLineCount).map { line in
             String(secrets.reduce(String(line)) { $0.replacing($1, with: "***") }.prefix(300))

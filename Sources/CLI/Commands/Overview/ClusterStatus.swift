@@ -88,11 +88,16 @@ struct ClusterStatus {
             .compactMap { object in
                 object.controller.map { ObjectID($0.kind?.kind ?? "", object.namespace, $0.name) }
             }
+        let nodes: [ObjectID] = objects.compactMap { Pod($0).nodeName }.map {
+            ObjectID("Node", "", $0)
+        }
         if let namespace = places.first(where: { $0.kind.kind == "Namespace" }) {
             throw CommandFailure("to check a namespace, run: keelson status -n \(namespace.name)")
         }
         let namespace: String = places.allSatisfy(\.kind.isNamespaced) ? session.namespace : ""
-        adopt(try ClusterDiagnosis(session, namespace: namespace, about: places.map(\.id) + owners))
+        adopt(
+            try ClusterDiagnosis(
+                session, namespace: namespace, about: places.map(\.id) + owners + nodes))
         for place in places
         where !findings.contains(where: { $0.object == place.id || $0.affects.contains(place.id) })
         {

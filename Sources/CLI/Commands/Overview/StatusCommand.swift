@@ -11,7 +11,7 @@ struct StatusCommand: ClusterCommand {
         abstract: "Summarize the cluster, and name the cause of each problem.",
         discussion: """
             A problem has its cause, what it affects, the evidence, the last change before it, and \
-            the next command. Exits with 1 if there is one.
+            the next command. Exits with 1 if there is one. With --from, the changes come from a recording.
 
             keelson status
             keelson status -n shop

@@ -118,10 +118,9 @@ extension Analyzer {
                     "its command finishes, but the pod is meant to keep running")
             }
         }
-        if !end.message.isEmpty {
-            finding.evidence.append("its termination message: " + end.message)
-        }
-        return withLogs(finding, status, of: pod)
+        finding = withLogs(finding, status, of: pod)
+        finding.logSource?.terminationMessage = end.message
+        return finding
     }
 
     private func unready(
