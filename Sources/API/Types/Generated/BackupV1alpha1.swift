@@ -88,6 +88,8 @@ package enum BackupV1alpha1 {
         package var weekly: Int { get { json[int: "weekly"] } set { json[int: "weekly"] = newValue } }
         /// Also keeps the last snapshot of this many months.
         package var monthly: Int { get { json[int: "monthly"] } set { json[int: "monthly"] = newValue } }
+        /// Disk space for the segments of continuous backup in a directory, as in 1Gi; no limit if unset.
+        package var maxLocalArchiveSize: String { get { json[string: "maxLocalArchiveSize"] } set { json[string: "maxLocalArchiveSize"] = newValue } }
     }
 
     package struct Volumes: JSONView {
