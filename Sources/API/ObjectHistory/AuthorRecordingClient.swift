@@ -31,7 +31,13 @@ package struct AuthorRecordingClient: KeyValueClient {
             request.success.append(
                 .put(PutRequest(key: Self.key, value: Bytes(user.utf8.prefix(Self.nameBytesMax)))))
         }
-        return try await base.transaction(request)
+        do throws(KeyValueFailure) {
+            return try await base.transaction(request)
+        } catch {
+            // A full store refuses every put, but a deletion must still be able to make room.
+            guard case .store(.noSpace) = error else { throw error }
+            return try await base.transaction(given)
+        }
     }
 
     private static func changesObject(_ operation: TransactionOperation) -> Bool {
