@@ -124,7 +124,10 @@ def files_of_other_library_versions_draw_a_warning_or_are_refused():
     text = k(*serve, booster(3, 0, 5))
     assert "Warning: " in text and "xgboost 3.0.5, but its runtime has xgboost 2.1.2" in text, text
     assert "keeps serving" in fails("was rolled back: the model was saved with xgboost 3.2.0", *serve, booster(3, 2, 0))
-    assert "predicts wrongly" not in attempt("status")[1]
+    # The refused version explains the rollback. The one that serves is not a problem.
+    report = attempt("status", "modeldeployment/prices")[1]
+    wrong = [line.strip() for line in report.splitlines() if "predicts wrongly" in line]
+    assert len(wrong) == 1 and wrong[0].startswith("Evidence: ") and "xgboost 3.2.0" in wrong[0], report
     assert "Warning" not in k(*serve, booster(2, 1, 2))
     k("delete", "modeldeployment", "prices")
 
