@@ -1,4 +1,4 @@
-/// Finds what somebody may have meant.
+/// Suggests the known name that is nearest to a misspelt one.
 package enum Suggestion {
     /// The nearest name that is near enough: a third of the letters may be wrong.
     package static func nearest(to name: String, among names: [String]) -> String? {
