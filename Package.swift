@@ -82,7 +82,7 @@ let optimisedForCluster: Set<String> =
         "APIClient", "APIServer", "AdmissionControl", "Authorization", "BackupPolicies",
         "BackupService", "Certificates", "ChildProcesses", "ClusterHost", "ClusterRecords",
         "ClusterSimulator", "Controllers", "Encryption", "EtcdAPI", "EtcdClient", "EtcdServer",
-        "FlowControl", "HTTPClient", "HostSystem", "Joining", "Leasing", "Manifests", "MembershipAPI", "NodeAgent",
+        "FlowControl", "HTTPClient", "HostSystem", "Joining", "Manifests", "MembershipAPI", "NodeAgent",
         "NodeCache", "NodeMetrics", "Objects", "Patching", "Planning", "PodModel",
         "Reconciliation", "ServiceModel", "VolumeData",
     ]
@@ -213,14 +213,15 @@ let api: [Module] = [
     module(.api, "APIClient", .library, "Kinds"),
     module(.api, "ClusterConnection", .library, "APIClient HTTPClient HostSystem Manifests", release: "-Osize"),
     module(.api, "ClusterConnectionTests", .tests, "ClusterConnection"),
-    module(.api, "ClusterAccess", .library, "ClusterConnection Transport", release: "-Osize"),
+    module(
+        .api, "ClusterAccess", .library, "Certificates ClusterConnection Transport VolumeProtocol",
+        release: "-Osize"),
     module(.api, "ClusterAccessTests", .tests, "ClusterAccess"),
     module(.api, "Manifests", .library, "CYAML ResourceModel"),
     module(
         .api, "APIServer", .library, "APIClient AdmissionControl Certificates CustomResources FlowControl HTTPClient HostSystem Manifests ObjectCoding ObjectHistory OpenIDConnect Patching ServiceModel Transport VolumeProtocol"),
     module(.api, "Encryption", .library, "ClusterRecords Manifests StoreModel"),
     module(.api, "EncryptionTests", .tests, "Encryption"),
-    module(.api, "Joining", .library, "APIClient HTTPClient HostSystem VolumeProtocol"),
     module(.api, "ClusterRecords", .pure, "ResourceModel", release: "-Osize"),
     module(.api, "LifecycleTests", .tests, "ClusterRecords"),
     module(.api, "ResourceModelTests", .tests, "ResourceModel"),
@@ -240,6 +241,7 @@ let api: [Module] = [
 ]
 
 let cluster: [Module] = [
+    module(.cluster, "Joining", .library, "APIClient HTTPClient HostSystem VolumeProtocol", release: "-Osize"),
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Osize"),
     module(.cluster, "ChildProcesses", .library, "APIClient HostSystem NIOCore NIOPosix", release: "-Osize"),
     module(
@@ -383,8 +385,18 @@ let cli: [Module] = [
     module(
         .cli, "StoreCommands", .library, "ArgumentParser ModelKinds Recording Restoring VolumeData",
         release: "-Onone"),
+    module(.cli, "Commands", .library, "BackupCommands ClusterCommands Kubectl ModelCommands", release: "-Onone"),
     module(
-        .cli, "Commands", .library, "ClusterHost DashboardServer Describing Diagnosis Drafting InstalledRecorder Printing StockServing StoreCommands",
+        .cli, "CommandSupport", .library, "Admission ArgumentParser Backups ClusterAccess Describing Diagnosis MachineChecks ModelPlanning ObjectHistory Patching Printing",
+        release: "-Onone"),
+    module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
+    module(.cli, "Kubectl", .library, "BackupSource Drafting", release: "-Onone"),
+    module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelStorage StockServing", release: "-Onone"),
+    module(
+        .cli, "BackupCommands", .library, "BackupSource ControllerHost InstalledRecorder StockServing",
+        release: "-Onone"),
+    module(
+        .cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer MachineInspection",
         release: "-Onone"),
     module(.cli, "DescribingTests", .tests, "Describing"),
     module(.cli, "PrintingTests", .tests, "Manifests Printing"),

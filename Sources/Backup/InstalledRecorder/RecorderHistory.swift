@@ -2,6 +2,7 @@ internal import APIServer
 internal import BackupService
 internal import EtcdServer
 internal import HistoryAPI
+internal import HostSystem
 internal import Logging
 internal import ObjectHistory
 internal import Primitives

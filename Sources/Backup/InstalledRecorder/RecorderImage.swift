@@ -1,4 +1,5 @@
 internal import EtcdServer
+internal import HostSystem
 package import ResourceModel
 
 /// The image of the recorder and of its worker pods.

@@ -4,6 +4,7 @@ internal import Authorization
 internal import BackupArchive
 internal import BackupService
 internal import Backups
+internal import ClusterAccess
 internal import HistoryAPI
 internal import HostSystem
 internal import ObjectHistory

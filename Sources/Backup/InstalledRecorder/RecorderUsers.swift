@@ -1,5 +1,6 @@
 internal import APIClient
 internal import Authorization
+internal import ClusterAccess
 internal import ResourceModel
 internal import Synchronization
 

@@ -1,3 +1,4 @@
+internal import ClusterAccess
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -15,15 +16,11 @@ final class RepositoryGrants: Sendable {
     /// - Parameter address: the recorder's `url`, with the `name` and `authority` of its certificate.
     init(address: JSON) { self.address = address }
 
-    static func newToken() -> String {
-        (0..<4).map { _ in String(UInt64.random(in: 0...(.max)), radix: 16) }.joined()
-    }
-
     /// - Parameter idleTime: after which it ends; nil if it will be revoked.
     func grant(_ repository: StoredRepository, for idleTime: Duration?) -> (
         token: String, relay: JSON
     ) {
-        let token: String = Self.newToken()
+        let token: String = RecorderLink.newToken()
         grants.withLock { grants in
             grants = grants.filter { $0.value.end.map { $0 > .now } ?? true }
             grants[Digest.sha256(Bytes(token.utf8))] = (repository, idleTime.map { .now + $0 })

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import CommandSupport
 
 // kubectl takes spellings that the parser of arguments does not.
 extension ClusterCommands {
@@ -32,18 +33,6 @@ extension ClusterCommands {
         "--dry-run=false": "--dry-run=none", "--dry-run=true": "--dry-run=client",
     ]
 
-    /// Those of `ClusterOptions` that take a value.
-    private static let commonOptions: Set = [
-        "-n", "-s", "--as", "--as-group", "--certificate-authority", "--cluster", "--context",
-        "--kubeconfig", "--namespace", "--request-timeout", "--server", "--token", "--user",
-        "--client-certificate", "--client-key", "--tls-server-name", "-v", "--v",
-        // Only kubectl has these.
-        "--as-uid", "--as-user-extra", "--cache-dir", "--kuberc", "--password", "--username",
-    ]
-    private static let commonFlags: Set<String> = [
-        "--insecure-skip-tls-verify", "--disable-compression", "--match-server-version", "--warnings-as-errors",
-    ]
-
     /// Arguments with the words of one of the commands first, as of `-n shop get pods`.
     package static func verbFirst(_ arguments: [String]) -> [String] {
         var (words, options, rest) = ([String](), [String](), arguments[...])
@@ -56,8 +45,8 @@ extension ClusterCommands {
             if let command {
                 words.append(rest.removeFirst())
                 known = command.configuration.subcommands
-            } else if commonOptions.contains(name) || commonFlags.contains(name) {
-                let count = commonOptions.contains(next) ? 2 : 1
+            } else if ConnectionFlags.withValue.contains(name) || ConnectionFlags.withoutValue.contains(name) {
+                let count = ConnectionFlags.withValue.contains(next) ? 2 : 1
                 options += rest.prefix(count)
                 rest = rest.dropFirst(count)
             } else {
@@ -67,16 +56,6 @@ extension ClusterCommands {
         // A verb that is none of them comes first too, to be refused as such.
         if words.isEmpty, let other = rest.popFirst() { words = [other] }
         return words + options + rest
-    }
-
-    static func withoutCommonOptions(_ arguments: [String]) -> [String] {
-        var (words, rest) = ([String](), arguments[...])
-        while let next = rest.popFirst() {
-            let name = String(next.hasPrefix("--") ? next.prefix { $0 != "=" } : next.prefix(2))
-            if commonOptions.contains(next) { rest = rest.dropFirst() }
-            if !commonOptions.contains(name), !commonFlags.contains(name) { words.append(next) }
-        }
-        return words
     }
 
     /// The arguments of one of the commands as the parser takes them.

@@ -1,6 +1,10 @@
 package import ArgumentParser
+internal import BackupCommands
 internal import ClusterAccess
+internal import ClusterCommands
 internal import HostSystem
+internal import Kubectl
+internal import ModelCommands
 internal import Primitives
 
 /// The verbs of kubectl, and how their arguments are read.

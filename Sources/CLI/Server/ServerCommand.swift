@@ -25,7 +25,7 @@ struct ServerCommand: ParsableCommand {
         let host = LinuxHost()
         let options = parsed()
         try runToEnd {
-            let log = LineLog.logger(for: options.store)
+            let log = LineLog.logger(outputs: options.store.logOutputs, writesJSON: options.store.logsJSON, level: options.store.logLevel)
             do {
                 try await ClusterServer.run(options, in: host, log)
             } catch {

@@ -44,7 +44,7 @@ struct StoreCommand: ParsableCommand {
 
     private func serve(_ settings: StoreSettings) throws {
         OpenFiles.allowMany()
-        let log = LineLog.logger(for: settings)
+        let log = LineLog.logger(outputs: settings.logOutputs, writesJSON: settings.logsJSON, level: settings.logLevel)
         // Only `wait` below sees these, on whichever thread they arrive.
         let signals = TerminationSignals()
         let node = StoreNode.ofProcess(settings, log) { Glibc.exit($0) }

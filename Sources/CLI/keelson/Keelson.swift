@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import ClusterCommands
 internal import Commands
 internal import EtcdServer
 internal import HostSystem

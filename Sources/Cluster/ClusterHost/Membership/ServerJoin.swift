@@ -1,5 +1,6 @@
 internal import APIServer
 internal import Certificates
+internal import ClusterRecords
 internal import Encryption
 internal import EtcdServer
 internal import Joining

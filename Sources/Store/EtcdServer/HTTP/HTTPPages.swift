@@ -1,3 +1,4 @@
+internal import HostSystem
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel

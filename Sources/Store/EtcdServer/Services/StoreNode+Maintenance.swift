@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HostSystem
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel

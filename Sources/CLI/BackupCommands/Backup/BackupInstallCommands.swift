@@ -1,0 +1,294 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import BackupPolicies
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import InstalledRecorder
+internal import Objects
+internal import Primitives
+internal import Recording
+internal import ResourceModel
+internal import VolumeProtocol
+
+struct BackupInstallCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "install", abstract: "Back up the objects and volumes of a stock Kubernetes.",
+        discussion: """
+            Applies the recorder with this shell's credentials for the location, and waits for its first snapshot. \
+            Run it again to upgrade: what no flag names stays as it is installed, and an empty value removes a setting.
+
+            keelson backup install --to s3://bucket/prod --image registry.example.org/keelson:VERSION
+            keelson backup install --backup-interval 6h --backup-keep-daily 30
+            """)
+    @Option(help: ArgumentHelp("A URL with s3, gs, azblob or sftp.", valueName: "location")) var to:
+        String?
+    @Option(
+        help: ArgumentHelp(
+            "File with the key (default: keelson-backup.key, which is created if it is missing).",
+            valueName: "file")) var encryptionKeyFile: String?
+    @Option(
+        help: "Keelson's image, where the nodes can pull it (default: localhost/keelson:VERSION).")
+    var image: String?
+    @Option(
+        help: ArgumentHelp(
+            "Secret that pulls it, in keelson-recorder and each namespace with claims.",
+            valueName: "name")) var imagePullSecret: String?
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Back up volumes (default); without them the recorder only reads.") var volumes: Bool?
+    @Option(
+        help: ArgumentHelp(
+            "Who may ask the recorder, besides administrators (default: system:authenticated).",
+            valueName: "a,b")) var groups: String?
+    @Option(
+        help: ArgumentHelp(
+            "Annotate its ServiceAccount, for workload identity.", valueName: "key=value"))
+    var serviceAccountAnnotation: [String] = []
+    @OptionGroup var options: RecordingOptions
+    @Option(help: "How long to wait for the recorder; 0 does not wait.") var timeout: String = "5m"
+    @OptionGroup var change: ChangeOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func session() throws -> Session {
+        guard change.dryRun == .client else { return try cluster.session() }
+        // Printing needs no cluster.
+        return (try? cluster.session())
+            ?? Session(ClusterClient(ClusterEndpoint(server: "")) { _ in }, namespaceIsGiven: false)
+    }
+
+    func run(_ session: Session) throws {
+        let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
+        guard change.dryRun != .server, !session.namespaceIsGiven else {
+            throw CommandFailure(
+                "it has a namespace of its own: use --dry-run without =server, and --include-namespaces for --namespace"
+            )
+        }
+        var installed: RecorderInstallation?
+        do {
+            installed = try session.recorderInstallation()
+        } catch  where change.dryRun == .client {
+            Standard.complain(
+                "Warning: this is a new installation, since none could be read: "
+                    + session.describe(error))
+        }
+        var installation: RecorderInstallation = try settings(
+            over: installed ?? RecorderInstallation())
+        installation.keys = try keys(besides: installation.keys)
+        for object in installation.objects {
+            let place: ObjectPlace = try session.place(of: object)
+            if change.dryRun == .none {
+                try session.apply(object, at: place, manager: change.manager("install"))
+            }
+            try change.say("applied", place, object, session)
+        }
+        guard change.dryRun == .none, let limit, limit > .zero else { return }
+        try wait(for: limit, session)
+        if change.output == nil {
+            Standard.say(
+                "The cluster is recorded in \(installation.variables["LOCATION"] ?? ""). Try: keelson backup status"
+            )
+        }
+    }
+
+    private func settings(over installed: RecorderInstallation) throws -> RecorderInstallation {
+        var result: RecorderInstallation = installed
+        result.image.name = try InstalledImage.reference(image, installed: installed.image.name)
+        result.image.pullSecret = (imagePullSecret ?? installed.image.pullSecret).flatMap {
+            $0.isEmpty ? nil : $0
+        }
+        result.backsUpVolumes = volumes ?? (installed.backsUpVolumes || installed.isFromManifest)
+        result.groups = groups?.split(separator: ",").map(String.init) ?? installed.groups
+        for pair in serviceAccountAnnotation {
+            let parts: [String] = pair.split(
+                separator: "=", maxSplits: 1, omittingEmptySubsequences: false
+            ).map(String.init)
+            guard parts.count == 2 else {
+                throw CommandFailure(
+                    "invalid --service-account-annotation \(GoText.quoted(pair)): expected KEY=VALUE"
+                )
+            }
+            result.accountAnnotations[parts[0]] = parts[1].isEmpty ? nil : .string(parts[1])
+        }
+        if (options.backupInterval ?? options.backupSchedule) != nil {
+            (result.flags["backup-interval"], result.flags["backup-schedule"]) = (nil, nil)
+        }
+        result.flags = result.flags.merging(options.given) { $1 }.filter { !$1.isEmpty }
+        guard let location = to ?? installed.variables["LOCATION"] ?? BackupEnvironment.location
+        else { throw CommandFailure("give --to with a bucket, as in s3://BUCKET/PREFIX") }
+        try checkBackupScheme(location)
+        guard isBucketLocation(location) else {
+            throw CommandFailure(
+                "a directory would go with the recorder's pod: give a URL with s3, gs, azblob or sftp"
+            )
+        }
+        if to != nil || installed.variables.isEmpty,
+            case let own = try BackupSecret.values(for: location), !own.isEmpty
+        {
+            result.variables = own
+        }
+        if [
+            "eks.amazonaws.com/role-arn", "iam.gke.io/gcp-service-account",
+            "azure.workload.identity/client-id",
+        ].contains(where: { result.accountAnnotations[$0] != nil }) {
+            // The user's own credentials would take the identity's place.
+            result.variables = result.variables.filter {
+                ["ENDPOINT", "ENDPOINT_URL", "REGION", "_ACCOUNT", "STYLE", "PROJECT", ".crt"]
+                    .contains(where: $0.key.hasSuffix)
+            }
+        }
+        if result.variables["AWS_SESSION_TOKEN"] != nil {
+            Standard.complain(
+                "Warning: these credentials are temporary, and backups will stop when they expire")
+        }
+        _ = try RcloneLocation(location)?.variables(result.variables)
+        result.variables["LOCATION"] = location
+        let merged: RecordingOptions = try RecordingOptions.parse(
+            result.flags.map { "--\($0)=\($1)" })
+        _ = (
+            try merged.scope(adding: nil),
+            try BackupSchedule(merged.settings(adding: ["--backup-dir=" + location]).backups)
+        )
+        return result
+    }
+
+    /// The first encrypts. Earlier ones stay, since backups need them.
+    private func keys(besides installed: String) throws -> String {
+        let given: String = try BackupKeys(
+            file: encryptionKeyFile ?? (installed.isEmpty ? BackupEnvironment.keyFile : nil)
+        ).text
+        guard given.isEmpty, installed.isEmpty else {
+            return given
+                + installed.split(whereSeparator: \.isNewline).filter { !given.contains($0) }.map {
+                    $0 + "\n"
+                }
+                .joined()
+        }
+        // That of an earlier installation, whose recording it may continue.
+        if HostFiles.status("keelson-backup.key") != nil {
+            Standard.complain("Using the key in keelson-backup.key.")
+            return try BackupKeys(file: "keelson-backup.key").text
+        }
+        let new: String = Base64.encode((0..<32).map { _ in UInt8.random(in: 0...255) }) + "\n"
+        Standard.complain(
+            "The backups' new key is in \(change.dryRun == .none ? try Self.save(new) : "the Secret recorder-key"). "
+                + "Keep a copy outside the cluster: nothing can be restored without it.")
+        return new
+    }
+
+    /// - Returns: the name of the file, which no other key has.
+    static func save(_ keys: String) throws -> String {
+        let names: [String] = (1...1_000).map { "keelson-backup\($0 == 1 ? "" : "-\($0)").key" }
+        guard
+            let name = names.first(where: {
+                HostFiles.status($0) == nil || HostFiles.text($0) == keys
+            })
+        else { throw CommandFailure("the directory has too many keys") }
+        try HostFiles.write(Bytes(keys.utf8), at: name, mode: 0o600)
+        return name
+    }
+
+    private func wait(for limit: Duration, _ session: Session) throws {
+        let pods: String = ClusterClient.path("pods", in: RecorderInstallation.namespace)
+        let deployment: String = ClusterClient.path(
+            "deployments", in: RecorderInstallation.namespace, "recorder", api: "/apis/apps/v1")
+        var earlier: [String: Int] = [:]
+        try Blocking.poll(for: limit, onDelay: Blocking.printDelay) {
+            let all: [Resource] = try session.client.items(pods)
+            let problem: String? = try InstalledImage.podProblem(
+                session, in: RecorderInstallation.namespace
+            )
+            .flatMap { $0.split(separator: "\n").last.map { String($0.trimmingPrefix("error: ")) } }
+            for pod in all {
+                let restarts: Int = Pod(pod.json).status.containerStatuses.first?.restartCount ?? 0
+                earlier[pod.uid] = earlier[pod.uid] ?? restarts
+                guard restarts < (earlier[pod.uid] ?? 0) + 2 else {
+                    throw CommandFailure(
+                        "the recorder keeps failing: " + (problem ?? "see its log"))
+                }
+            }
+            if case .waiting(let text) = Readiness.progress(
+                try session.client.call("GET", deployment))
+            {
+                return problem ?? text
+            }
+            guard !all.contains(where: \.isTerminating) else {
+                return "the earlier recorder has not ended"
+            }
+            do {
+                let policy: JSON? = try ClaimVolume.list(
+                    session.client, in: RecorderInstallation.namespace)["policy"]
+                return policy["lastSnapshotTime"] == nil
+                    ? policy["problems"][0].stringValue ?? "the recorder has no snapshot yet" : nil
+            } catch let failure as APIFailure {
+                return problem ?? failure.message
+            }
+        }
+    }
+}
+
+struct BackupUninstallCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "uninstall", abstract: "Remove what `backup install` has applied.",
+        discussion:
+            "The backups stay, and their key is saved in the working directory.\n\nkeelson backup uninstall"
+    )
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let installation: RecorderInstallation = try session.recorderInstallation()
+        if !installation.keys.isEmpty {
+            Standard.say(
+                "The backups' key is in " + (try BackupInstallCommand.save(installation.keys)))
+        }
+        // It needs its permissions to end a backup in order.
+        try session.remove(installation.objects.suffix(1), isSaid: true)
+        try Blocking.poll(for: .seconds(120), onDelay: Blocking.printDelay) {
+            try session.client.items(ClusterClient.path("pods", in: RecorderInstallation.namespace))
+                .first.map { "pod \($0.name) has not ended" }
+        }
+        let leftovers = OrphanCleaner(client: session.client)
+        session.attempt { try leftovers.finishHooks() }
+        try leftovers.removeWorkers(in: nil)
+        try session.remove(installation.objects, isSaid: true)
+    }
+}
+
+extension Session {
+    /// With the defaults for what is not installed.
+    fileprivate func recorderInstallation() throws -> RecorderInstallation {
+        guard try !isKeelson() else {
+            throw CommandFailure(
+                "this cluster is Keelson, which has backups built in: create backuppolicy/default")
+        }
+        func object(_ resource: String, _ name: String, api: String = "/api/v1") throws -> JSON? {
+            try client.callIfFound(
+                "GET",
+                ClusterClient.path(resource, in: RecorderInstallation.namespace, name, api: api))
+        }
+        var result: RecorderInstallation =
+            RecorderInstallation(try object("deployments", "recorder", api: "/apis/apps/v1"))
+            ?? RecorderInstallation()
+        for member in try object("secrets", "recorder")["data"].objectValue?.members ?? [] {
+            result.variables[member.name] = member.value.stringValue.flatMap(Base64.decode).map {
+                String(decoding: $0, as: UTF8.self)
+            }
+        }
+        if let bytes = try object("secrets", "recorder-key")["data"]["key"].stringValue.flatMap(
+            Base64.decode)
+        {
+            result.keys = try BackupKeys(parsing: bytes, path: "the Secret recorder-key").text
+        }
+        result.accountAnnotations =
+            try object("serviceaccounts", "recorder")["metadata"]["annotations"] ?? .emptyObject
+        result.accountAnnotations["kubectl.kubernetes.io/last-applied-configuration"] = nil
+        if let binding = try object(
+            "rolebindings", RecorderInstallation.users, api: "/apis/rbac.authorization.k8s.io/v1")
+        {
+            result.groups = (binding["subjects"].arrayValue ?? []).filter { $0["kind"] == "Group" }
+                .compactMap { $0["name"].stringValue }
+        }
+        return result
+    }
+}

@@ -1,0 +1,77 @@
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import InstalledRecorder
+internal import ResourceModel
+internal import Restoring
+internal import VolumeBackups
+internal import VolumeProtocol
+
+/// Fills claims on Keelson from any location. Its nodes do that as for the cluster's own backups, and hold the pods until then.
+final class ClaimImporter: VolumeFiller {
+    private let claims: SavedClaims
+    private let source: SavedVolumes
+    private let session: Session
+    private var awaited: [ObjectName: JSON] = [:]
+
+    init(_ claims: SavedClaims, from source: SavedVolumes, _ session: Session) {
+        (self.claims, self.source, self.session) = (claims, source, session)
+    }
+
+    var volumes: [JSON] { Array(awaited.values) }
+
+    func plan(
+        _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
+        isWriting: Bool
+    )
+        async throws -> [String: String]
+    {
+        let name: ObjectName = record.name
+        awaited[name] = nil
+        guard
+            let (origin, backup) = try await claims.choose(
+                &record, saved: saved, present: present, isRetained: isRetained,
+                find: {
+                    try await source.find($0, atOrBefore: claims.seconds)?.backup
+                })
+        else { return [:] }
+        guard
+            try session.client.callIfFound("GET", VolumeKeys.route + "/settings")["takesImports"]
+                == true
+        else {
+            throw VolumeError(
+                "its data can only be brought by a member of system:masters, to a server of this release. "
+                    + "To go on without it, give --exclude-resources persistentvolumeclaims")
+        }
+        if isWriting {
+            guard let volume = try await source.find(origin, atOrBefore: backup.seconds) else {
+                throw VolumeError("its backup has expired")
+            }
+            let secret: JSON = try VolumeImport.secret(
+                of: volume, for: name.name,
+                in: session.client.call(
+                    "GET", ClusterClient.path("namespaces", in: nil, name.namespace)))
+            try session.apply(secret, at: session.place(of: secret), manager: "keelson-restore")
+        }
+        awaited[name] = [
+            "namespace": .string(name.namespace ?? ""), "name": .string(name.name),
+            "id": .string("\(origin)@\(backup.time)"), "overwrites": .bool(present != nil),
+        ]
+        return present == nil
+            ? [VolumeKeys.restoreSource: origin.description, VolumeKeys.restoreTime: backup.time]
+            : [:]
+    }
+
+    func fill(_ names: [ObjectName]) -> [ObjectName: String] {
+        var errors: [ObjectName: String] = [:]
+        for name in names where awaited[name]["overwrites"] == true {
+            do {
+                awaited[name]["id"] = try ClaimVolume(session, name).post("/import", .emptyObject)[
+                    "request"]
+            } catch {
+                (awaited[name], errors[name]) = (nil, session.describe(error))
+            }
+        }
+        return errors
+    }
+}

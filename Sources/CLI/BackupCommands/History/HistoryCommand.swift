@@ -1,0 +1,195 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import BackupSource
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import ModelKinds
+internal import ObjectHistory
+internal import Primitives
+internal import Printing
+internal import ResourceModel
+internal import Restoring
+
+/// `keelson history`.
+package struct HistoryCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "history", abstract: "List past changes of objects, or restore objects.",
+        discussion: """
+            A moment is an RFC 3339 time, an age such as 10m, or a revision such as r4711. Without \
+            a type, it covers every object of the namespace that you may read, except Events and \
+            Leases.
+
+            keelson history configmap/settings
+            keelson get configmap/settings --at r4710 -o yaml
+            keelson history configmap/settings --restore r4710
+            keelson history -n shop --restore 10m --dry-run
+            """)
+    @Argument(help: "TYPE, TYPE NAME or TYPE/NAME.", completion: Completion.resources(behind: 1))
+    var resources: [String] = []
+    @Flag(name: [.customShort("A"), .long], help: "Use all namespaces.")
+    var allNamespaces: Bool = false
+    @Option(help: "List only changes after this moment.") var since: String?
+    @Option(help: "List only changes up to this moment.") var until: String?
+    @Option(help: "List at most so many changes, the newest (default 100).") var limit: Int?
+    @Flag(help: "Leave out the writes of controllers and nodes.") var noControllers: Bool = false
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
+    @Option(help: "Restore the objects as they were at this moment. Nothing is deleted.")
+    var restore: String?
+    @Option(help: "With --restore: print the plan and change nothing.")
+    var dryRun: DryRun = .none
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    package init() {}
+
+    mutating func validate() { backup.useEnvironment(forLocation: restore == nil) }
+
+    func session() throws -> Session {
+        guard backup.from == nil || restore == nil else {
+            throw CommandFailure(
+                "--restore cannot be combined with --from: use keelson restore --from")
+        }
+        return try backup.session(cluster, needsHistory: true)
+    }
+
+    func run(_ session: Session) throws {
+        guard output == nil || output == "json" else {
+            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
+        }
+        guard limit ?? 1 > 0 else { throw CommandFailure("--limit must be 1 or more") }
+        guard let restore else {
+            guard dryRun == .none else { throw CommandFailure("--dry-run needs --restore") }
+            return try list(session)
+        }
+        guard since == nil, until == nil, limit == nil, output == nil, !allNamespaces,
+            !noControllers
+        else {
+            throw CommandFailure(
+                "--restore cannot be combined with --since, --until, --limit, --output, --no-controllers or -A"
+            )
+        }
+        try self.restore(to: try HistoryRequests.moment(restore, flag: "restore"), session)
+    }
+
+    private func restore(to moment: Moment, _ session: Session) throws {
+        let query: [(name: String, value: String)] = try selection(session)
+        let items: [JSON] = try HistoryRequests.objects(query, at: moment, session)
+        guard !items.isEmpty else {
+            throw CommandFailure("nothing to restore: no such object existed at \(moment)")
+        }
+        var selection: RestoreSelection = RestoreSelection()
+        selection.addedKinds = ModelAPI.kinds
+        selection.namespace =
+            items.lazy.compactMap { $0["object"]["metadata"]["namespace"].stringValue }.first
+        selection.includesOwned = query.contains { $0.name == "name" && !$0.value.isEmpty }
+        try session.perform { [selection] in
+            var engine: RestoreEngine = RestoreEngine(
+                APIDestination(APIRestore.objects(items), selection, api: session))
+            let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none)
+            guard dryRun == .none, plan.contains(where: \.writes) else {
+                for record in plan { session.show(record, isDryRun: dryRun != .none) }
+                return Standard.say(plan.summary(isDryRun: dryRun != .none))
+            }
+            let findings: [RestoreEngine.Finding] = try await engine.execute { point in
+                let undo: String = try await session.save(
+                    point, beside: nil, keys: try BackupKeys(file: nil), keyFile: nil, cluster)
+                Standard.say("To undo this, run: " + undo)
+            } report: {
+                session.show($0, isDryRun: false)
+            } settle: {
+                Standard.say($0.summary(isDryRun: false))
+            }.findings
+            session.show(findings)
+        }
+    }
+
+    /// The parameters that name the objects.
+    private func selection(_ session: Session) throws -> [(name: String, value: String)] {
+        try HistoryRequests.requireAPI(session)
+        let namespace: String = allNamespaces ? "" : session.namespace
+        guard !resources.isEmpty else { return [("namespace", namespace)] }
+        let parts: [(kind: ResourceKind, names: [String])]
+        do {
+            parts = try ResourceArguments.parse(resources, session.directory).parts
+        } catch let unknown as UnknownResource {
+            let words: [String] = resources.flatMap { BytePath($0).segments }
+            guard restore == nil, words.count <= 2, words[0].split(separator: ".").count > 2 else {
+                throw unknown
+            }
+            session.warn("\(words[0]) is not served, so it is taken for the name of a deleted CRD")
+            return [
+                ("namespace", namespace), ("resource", words[0].lowercased()),
+                ("name", words.dropFirst().first ?? ""),
+            ]
+        }
+        guard parts.count == 1, parts[0].names.count <= 1 else {
+            throw CommandFailure("name one type or one object")
+        }
+        return [
+            ("namespace", parts[0].kind.isNamespaced ? namespace : ""),
+            ("resource", parts[0].kind.printedResource), ("name", parts[0].names.first ?? ""),
+        ]
+    }
+
+    private func list(_ session: Session) throws {
+        let after: String? = try since.map { "\(try HistoryRequests.moment($0, flag: "since"))" }
+        var next: String? = try until.map { "\(try HistoryRequests.moment($0, flag: "until"))" }
+        let (selection, wanted): ([(name: String, value: String)], Int) =
+            (try selection(session), limit ?? 100)
+        var (changes, gaps, page): ([JSON], [JSON], JSON) = ([], [], .null)
+        repeat {
+            var request: ClusterClient.Request = ClusterClient.Request(
+                "GET", HistoryRequests.root + "/changes")
+            request.query =
+                selection + [
+                    ("after", after ?? ""), ("until", next ?? ""),
+                    ("limit", "\(noControllers ? 1_000 : min(1_000, wanted - changes.count))"),
+                ]
+            page = try session.client.json(request)
+            changes += (page["items"].arrayValue ?? []).filter {
+                !noControllers || $0["byController"] != true
+            }
+            gaps += page["gaps"].arrayValue ?? []
+            next = page["next"].stringValue
+        } while next != nil && changes.count < wanted
+        if let warning = page["warning"].stringValue { Standard.complain("Warning: " + warning) }
+        for gap in gaps {
+            Standard.complain(
+                "Warning: the backup lacks r\(gap["first"].integerValue ?? 0) to "
+                    + "r\(gap["last"].integerValue ?? 0)")
+        }
+        let isCut: Bool = noControllers && changes.count > wanted
+        if isCut { changes.removeLast(changes.count - wanted) }
+        changes.reverse()
+        if output != nil {
+            let result: JSON = ["oldest": page["oldest"] ?? .null, "items": .array(changes)]
+            return Standard.write(try ObjectOutput("json").checkedText(of: result, nil))
+        }
+        let names: [String] = ["TIME", "REVISION", "USER", "CHANGE", "OBJECT", "MANAGER", "FIELDS"]
+        if !changes.isEmpty {
+            Standard.say(PrintedTable(names: names, rows: changes.map(row)).lines)
+        }
+        Standard.complain(
+            (changes.isEmpty ? "No changes found. " : "")
+                + (next == nil && !isCut ? "" : "There may be earlier changes: raise --limit. ")
+                + "History reaches back to \(page["oldest"]["time"].stringValue ?? "").")
+    }
+
+    private func row(_ change: JSON) -> [String] {
+        func text(_ name: String) -> String { change[name].stringValue ?? "" }
+        let fields: [String] = (change["fields"].arrayValue ?? []).compactMap(\.stringValue)
+        let place: String =
+            allNamespaces && change["namespace"] != nil ? " in " + text("namespace") : ""
+        return [
+            text("time"), "r\(change["revision"].integerValue ?? 0)",
+            change["user"].stringValue ?? (change["byController"] == true ? "<controller>" : "-"),
+            text("type").lowercased(),
+            text("kind").lowercased() + "/" + text("name") + place,
+            change["manager"].stringValue ?? "-",
+            fields.prefix(3).joined(separator: ",") + (fields.count > 3 ? ",..." : ""),
+        ].map(PlainText.line)
+    }
+}

@@ -1,0 +1,142 @@
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import ObjectHistory
+internal import Primitives
+internal import ResourceModel
+internal import Restoring
+internal import StoreModel
+
+/// A restore from the cluster's own history. The server writes an administrator's objects
+/// to the store, and a tenant's claims; the tenant's other objects go through the API from here.
+final class ClusterRestore: RestoreDestination {
+    let state: DatedRevision
+    /// False if the history lacks the moment, so that an earlier state stands in for it.
+    let isExact: Bool
+    var options: RestoreOptions
+    var allowsDataLoss: Bool = false
+    private(set) var volumes: [JSON] = []
+    private let session: Session
+    private let selection: RestoreSelection
+    private var rest: APIDestination?
+    private var hasFilters: Bool = false
+
+    init(to moment: Moment, _ selection: RestoreSelection, _ session: Session) throws {
+        var request: ClusterClient.Request = ClusterClient.Request(
+            "GET", HistoryRequests.root + "/moment")
+        request.query = [("at", moment.description)]
+        let found: JSON
+        do {
+            found = try session.client.json(request)
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            throw CommandFailure(
+                "this server keeps no history: give --from with a recording or an etcd snapshot")
+        }
+        guard let revision = found["revision"].integerValue,
+            case .time(let time)? = Moment(found["time"].stringValue ?? "")
+        else { throw CommandFailure("the server has named no revision for \(moment)") }
+        (self.session, self.selection, isExact) = (session, selection, found["isExact"] == true)
+        state = DatedRevision(Revision(revision), milliseconds: time)
+        options = RestoreOptions(state)
+        if case .time(let asked) = moment { options.milliseconds = asked }
+        (options.namespace, options.objects) = (selection.namespace, selection.objects)
+        if selection.filter != RestoreFilter() { options.filter = selection.filter.json }
+    }
+
+    func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
+        var options: RestoreOptions = options
+        (options.isDryRun, volumes) = (pass != .write, [])
+        var claims: [ObjectName: RestoreRecord] = [:]
+        var isComplete: Bool = false
+        repeat {
+            var request: ClusterClient.Request = ClusterClient.Request(
+                "POST", HistoryRequests.root + "/restore")
+            request.body = options.json.encoded
+            let page: JSON = try ClaimVolume.plainly { try session.client.json(request) }
+            guard options.filter == nil || page["hasFilters"] == true else {
+                throw CommandFailure("the server is too old for a restore with filters: upgrade it")
+            }
+            hasFilters = page["hasFilters"] == true
+            isComplete = page["isComplete"] == true
+            for record in (page["items"].arrayValue ?? []).map(RestoreRecord.init) {
+                if isComplete || record.action == .create { report(record) }
+                if !isComplete { claims[record.name] = record }
+            }
+            volumes += page["volumes"].arrayValue ?? []
+            options.after = page["next"].stringValue
+        } while options.after != nil
+        guard !isComplete else { return }
+        let rest: APIDestination =
+            try self.rest
+            ?? APIDestination(
+                selection.filter.mapped(objects(at: .revision(options.revision))), selection,
+                api: session)
+        (self.rest, rest.allowsDataLoss) = (rest, allowsDataLoss)
+        rest.restored = Set(claims.values.filter { $0.action == .create }.map(\.name))
+        try await rest.run(pass) { planned in
+            var record: RestoreRecord = planned
+            if let claim = claims[record.name] {
+                (record.volume, record.note) = (claim.volume, claim.note)
+            }
+            report(record)
+        }
+    }
+
+    func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
+        try await APIObjects(session).read(names).mapValues { $0?.encoded }
+    }
+
+    func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
+        try session.backUp(claim, isRestorePoint: isRestorePoint, isQuiet: true)
+    }
+
+    /// For a restore point; nil if the server is too old to undo a restore.
+    func presentRevision() throws -> Revision? {
+        guard hasFilters else { return nil }
+        return try session.client.json(ClusterClient.Request("GET", HistoryRequests.root))[
+            "revision"
+        ].integerValue.map { Revision($0) }
+    }
+
+    func pruning() throws -> RestorePruner {
+        guard isExact || options.milliseconds != state.milliseconds else {
+            throw CommandFailure(
+                "--prune cannot tell what was created since a revision that no backup has: give a time, or r\(state.revision)"
+            )
+        }
+        let saved: ObjectList = try objects(at: .revision(options.revision))
+        var pruning: RestorePruner = RestorePruner(
+            RestoreOutline(saved, selection).surplus(among: try objects(at: nil)), through: session)
+        pruning.wasSaved = { saved.entry($0) != nil }
+        if !isExact { pruning.newSinceSeconds = options.milliseconds / 1_000 + 1 }
+        pruning.recoverableClaims = try keptClaims(needsArchive: true)
+        return pruning
+    }
+
+    /// The claims whose directories a node keeps after their deletion.
+    /// - Parameter needsArchive: no backup has these claims yet, so only a continuous one will.
+    func keptClaims(needsArchive: Bool) throws -> Set<ObjectName> {
+        let found: JSON = try ClaimVolume.list(session.client, in: selection.namespace)
+        guard found["policy"]["keepsDeleted"] != false,
+            !needsArchive || found["policy"]["isContinuous"] == true
+        else { return [] }
+        return Set(
+            (found["items"].arrayValue ?? []).filter { $0["node"] != nil }.map(
+                ObjectName.init(claim:)))
+    }
+
+    private func objects(at moment: Moment?) throws -> ObjectList {
+        let place: (String, String) = ("namespace", selection.namespace ?? "")
+        guard !selection.objects.isEmpty else {
+            return APIRestore.objects(try HistoryRequests.objects([place], at: moment, session))
+        }
+        return APIRestore.objects(
+            try selection.objects.flatMap { kind, name -> [JSON] in
+                // A kind that is not served has no objects now, and none that the API could take.
+                guard let served = try? session.directory.kind(named: kind) else { return [] }
+                return try HistoryRequests.objects(
+                    (served.isNamespaced ? [place] : []) + [("resource", kind), ("name", name)],
+                    at: moment, session)
+            })
+    }
+}

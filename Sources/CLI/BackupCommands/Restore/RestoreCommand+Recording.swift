@@ -1,0 +1,104 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import FoundationEssentials
+internal import HostSystem
+internal import InstalledRecorder
+internal import ObjectHistory
+internal import Primitives
+internal import ResourceModel
+internal import Restoring
+internal import StoreCommands
+internal import StoreModel
+internal import VolumeBackups
+
+/// The objects that an installed recorder has, and the volumes of a restore through an API.
+extension RestoreCommand {
+    /// Nil if the cluster has no recorder.
+    func recorded(at moment: Moment, _ selection: RestoreSelection, _ session: Session) throws
+        -> OpenedBackup?
+    {
+        guard try session.recorder() != nil else { return nil }
+        let found: JSON = try ClaimVolume.plainly {
+            try session.client.call(
+                "POST", RecorderLink.route + "/objects",
+                [
+                    "at": .string(moment.description),
+                    "namespace": selection.namespace.map(JSON.string) ?? .null,
+                ])
+        }
+        for warning in found["warnings"].arrayValue ?? [] {
+            Standard.complain(PlainText.line("Warning: " + (warning.stringValue ?? "")))
+        }
+        if found["isComplete"] != true {
+            Standard.complain("Only the objects that this user may list are restored.")
+        }
+        let entries: [KeyValue] = (found["items"].arrayValue ?? []).map {
+            KeyValue(
+                key: Bytes(($0[0].stringValue ?? "").utf8),
+                value: Bytes(($0[1].stringValue ?? "").utf8), createRevision: .zero,
+                modRevision: .zero, version: 1, lease: .zero)
+        }
+        return OpenedBackup(
+            recorded: ObjectList(entries),
+            at: DatedRevision(
+                Revision(found["revision"].integerValue ?? 0),
+                milliseconds: found["milliseconds"].integerValue ?? 0),
+            newSinceSeconds: found["newSinceSeconds"].integerValue)
+    }
+
+    /// Has the restore fill its claims; nil for a backup that can have no volumes.
+    func addVolumes(
+        to restore: BackupRestore, of opened: OpenedBackup, at moment: Moment?, _ session: Session
+    ) throws -> SavedClaims? {
+        guard backup.from == nil || opened.timeline != nil else {
+            guard overwriteVolumes else { return nil }
+            throw CommandFailure(
+                "a single snapshot has no volume contents, so it takes no --overwrite-volumes")
+        }
+        let claims = SavedClaims(
+            restore.source, isCopy: restore.selection.isCopy, overwrites: overwriteVolumes)
+        claims.seconds = moment.map {
+            if case .time(let time) = $0 { time / 1_000 } else { opened.state.milliseconds / 1_000 }
+        }
+        // A server of the target may read the directory too.
+        let location: SavedVolumes? = try backup.from.map {
+            try SavedVolumes(
+                beside: opened.objects, in: isBucketLocation($0) ? $0 : URL(filePath: $0).path,
+                keys: opened.keys)
+        }
+        let saved = RecorderInstallation(
+            try opened.objects.entry(RecorderInstallation.deployment).map {
+                try JSON(parsing: $0.value)
+            })
+        // With --from, the target's recorder only names the image, and may be down.
+        let installed = RecorderImage(
+            location == nil ? try session.recorder() : try? session.recorder())
+        claims.expectsBackups = location == nil ? installed != nil : saved?.backsUpVolumes == true
+        if let location, try session.isKeelson() {
+            restore.destination.filler = ClaimImporter(claims, from: location, session)
+            return claims
+        }
+        var chosen: RecorderImage =
+            installed ?? saved?.image ?? RecorderImage()
+        chosen.name = image ?? chosen.name
+        restore.destination.filler = ClaimFiller(
+            claims,
+            ClaimFiller.Settings(
+                source: location.map(VolumeSource.location) ?? .recorder,
+                endpoint: session.client.endpoint, image: chosen, overwrites: overwriteVolumes,
+                timeout: try ShortDuration.parse(timeout, flag: "timeout"), isQuiet: output != nil))
+        return claims
+    }
+}
+
+extension Session {
+    /// What the recorder of a stock Kubernetes says of itself; nil if there is none.
+    func recorder() throws -> JSON? {
+        try client.detour?(ClusterClient.Request("GET", RecorderLink.route), client).map {
+            try JSON(parsing: $0)
+        }
+    }
+}

@@ -1,0 +1,232 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import BackupSource
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import ObjectHistory
+internal import Primitives
+internal import Recording
+internal import ResourceModel
+internal import Restoring
+internal import StoreCommands
+
+/// `keelson restore`.
+package struct RestoreCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "restore", abstract: "Restore objects and their volumes to an earlier moment.",
+        discussion: """
+            The cluster reads its own history and backups. The command shows the plan, asks, \
+            saves a restore point, prints the command that undoes the run, restores, waits until \
+            the workloads are ready, and reads the result back. \
+            An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
+            or a revision such as r4711. With --from, the objects come from a recording or an etcd \
+            snapshot, and go through the API of any Kubernetes cluster, with the volumes that the location has.
+
+            keelson restore -n shop --to 10m
+            keelson restore configmap/settings --to r4710 --yes
+            keelson restore -n shop --from s3://bucket/prod --to 10m
+            """)
+    @Argument(help: "Objects, as TYPE/NAME.", completion: Completion.resources(behind: 1))
+    var objects: [String] = []
+    @Option(
+        help: ArgumentHelp(
+            "The moment to restore (with --from, default: the newest).", valueName: "moment"))
+    var to: String?
+    @Flag(help: "Restore all objects of the cluster.") var all: Bool = false
+    @Option(help: ArgumentHelp("Restore copies into this namespace.", valueName: "namespace"))
+    var toNamespace: String?
+    @Flag(help: "Also delete what was created since.") var prune: Bool = false
+    @Flag(help: "Replace the data of volumes that exist with their backups.")
+    var overwriteVolumes: Bool = false
+    @Flag(help: "Also take steps that no undo reverses, such as deleting a claim with its volume.")
+    var allowDataLoss: Bool = false
+    @Option(
+        help: ArgumentHelp(
+            "Return to the restore point that an earlier run has printed.", valueName: "file"),
+        completion: .file())
+    var undo: String?
+    @Option(
+        name: [.customShort("l", allowingJoined: true), .long],
+        help: "Only objects with these labels, as in app=web.")
+    var selector: String?
+    @Option(help: ArgumentHelp("Only these resources, such as deployments.apps.", valueName: "a,b"))
+    var includeResources: [String] = []
+    @Option(help: ArgumentHelp("Not these resources.", valueName: "a,b"))
+    var excludeResources: [String] = []
+    @Option(help: ArgumentHelp("Give new claims another StorageClass.", valueName: "old=new"))
+    var mapStorageClass: [String] = []
+    @Option(
+        help:
+            "On a stock Kubernetes, Keelson's image for the pods that fill claims (default: the recorder's)."
+    )
+    var image: String?
+    @Flag(name: .shortAndLong, help: "Do not ask for confirmation.") var yes: Bool = false
+    @Option(help: "Unless none, only print the plan.") var dryRun: DryRun = .none
+    @Flag(help: "Do not wait for volumes and workloads.") var noWait: Bool = false
+    @Option(help: "How long to wait for them; 0 for ever.") var timeout: String = "10m"
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    package init() {}
+
+    mutating func validate() {
+        backup.useEnvironment(forLocation: undo == nil, hasFile: undo != nil)
+    }
+
+    func run(_ session: Session) throws {
+        let waitTimeout: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
+        let selection: RestoreSelection = try selection(session)
+        let moment: Moment? = try to.map { try HistoryRequests.moment($0, flag: "to") }
+        let opened: OpenedBackup? = try backup.open(at: moment, file: undo)
+        try session.perform {
+            let source: Source = try await source(opened, at: moment, selection, session)
+            (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
+            try await restore(source, selection, opened, waitTimeout, session)
+        }
+    }
+
+    private func restore(
+        _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
+        _ waitTimeout: Duration?, _ session: Session
+    ) async throws {
+        let destination: VolumeDestination = VolumeDestination(source.volumes, session)
+        (destination.objects, destination.isExact, destination.isQuiet) = (
+            source.destination, true, output != nil
+        )
+        var engine: RestoreEngine = RestoreEngine(destination, pruning: source.pruning)
+        (engine.allowsDataLoss, engine.awaitsVolumes) = (allowDataLoss, !noWait)
+        let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none || !yes)
+        if undo == nil { try requireObjects(in: plan, selection) }
+        var document: JSON = [
+            "revision": .integer(source.state.revision.rawValue),
+            "time": .string(source.state.time),
+        ]
+        say(
+            "Restoring to \(undo == nil ? "r\(source.state.revision)" : "the restore point") of \(source.state.time):"
+        )
+        show(plan, session)
+        if opened != nil || source.claims != nil, undo == nil,
+            plan.allSatisfy({ $0.volume == nil }), source.claims?.expectsBackups != true
+        {
+            say("Only objects are restored: the backup has no volume contents for them.")
+        }
+        source.remarks.forEach(say)
+        guard dryRun == .none else { return try finish(plan, document) }
+
+        defer {
+            for claim in source.claims?.missing ?? [] {
+                session.tell(
+                    PlainText.line("error: \(claim): its data has no backup at or before that time")
+                )
+            }
+        }
+        let history: ClusterRestore? = source.destination as? ClusterRestore
+        func wait(for records: [RestoreRecord]) {
+            guard !noWait else { return }
+            let wait: RestoreWait = RestoreWait(
+                session: session, waiting: Waiting(session, timeout: waitTimeout),
+                isQuiet: output != nil)
+            session.attempt { try wait.run(records, volumes: destination.volumes) }
+        }
+        guard plan.contains(where: \.writes) || !destination.volumes.isEmpty else {
+            for warning in plan.compactMap(\.warning) where overwriteVolumes && source.claims == nil
+            {
+                session.tell(PlainText.line("error: " + warning))
+            }
+            wait(for: plan)
+            return try finish(plan, document)
+        }
+        if !yes { try await confirm(plan, &engine) }
+        let line: LiveLine? = output == nil ? LiveLine(isSaidOnPipes: false) : nil
+        var count: Int = 0
+        let (done, findings): ([RestoreRecord], [RestoreEngine.Finding]) = try await engine.execute
+        { saved in
+            var point: RestorePoint = saved
+            point.namespace = source.namespace
+            point.revision = try history?.presentRevision()
+            let command: String = try await session.save(
+                point, beside: opened.flatMap(restorePointLocation),
+                keys: try opened?.keys ?? BackupKeys(file: nil), keyFile: backup.encryptionKeyFile,
+                cluster)
+            document["undo"] = .string(command)
+            say("To undo this, run: " + command)
+        } report: { _ in
+            count += 1
+            line?.show("restoring: \(count) of \(plan.count) objects")
+        } settle: { done in
+            line?.end(done.summary(isDryRun: false))
+            for record in done where record.error != nil { session.show(record, isDryRun: false) }
+            // The plan of --from has said that a backup has no volume contents.
+            for warning in done.compactMap(\.warning) where history != nil {
+                session.tell(PlainText.line("error: " + warning))
+            }
+            wait(for: done)
+        }
+        session.show(findings)
+        if findings.isEmpty, session.failureCount == 0, source.claims?.missing.isEmpty != false {
+            say("Read back: no differences but those of the plan.")
+        }
+        document["differences"] = .array(findings.map(\.json))
+        try finish(done, document)
+    }
+
+    /// A restore point has Secrets in the clear, so it goes only where they are encrypted or readable already.
+    private func restorePointLocation(_ opened: OpenedBackup) -> String? {
+        let isSafe: Bool =
+            !opened.keys.isEmpty
+            || RecordingScope.listedResources(in: opened.objects).contains("secrets")
+        return opened.timeline != nil && isSafe ? backup.from : nil
+    }
+
+    private func show(_ plan: [RestoreRecord], _ session: Session) {
+        for record in plan where output == nil {
+            if let error = record.error, dryRun == .none {
+                // The write decides: an earlier step may remove the cause.
+                Standard.complain(
+                    PlainText.line("Warning: \(record.name) is likely to fail: \(error)"))
+            } else if record.action != .same || record.volume != nil || record.warning != nil
+                || !record.caveats.isEmpty
+            {
+                session.show(record, isDryRun: true)
+            }
+        }
+        say(plan.summary(isDryRun: true))
+        let unready: [String] = plan.filter { $0.expectation == .unready }.map(\.name.description)
+        guard !unready.isEmpty, !noWait else { return }
+        say(
+            PlainText.line(
+                "Paused or not ready at that moment, and not waited for: "
+                    + unready.joined(separator: ", ")))
+    }
+
+    private func say(_ line: String) { if output == nil { Standard.say(line) } }
+
+    private func finish(_ records: [RestoreRecord], _ head: JSON) throws {
+        guard output != nil else { return }
+        var document: JSON = head
+        document["dryRun"] = .bool(dryRun != .none)
+        document["items"] = .array(records.map(\.json))
+        Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
+        if records.contains(where: { $0.error != nil }) { throw CommandFailure.told }
+    }
+
+    /// Plans again after the answer, so that the restore point has what has changed meanwhile.
+    private func confirm(_ plan: [RestoreRecord], _ engine: inout RestoreEngine) async throws {
+        Standard.write("Restore? [y/N] ")
+        guard ["y", "yes"].contains(readLine()?.lowercased()) else {
+            throw CommandFailure("nothing was changed")
+        }
+        func removed(_ records: [RestoreRecord]) -> Set<ObjectName> {
+            Set(records.filter { [.delete, .replace].contains($0.action) }.map(\.name))
+        }
+        guard removed(try await engine.plan(validatesAll: false)).isSubset(of: removed(plan)) else {
+            throw CommandFailure(
+                "nothing was changed: the cluster has changed since the plan. Run the command again"
+            )
+        }
+    }
+}

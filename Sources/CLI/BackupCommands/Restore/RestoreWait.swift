@@ -1,0 +1,123 @@
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import Objects
+internal import ResourceModel
+
+/// Waits for the volumes and workloads of a restore. What fails is told to the session.
+struct RestoreWait {
+    private static let workloads: Set<String> = [
+        "deployments.apps", "statefulsets.apps", "daemonsets.apps",
+        "modeldeployments.models.keelson.dev",
+    ]
+
+    let session: Session
+    let waiting: Waiting
+    let isQuiet: Bool
+
+    /// - Parameter volumes: claims with the `id` of the outcome that they await.
+    func run(_ records: [RestoreRecord], volumes: [JSON]) throws {
+        var claims: [JSON] = volumes
+        var workloads: [ObjectName] = records.filter {
+            $0.action != .skip && $0.action != .delete && $0.error == nil
+                && $0.expectation != .unready
+                && (Self.workloads.contains($0.name.kind)
+                    || ($0.expectation == .ready && $0.writes))
+        }.map(\.name)
+        let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
+        defer { line?.end() }
+        while true {
+            // Until its volume is replaced, a workload is ready on the old data.
+            var state: String? = try check(&claims, line)
+            if state == nil { state = try check(&workloads, line) }
+            if state == nil {
+                state = try startingPod(on: volumes.filter { $0["overwrites"] == true })
+            }
+            guard let state else { break }
+            guard !waiting.isOver else {
+                line?.end()
+                session.tell(
+                    PlainText.line("error: the objects are restored, but timed out at: " + state))
+                return session.explain(try workloads.map(place))
+            }
+            line?.show(PlainText.line(state))
+            Standard.pause(.milliseconds(500))
+        }
+        for claim in claims where !isQuiet {
+            Standard.say(Self.label(claim) + "gets its data before its first pod starts")
+        }
+    }
+
+    /// The pods of an overwritten volume start again, also if their workload is not restored.
+    private func startingPod(on claims: [JSON]) throws -> String? {
+        for claim in claims {
+            let pods: [JSON] = try session.list(
+                try session.directory.kind(named: "pods"),
+                namespace: claim["namespace"].stringValue ?? "", fields: "status.phase=Pending"
+            ).items
+            for pod in pods
+            where (pod["spec"]["volumes"].arrayValue ?? []).contains(where: {
+                $0["persistentVolumeClaim"]["claimName"] == claim["name"]
+            }) {
+                return Self.label(claim) + "waiting for pod " + Resource(pod).name
+            }
+        }
+        return nil
+    }
+
+    private func place(of name: ObjectName) throws -> ObjectPlace {
+        ObjectPlace(
+            try session.directory.kind(named: name.kind), namespace: name.namespace ?? "",
+            name: name.name)
+    }
+
+    private static func label(_ claim: JSON) -> String {
+        "volume \(claim["namespace"].stringValue ?? "")/\(claim["name"].stringValue ?? ""): "
+    }
+
+    /// Leaves those that are not done. One without a volume waits for a pod, and is not waited for.
+    /// - Returns: the state of one that is waited for.
+    private func check(_ claims: inout [JSON], _ line: LiveLine?) throws -> String? {
+        let rows: [JSON] = try Set(claims.compactMap { $0["namespace"].stringValue })
+            .flatMap { try ClaimVolume.rows(session.client, in: $0) }
+        var state: String?
+        claims.removeAll { claim in
+            let row: JSON? = rows.first {
+                $0["namespace"] == claim["namespace"] && $0["name"] == claim["name"]
+            }
+            let isOver: Bool = row["outcome"]["id"] == claim["id"]
+            if isOver, let error = row["outcome"]["error"].stringValue {
+                session.tell(PlainText.line("error: " + Self.label(claim) + error))
+            } else if isOver || row["settled"] == claim["id"] {
+                let message: String? = isOver ? row["outcome"]["message"].stringValue : nil
+                line?.end(PlainText.line(Self.label(claim) + (message ?? "has its data")))
+            } else {
+                if let node = row["node"].stringValue {
+                    state =
+                        state ?? Self.label(claim)
+                        + (row["activity"].stringValue ?? "waiting for node \(node)")
+                }
+                return false
+            }
+            return true
+        }
+        return state
+    }
+
+    private func check(_ workloads: inout [ObjectName], _ line: LiveLine?) throws -> String? {
+        while let name = workloads.first {
+            let place: ObjectPlace = try place(of: name)
+            switch try session.find(place).map(Readiness.progress) ?? .failed("it has been deleted")
+            {
+            case .waiting(let text): return "\(name): \(text)"
+            case .failed(let reason):
+                session.tell(PlainText.line("error: \(name): \(reason)"))
+                session.explain([place])
+            case .done, .none: line?.end("\(name) is ready")
+            }
+            workloads.removeFirst()
+        }
+        return nil
+    }
+}

@@ -1,0 +1,107 @@
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import InstalledRecorder
+internal import Primitives
+internal import ResourceModel
+internal import Restoring
+internal import VolumeProtocol
+
+/// Restores the data of claims from their own backups, for `volume restore` and for an undo.
+final class VolumeDestination: RestoreDestination {
+    /// The objects that go back together with the data.
+    var objects: (any RestoreDestination)?
+    var overwrites: Bool = true
+    /// Whether only a backup of the very second will do.
+    var isExact: Bool = false
+    var isQuiet: Bool = false
+    /// What the plan has chosen.
+    private(set) var backups: [ObjectName: VolumeBackup] = [:]
+    private let session: Session
+    private let moments: [ObjectName: Int64?]
+    private var requests: [JSON] = []
+    /// On a stock Kubernetes.
+    private var filler: ClaimFiller?
+
+    /// - Parameter moments: by claim, in seconds since 1970; nil for its last backup.
+    init(_ moments: [ObjectName: Int64?], _ session: Session) {
+        (self.moments, self.session) = (moments, session)
+    }
+
+    var volumes: [JSON] { (filler?.volumes ?? requests) + (objects?.volumes ?? []) }
+
+    func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
+        var sources: [ObjectName: String] = [:]
+        requests = []
+        // The node's outcome is the read-back of a volume.
+        for (name, moment) in moments where pass != .readBack {
+            var body: JSON = ["overwrite": .bool(overwrites), "dryRun": .bool(pass != .write)]
+            body["seconds"] = (backups[name]?.seconds ?? moment).map(JSON.integer)
+            let accepted: JSON =
+                try await planFill(of: name, at: moment)
+                ?? ClaimVolume(session, name).post("/restore", body)
+            guard let backup = VolumeBackup(name: accepted["backup"].stringValue ?? ""),
+                !isExact || backup.seconds == moment
+            else {
+                throw CommandFailure(
+                    "the restore point's backup of \(name) has expired: see keelson volume list \(name.name), and keelson restore --to"
+                )
+            }
+            backups[name] = backup
+            sources[name] = "volume \(name.namespace ?? "")/\(name.name): from \(backup.summary)"
+            requests.append([
+                "namespace": .string(name.namespace ?? ""), "name": .string(name.name),
+                "id": accepted["request"] ?? "", "overwrites": .bool(overwrites),
+            ])
+        }
+        if pass == .write, let (name, error) = await filler?.fill(Array(moments.keys)).first {
+            throw CommandFailure(PlainText.line("\(name): \(error)"))
+        }
+        func annotate(_ given: RestoreRecord) {
+            var record: RestoreRecord = given
+            record.volume = sources.removeValue(forKey: record.name) ?? record.volume
+            report(record)
+        }
+        try await objects?.run(pass, report: annotate)
+        for name in sources.keys.sorted(by: { $0.key < $1.key }) {
+            annotate(RestoreRecord(name, .same))
+        }
+    }
+
+    /// Nil unless the cluster has a recorder.
+    private func planFill(of name: ObjectName, at seconds: Int64?) async throws -> JSON? {
+        filler =
+            try filler
+            ?? session.recorder().map {
+                ClaimFiller(
+                    SavedClaims(ObjectList([]), isCopy: false, overwrites: true),
+                    ClaimFiller.Settings(
+                        source: .recorder, endpoint: session.client.endpoint,
+                        image: RecorderImage($0) ?? RecorderImage(),
+                        overwrites: true, timeout: .seconds(600), isQuiet: isQuiet))
+            }
+        guard let filler else { return nil }
+        guard overwrites else {
+            throw CommandFailure("the volume is restored in place: --overwrite replaces its data")
+        }
+        let claim: JSON = try session.client.call(
+            "GET", ClusterClient.path(ObjectName.claims, in: name.namespace, name.name))
+        var record = RestoreRecord(name, .same)
+        filler.claims.seconds = seconds
+        _ = try await filler.plan(
+            &record, saved: claim, present: claim, isRetained: false, isWriting: false)
+        guard let backup = filler.claims.chosen[name]?.backup else {
+            throw CommandFailure("claim \(name.name) has no backup at or before that time")
+        }
+        return ["backup": .string(backup.name)]
+    }
+
+    func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
+        try await objects?.read(names) ?? [:]
+    }
+
+    func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
+        try session.backUp(claim, isRestorePoint: isRestorePoint, isQuiet: isQuiet)
+    }
+}

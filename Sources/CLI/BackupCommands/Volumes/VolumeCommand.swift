@@ -1,0 +1,206 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import Backups
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import ObjectHistory
+internal import Printing
+internal import ResourceModel
+internal import Restoring
+internal import VolumeProtocol
+
+/// `keelson volume`: the contents of claims.
+package struct VolumeCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "volume", abstract: "Back up, restore and move the contents of claims.",
+        subcommands: [
+            VolumeListCommand.self, VolumeBackupCommand.self, VolumeRestoreCommand.self,
+            VolumeMoveCommand.self,
+        ])
+
+    package init() {}
+}
+
+struct VolumeListCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "list",
+        abstract: "List claims with their last backup, or one claim's backups.",
+        discussion: "keelson volume list -A\nkeelson volume list data-db-0")
+
+    @Argument(help: "Name of a claim.") var claim: String?
+    @Flag(name: [.customShort("A"), .long], help: "List the claims of all namespaces.")
+    var allNamespaces: Bool = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard let claim else { return try listClaims(session) }
+        guard !allNamespaces else { throw CommandFailure("a claim's name cannot go with -A") }
+        let names: [JSON] =
+            try ClaimVolume(session, name: claim).get("/backups")["items"].arrayValue ?? []
+        let rows: [[String]] = names.compactMap { VolumeBackup(name: $0.stringValue ?? "") }.map {
+            [
+                $0.time, HumanDuration.age($0.time, nowSeconds: Standard.nowSeconds),
+                VolumeKeys.size($0.dataBytes), String($0.snapshot.prefix(8)),
+            ]
+        }
+        guard !rows.isEmpty else { return Standard.complain("Claim \(claim) has no backups.") }
+        Standard.say(PrintedTable(names: ["TIME", "AGE", "SIZE", "SNAPSHOT"], rows: rows).lines)
+    }
+
+    private func listClaims(_ session: Session) throws {
+        let skipped: Int = allNamespaces ? 0 : 1
+        let list: JSON = try ClaimVolume.list(
+            session.client, in: allNamespaces ? nil : session.namespace)
+        defer { showUnclaimed(list["unclaimed"].arrayValue ?? []) }
+        let rows: [[String]] = (list["items"].arrayValue ?? []).map { row in
+            let state: JSON? = row["activity"] ?? row["problem"] ?? row["exemption"]
+            return [
+                row["namespace"].stringValue ?? "", row["name"].stringValue ?? "",
+                row["node"].stringValue ?? "<none>", ClaimVolume.age(row) ?? "<none>",
+                row["bytes"].integerValue.map(VolumeKeys.size) ?? "",
+                state.stringValue ?? (ClaimVolume.age(row) == nil ? "no backup yet" : "ok"),
+            ].dropFirst(skipped).map { PlainText.line($0) }
+        }
+        guard !rows.isEmpty else { return Standard.complain("No claims found.") }
+        let names: [String] = ["NAMESPACE", "CLAIM", "NODE", "LAST BACKUP", "SIZE", "STATE"]
+        Standard.say(PrintedTable(names: Array(names.dropFirst(skipped)), rows: rows).lines)
+    }
+
+    private func showUnclaimed(_ directories: [JSON]) {
+        guard !directories.isEmpty else { return }
+        let rows: [[String]] = directories.map { row in
+            ["volume", "node", "state"].map { PlainText.line(row[$0].stringValue ?? "") }
+        }
+        Standard.say(
+            [""]
+                + PrintedTable(names: ["VOLUME WITHOUT A CLAIM", "NODE", "STATE"], rows: rows).lines
+        )
+    }
+}
+
+struct VolumeBackupCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "backup", abstract: "Back up a claim's volume now, and wait for the result.",
+        discussion: "keelson volume backup data-db-0")
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        try volume.follow(try volume.post("/backup", .emptyObject))
+    }
+}
+
+struct VolumeRestoreCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "restore", abstract: "Restore a claim's volume from a backup.",
+        discussion: """
+            With --overwrite, the present data is backed up, the command that undoes the run is printed, \
+            and the backup is downloaded. Then the pods that use the claim are \
+            deleted, and their controllers recreate them on the restored data.
+
+            keelson volume restore data-db-0 --to-time 2h --overwrite
+            """)
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @Option(
+        help: ArgumentHelp(
+            "Use the last backup at or before this time: RFC 3339, or an age such as 10m.",
+            valueName: "time"))
+    var toTime: String?
+    @Flag(help: "Replace the volume's data. The node keeps it like a deleted claim's.")
+    var overwrite: Bool = false
+    @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
+    var allowDataLoss: Bool = false
+    @Option(help: "Unless none, only print the backup that would be restored.")
+    var dryRun: DryRun = .none
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        guard overwrite || !allowDataLoss else {
+            throw CommandFailure("--allow-data-loss needs --overwrite")
+        }
+        let destination: VolumeDestination = VolumeDestination(
+            [volume.claim: try toTime.map(Self.seconds)], session)
+        destination.overwrites = overwrite
+        try session.perform {
+            var engine: RestoreEngine = RestoreEngine(destination)
+            engine.allowsDataLoss = allowDataLoss
+            _ = try await engine.plan(validatesAll: true)
+            guard dryRun == .none else {
+                return Standard.say(
+                    destination.backups.values.map {
+                        "\(volume.label) would be restored from \($0.summary)"
+                    })
+            }
+            let findings: [RestoreEngine.Finding] = try await engine.execute { saved in
+                var point: RestorePoint = saved
+                point.namespace = volume.claim.namespace
+                let undo: String = try await session.save(
+                    point, beside: nil, keys: try BackupKeys(file: nil), keyFile: nil, cluster)
+                Standard.say("To undo this, run: " + undo)
+            } report: { _ in
+            } settle: { _ in
+                for request in destination.volumes {
+                    try volume.follow(["request": request["id"] ?? ""])
+                }
+            }.findings
+            session.show(findings)
+        }
+    }
+
+    private static func seconds(_ text: String) throws -> Int64 {
+        // The error below names the forms that a volume's backups have.
+        guard case .time(let milliseconds)? = try? HistoryRequests.moment(text, flag: "to-time")
+        else {
+            throw CommandFailure(
+                "invalid --to-time \(GoText.quoted(text)): expected a time such as "
+                    + "2026-01-31T12:00:00Z, or an age such as 10m")
+        }
+        let seconds: Int64 = milliseconds / 1_000
+        guard seconds <= Standard.nowSeconds + 60 else {
+            throw CommandFailure("--to-time \(text) is in the future")
+        }
+        return seconds
+    }
+}
+
+struct VolumeMoveCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "move", abstract: "Move a claim's volume and its pods to another node.",
+        discussion: """
+            A node that is ready stops the pods and takes a last backup, so nothing is lost. If the \
+            node is lost or removed, the volume comes back from its last backup.
+
+            keelson volume move data-db-0 --to worker-2
+            """)
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @Option(
+        help: ArgumentHelp(
+            "The new node (default: one that can run its pods, with the fewest volumes).",
+            valueName: "node"))
+    var to: String?
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        func begin(_ node: String?) throws -> JSON {
+            let accepted: JSON = try volume.post("/move", ["node": node.map(JSON.string) ?? .null])
+            let backup: VolumeBackup? = VolumeBackup(name: accepted["backup"].stringValue ?? "")
+            Standard.say(
+                "moving \(volume.label) to node \(accepted["node"].stringValue ?? "")"
+                    + (backup.map { ", as of \($0.summary)" } ?? ""))
+            if let warning = accepted["warning"].stringValue {
+                Standard.complain("Warning: " + PlainText.line(warning))
+            }
+            return accepted
+        }
+        let accepted: JSON = try begin(to)
+        // A node that has just failed counts as ready for a while.
+        try volume.follow(accepted) { try begin(accepted["node"].stringValue) }
+    }
+}

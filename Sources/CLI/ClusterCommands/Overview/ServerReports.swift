@@ -1,0 +1,104 @@
+internal import ClusterAccess
+internal import ClusterRecords
+internal import CommandSupport
+internal import HostSystem
+internal import MachineChecks
+internal import ResourceModel
+
+/// What each server of a Keelson cluster says of itself and of its store member.
+struct ServerReports {
+    /// 0 if the API does not respond, or is not Keelson's.
+    private(set) var count: Int = 0
+    /// Whether the user may not ask, as a tenant.
+    private(set) var isForbidden: Bool = false
+    /// Whether the API is another Kubernetes, whose store is not ours to ask.
+    private(set) var isForeign: Bool = false
+    private(set) var store: StoreOverview = StoreOverview()
+    private(set) var problems: [String] = []
+    private(set) var unreachableURLs: [String] = []
+    private(set) var rehearsal: String?
+    /// By member name.
+    private(set) var appliedIndexes: [String: Int64] = [:]
+    private(set) var warnings: Set<String> = []
+
+    init() {}
+
+    init(_ given: ClusterOptions) {
+        var options: ClusterOptions = given
+        options.requestTimeout = given.requestTimeout ?? "10s"
+        var servers: [JSON] = []
+        do {
+            servers = try Self.request("servers", options)["items"].arrayValue ?? []
+        } catch {
+            isForeign =
+                error is APIFailure && (try? options.session(warns: false).isKeelson()) == false
+            isForbidden = !isForeign && (error as? APIFailure)?.reason == .forbidden
+        }
+        count = servers.count
+        if servers.count(where: { $0["member"] != nil }) == 2 {
+            warnings.insert(ServerCount.warningForTwo)
+        }
+        var divergences: Set<String> = []
+        var unreachable: [(name: String, member: String)] = []
+        var skews: [(name: String, skew: ClockSkew)] = []
+        for (index, server) in servers.enumerated() {
+            let url: String = server["url"].stringValue ?? ""
+            let name: String = (server["node"] ?? server["name"]).stringValue ?? url
+            let title: String = server["name"].stringValue ?? name
+            // The first is the one that the kubeconfig leads to.
+            if index > 0 { options.server = url }
+            guard let report = Self.get("status", options) else {
+                unreachableURLs.append(url)
+                store.rows.append([title, "does not answer", url, "", ""])
+                unreachable.append((name, title))
+                continue
+            }
+            let sent: Int64 = Standard.nowSeconds
+            if let time = Timestamp.seconds(Self.get("time", options)["time"].stringValue ?? "") {
+                let skew: ClockSkew = ClockSkew(
+                    sent: sent, remote: time, received: Standard.nowSeconds)
+                skews.append((name, skew))
+            }
+            for problem in report["problems"].arrayValue ?? [] {
+                let message: String = problem["message"].stringValue ?? ""
+                switch problem["reason"].stringValue {
+                case "LoopbackNetwork": warnings.insert(message)
+                case "MemberDiverged": divergences.insert(message)
+                case "NoLeader": store.problems.append("server \(name): \(message)")
+                default: problems.append("server \(name): \(message)")
+                }
+            }
+            if let egress = report["rehearsal"]["allowsEgress"].boolValue {
+                rehearsal =
+                    "This cluster is a rehearsal: it writes no backups, and its pods have \(egress ? "" : "no ")egress."
+            }
+            guard let member = report["member"] else { continue }
+            appliedIndexes[title] = member["appliedIndex"].integerValue
+            store.rows.append([
+                title, member["isLeader"] == true ? "leader" : "follower", url,
+                StoreOverview.size(member["sizeBytes"].integerValue ?? 0),
+                "\(member["term"].integerValue ?? 0)",
+            ])
+        }
+        // A diverged server has stopped itself, so starting it would not help.
+        for (name, member) in unreachable
+        where !divergences.contains(where: { $0.contains(" member \(member) (") }) {
+            store.problems.append(
+                "server \(name): unreachable. Start it, or run: keelson node remove \(name)"
+                    + ". If its address has changed, restart it with --advertise-address"
+            )
+        }
+        store.problems += divergences.sorted()
+        problems += ClockSkew.problems(ofServers: skews)
+        store.rows.sort { $0[0] < $1[0] }
+    }
+
+    private static func get(_ route: String, _ options: ClusterOptions) -> JSON? {
+        try? request(route, options)
+    }
+
+    private static func request(_ route: String, _ options: ClusterOptions) throws -> JSON {
+        try options.session(warns: false).client.json(
+            ClusterClient.Request("GET", "/keelson/v1/" + route))
+    }
+}

@@ -1,0 +1,105 @@
+internal import ArgumentParser
+internal import BackupSource
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import Printing
+internal import ResourceModel
+
+/// `keelson status`.
+package struct StatusCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "status",
+        abstract: "Summarize the cluster, and name the cause of each problem.",
+        discussion: """
+            A problem has its cause, what it affects, the evidence, the last change before it, and \
+            the next command. Exits with 1 if there is one. With --from, the changes come from a recording.
+
+            keelson status
+            keelson status -n shop
+            keelson status ingress/shop -o json
+            """)
+    @Argument(help: "Check only these objects and what they need, as TYPE/NAME.", completion: Completion.resources(behind: 1))
+    var resources: [String] = []
+    @Option(help: "Comma-separated store endpoints.")
+    var endpoints: String?
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
+    @Flag(help: "Do not read logs and history.") var brief: Bool = false
+    @OptionGroup(title: "Backup") var backup: BackupSourceOptions
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    package init() {}
+
+    func run(_ session: Session) throws {
+        guard output == nil || output == "json" else {
+            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
+        }
+        guard !brief || backup.flags.isEmpty else { throw CommandFailure("--brief cannot be combined with --from") }
+        let recording: Session? = backup.flags.isEmpty ? nil : try backup.session(cluster, needsHistory: true)
+        var status = ClusterStatus()
+        let isWhole: Bool = resources.isEmpty && !session.namespaceIsGiven
+        if isWhole || endpoints != nil { try status.checkServers(cluster, endpoints: endpoints, session) }
+        for warning in status.servers.warnings { Standard.complain("Warning: " + warning) }
+        if resources.isEmpty {
+            status.checkObjects(in: isWhole ? "" : session.namespace, session)
+        } else {
+            try status.check(try ResourceArguments.places(resources, session), session)
+        }
+        if !brief {
+            let details = FindingDetails(session, recording: recording, recordingFlags: backup.flags)
+            status.findings = details.adding(to: status.findings)
+            status.omissions = details.omissions.map { "\($0.key): \($0.value)" }.sorted()
+        }
+        guard output == nil else { return try StatusDocument.print(status) }
+        if resources.isEmpty { showTables(status, session) }
+        if !status.forbidden.isEmpty {
+            Standard.say("Not checked, for lack of permission: \(status.forbidden.joined(separator: ", ")).")
+        }
+        Standard.say(status.omissions.map { PlainText.line("Not read: " + $0) })
+        let count: Int = status.problems.count + status.findings.count
+        if count == 0 { Standard.say(Self.shortened((status.overview?.incomplete ?? []).map { "Still starting: " + $0 })) }
+        guard count > 0 else { return Standard.say(Colour.green("All is well.")) }
+        Standard.say(Colour.red(count == 1 ? "1 problem" : "\(count) problems"))
+        Standard.say(Self.shortened(status.problems.map { PlainText.line($0) }).map { "  " + $0 })
+        Standard.say(FindingText.lines(status.findings))
+        throw CommandFailure.told
+    }
+
+    private func showTables(_ status: ClusterStatus, _ session: Session) {
+        defer { Standard.say("") }
+        Standard.say("Server \(session.client.endpoint.server), \(status.version ?? "of unknown version")")
+        if let rehearsal = status.servers.rehearsal { Standard.say(Colour.yellow(rehearsal)) }
+        show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], status.store.rows)
+        show("Backups", BackupOverview.columns, status.backups.rows)
+        if let drill = status.backups.drill { Standard.say("  " + PlainText.line(drill)) }
+        guard let overview = status.overview else { return }
+        show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
+        show(
+            "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],
+            overview.workloadRows)
+        show(
+            "Models", ["NAMESPACE", "NAME", "STATE", "MODEL", "REPLICAS", "URL"],
+            overview.modelRows)
+        show(
+            "Services", ["NAMESPACE", "NAME", "ADDRESS", "PORTS", "ENDPOINTS"],
+            overview.serviceRows)
+    }
+
+    private func show(_ title: String, _ names: [String], _ rows: [[String]]) {
+        guard !rows.isEmpty else { return }
+        Standard.say(["", Colour.bold(title)])
+        let plain = rows.map { $0.map { PlainText.line($0) } }
+        Standard.say(
+            Self.shortened(PrintedTable(names: names, rows: plain).lines).map { "  " + $0 })
+    }
+
+    /// The first lines, and how many more there are.
+    private static func shortened(_ lines: [String]) -> [String] {
+        let more = lines.count - linesMax
+        return more > 1 ? lines.prefix(linesMax) + ["... and \(more) more"] : lines
+    }
+
+    /// Of one part of the screen.
+    private static let linesMax = 25
+}

@@ -1,0 +1,42 @@
+package import Diagnosis
+internal import HostSystem
+
+/// Findings as a terminal shows them.
+package enum FindingText {
+    static let findingsMax: Int = 25
+    private static let itemsMax: Int = 5
+
+    package static func lines(_ findings: [Finding]) -> [String] {
+        let shown: [String] = findings.prefix(findingsMax).flatMap { finding in
+            ["  " + finding.headline] + details(finding).map { "    " + $0 }
+        }
+        let more: Int = findings.count - findingsMax
+        return shown.map { PlainText.line(String($0.prefix(4_000))) }
+            + (more > 0 ? ["  ... and \(more) more"] : [])
+    }
+
+    private static func details(_ finding: Finding) -> [String] {
+        let affected: [String] = finding.affects.map {
+            $0.namespace == finding.object.namespace ? $0.shortName : $0.description
+        }
+        var lines: [String] =
+            affected.isEmpty ? [] : ["Affects: " + shortened(affected).joined(separator: ", ")]
+        lines += shortened(finding.evidence).map { "Evidence: " + $0 }
+        lines += finding.logLines.map { "Log: " + $0 }
+        if let change = finding.change {
+            let author: String =
+                change.user.map { " by " + $0 } ?? change.manager.map { " with " + $0 } ?? ""
+            lines.append(
+                "Changed before: \(change.object.shortName) was \(change.action.rawValue)\(author) at \(change.time)"
+            )
+            lines += shortened(change.fields.map(FileComparison.text)).map { "  " + $0 }
+            if let undo = change.undo { lines.append("Undo: " + undo) }
+        }
+        return lines + ["Next: " + finding.nextCommand]
+    }
+
+    private static func shortened(_ items: [String]) -> [String] {
+        items.count > itemsMax + 1
+            ? items.prefix(itemsMax) + ["and \(items.count - itemsMax) more"] : items
+    }
+}

@@ -1,0 +1,167 @@
+package import Backups
+package import ClusterAccess
+internal import HostSystem
+package import ResourceModel
+internal import VolumeProtocol
+
+/// A claim's volume, as the server's routes show it.
+package struct ClaimVolume {
+    private static let serverTimeout: Duration = .seconds(120)
+
+    package let claim: ObjectName
+    package let label: String
+    private let client: ClusterClient
+    private let path: String
+
+    /// - Parameter given: `NAME` or `pvc/NAME`.
+    package init(_ session: Session, name given: String, namespace: String? = nil) throws {
+        let name: String = String(
+            given.trimmingPrefix("pvc/").trimmingPrefix("persistentvolumeclaim/")
+                .trimmingPrefix("persistentvolumeclaims/"))
+        for text in [name, namespace ?? session.namespace]
+        where !NameRule.dns1123Subdomain.allows(text) {
+            throw CommandFailure("\(GoText.quoted(text)) is not the name of a claim or a namespace")
+        }
+        claim = ObjectName(
+            kind: ObjectName.claims, namespace: namespace ?? session.namespace, name: name)
+        label = "persistentvolumeclaim/" + name
+        client = session.client
+        path = "\(VolumeKeys.route)/claims/\(namespace ?? session.namespace)/\(name)"
+    }
+
+    package init(_ session: Session, _ claim: ObjectName) throws {
+        try self.init(session, name: claim.name, namespace: claim.namespace)
+    }
+
+    package static func list(_ client: ClusterClient, in namespace: String?) throws -> JSON {
+        let path: String = VolumeKeys.route + "/claims" + (namespace.map { "/" + $0 } ?? "")
+        return try plainly { try client.json(ClusterClient.Request("GET", path)) }
+    }
+
+    package static func rows(_ client: ClusterClient, in namespace: String?) throws -> [JSON] {
+        try list(client, in: namespace)["items"].arrayValue ?? []
+    }
+
+    /// The rows of all claims; none where the server is older, or the user may not list claims.
+    private static func visibleRows(_ client: ClusterClient) throws -> [JSON] {
+        do {
+            return try rows(client, in: nil)
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            return []
+        }
+    }
+
+    /// For `keelson status`.
+    package static func problems(_ client: ClusterClient, in namespace: String?) throws -> [String]
+    {
+        do {
+            let report: JSON = try list(client, in: namespace)
+            // Those of a BackupPolicy are shown with it.
+            let recorders: [JSON] =
+                report["policy"]["remarks"] == nil
+                ? [] : report["policy"]["problems"].arrayValue ?? []
+            return recorders.compactMap(\.stringValue)
+                + problems(in: report["items"].arrayValue ?? [])
+        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+            return []
+        }
+    }
+
+    package static func problems(in rows: [JSON]) -> [String] {
+        rows.compactMap { row in
+            row["problem"].stringValue.map {
+                "persistentvolumeclaim/\(row["name"].stringValue ?? "") in "
+                    + "\(row["namespace"].stringValue ?? ""): \($0)"
+            }
+        }
+    }
+
+    /// For `keelson node remove`: what goes with a node, and how to bring it up on another.
+    package static func advice(onLosing node: String, _ client: ClusterClient) throws -> [String] {
+        try visibleRows(client).filter { $0["node"].stringValue == node }.map { row in
+            let (namespace, name): (String, String) = (
+                row["namespace"].stringValue ?? "", row["name"].stringValue ?? ""
+            )
+            let start: String = "volume of claim \(namespace)/\(name) goes with the node; "
+            guard let age = age(row) else {
+                return start + "it has no backup: its data is only in the node's data directory"
+            }
+            return start + "last backup \(age). To bring it up on another node: "
+                + "keelson volume move \(name) -n \(namespace)"
+        }
+    }
+
+    package static func age(_ row: JSON) -> String? {
+        row["lastBackup"].stringValue.map {
+            HumanDuration.age($0, nowSeconds: Standard.nowSeconds) + " ago"
+        }
+    }
+
+    package func get(_ suffix: String = "") throws -> JSON {
+        try Self.plainly { try client.json(ClusterClient.Request("GET", path + suffix)) }
+    }
+
+    package func post(_ suffix: String, _ body: JSON) throws -> JSON {
+        var request: ClusterClient.Request = ClusterClient.Request("POST", path + suffix)
+        request.body = body.encoded
+        return try Self.plainly { try client.json(request) }
+    }
+
+    /// Shows the progress of an accepted request until it ends.
+    /// - Parameter takeOver: makes a new request if the node is lost before it has handed over.
+    package func follow(
+        _ accepted: JSON, isQuiet: Bool = false, takeOver: (() throws -> JSON)? = nil
+    )
+        throws
+    {
+        let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
+        var id: JSON? = accepted["request"]
+        var seen: ContinuousClock.Instant = .now
+        while true {
+            Standard.pause(.milliseconds(100))
+            let row: JSON
+            do {
+                row = try get()
+            } catch {
+                // The work goes on while a server restarts.
+                let isFinal: Bool =
+                    error is CommandFailure || (error as? APIFailure)?.code ?? 500 < 500
+                guard !isFinal, seen.duration(to: .now) < Self.serverTimeout else { throw error }
+                continue
+            }
+            if row["outcome"]["id"] == id {
+                if let error = row["outcome"]["error"].stringValue {
+                    line?.end()
+                    throw CommandFailure(PlainText.line(error))
+                }
+                line?.end("\(label) " + PlainText.line(row["outcome"]["message"].stringValue ?? ""))
+                return
+            }
+            // The outcome is written just after the request is removed.
+            if row["request"] == id { seen = .now }
+            guard row["request"] ?? id == id, seen.duration(to: .now) < Self.serverTimeout else {
+                throw CommandFailure("another request for \(label) has replaced this one")
+            }
+            if row["isNodeReady"] == false {
+                guard let takeOver, row["action"] == "handOver" else {
+                    throw CommandFailure(
+                        "interrupted: node \(row["node"].stringValue ?? "") is not ready. It starts "
+                            + "over when the node is back; the volume and its backups are unchanged"
+                    )
+                }
+                id = try takeOver()["request"]
+            }
+            if let activity = row["activity"].stringValue { line?.show(PlainText.line(activity)) }
+        }
+    }
+
+    /// What the volume's state refuses needs no prefix of a Status.
+    package static func plainly(_ call: () throws -> JSON) throws -> JSON {
+        do {
+            return try call()
+        } catch {
+            guard let failure = error as? APIFailure, failure.code == 424 else { throw error }
+            throw CommandFailure(PlainText.line(failure.message))
+        }
+    }
+}

@@ -1,0 +1,50 @@
+internal import Admission
+internal import ClusterAccess
+internal import Kinds
+internal import ModelKinds
+package import Patching
+package import ResourceModel
+
+extension ResourceKind {
+    /// How its objects are merged; nil for custom kinds, which take no strategic patches.
+    package var strategy: StrategicMergePatch? {
+        BuiltInKinds.served.first { $0.group == group && $0.version == version && $0.kind == kind }
+            .map { StrategicMergePatch($0.schema, table: BuiltInKinds.schemaTable) }
+    }
+
+    /// The patch of client-side apply, and its type.
+    package func threeWayPatch(last: JSON?, wanted: JSON, live: JSON) -> (patch: JSON, type: PatchType) {
+        let known = strategy
+        let merger = known ?? StrategicMergePatch(ObjectSchema(kind, "", []))
+        let patch = merger.threeWay(last: last, wanted: wanted, live: live)
+        return (patch, known == nil ? .merge : .strategic)
+    }
+
+    /// An object in the form that a server stores, with the defaults of a built-in kind.
+    func withDefaults(_ given: JSON) throws -> JSON {
+        guard let definition = BuiltInKinds.served.first(where: { $0.apiVersion == apiVersion && $0.kind == kind })
+        else { return given }
+        let rules = KindRules(definition.groupVersionKind, definition.schema, .builtIn, table: BuiltInKinds.schemaTable)
+        var object: JSON = try rules.decode(given, .ignore).object
+        if !definition.traits.strategyCoversSchema { rules.setDefaults(&object) }
+        definition.strategy.setDefaults(&object)
+        return object
+    }
+
+    /// An object after a patch, without the defaults and checks of a server.
+    package func applying(_ patch: JSON, type: PatchType, to object: JSON) throws -> JSON {
+        do {
+            switch (type, strategy) {
+            case (.json, _): return try JSONPatch(patch).applied(to: object)
+            case (.merge, _): return try MergePatch.applied(patch, to: object)
+            case (.strategic, let strategy?): return try strategy.applied(patch, to: object)
+            default: break
+            }
+        } catch {
+            throw CommandFailure(error.message)
+        }
+        throw CommandFailure(
+            "cannot apply strategic merge patch for \(apiVersion), Kind=\(kind) locally, try"
+                + " --type merge")
+    }
+}

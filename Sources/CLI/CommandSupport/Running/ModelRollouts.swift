@@ -1,0 +1,199 @@
+internal import ClusterAccess
+internal import HostSystem
+internal import ModelKinds
+internal import ModelPlanning
+internal import Objects
+internal import Planning
+internal import Printing
+package import ResourceModel
+
+/// What `keelson rollout` does for a ModelDeployment.
+package enum ModelRollouts {
+    package static let kind: String = "ModelDeployment"
+
+    package static func progress(_ object: JSON) -> Readiness.Progress {
+        let name: String = "modeldeployment \(GoText.quoted(object.objectName))"
+        let status: JSON? = object["status"]
+        guard status["observedGeneration"].integerValue ?? 0 >= Resource(object).generation else {
+            return .waiting("Waiting for \(name) spec update to be observed...")
+        }
+        let failure: String? = status["modelStatus"]["lastFailureInfo"]["message"].stringValue
+        let rollout: JSON? = status["rollout"]
+        let revision: String = rollout["revision"].stringValue ?? ""
+        switch status["modelStatus"]["transitionStatus"].stringValue {
+        case "UpToDate": return .done("\(name) successfully rolled out")
+        case "InvalidSpec": return .failed("\(name) cannot be rolled out: \(failure ?? "")")
+        case "BlockedByFailedLoad":
+            let what: String =
+                rollout == nil
+                ? "failed to load"
+                : status["latestReadyRevision"] == nil ? "is not served" : "was rolled back"
+            return .failed("\(name) \(what): \(failure ?? "")")
+        default: break
+        }
+        let counts: String? = rollout["message"].stringValue
+        if rollout["phase"] == "Paused", let counts {
+            return .done(
+                "\(name) is a canary until it is promoted or aborted: \(revision) \(counts)")
+        }
+        let loading: JSON? = Conditions(of: object)["ModelLoaded"]
+        let detail: String =
+            failure ?? counts.map { "\(revision) \($0)" } ?? loading["message"].stringValue ?? ""
+        return .waiting("Waiting for \(name) rollout to finish: \(detail)")
+    }
+
+    /// The ControllerRevisions, oldest first.
+    private static func history(of object: JSON, _ place: ObjectPlace, _ session: Session) throws
+        -> [JSON]
+    {
+        try session.list(
+            try session.directory.kind(named: "controllerrevisions.apps"),
+            namespace: place.namespace,
+            labels: "\(GatewayContract.deploymentLabel)=\(place.name)"
+        ).items.filter { Resource($0).controller?.uid == Resource(object).uid }
+            .sorted { $0["revision"].integerValue ?? 0 < $1["revision"].integerValue ?? 0 }
+    }
+
+    package static func showHistory(_ place: ObjectPlace, revision: Int, _ session: Session) throws
+    {
+        let object: JSON = try session.get(place)
+        let entries: [JSON] = try history(of: object, place, session).filter {
+            revision == 0 || $0["revision"].integerValue == Int64(revision)
+        }
+        guard revision == 0 || !entries.isEmpty else {
+            throw CommandFailure("unable to find the specified revision")
+        }
+        let traffic: [JSON] = object["status"]["traffic"].arrayValue ?? []
+        let rows: [[String]] = entries.map { entry in
+            let model: JSON? = entry["data"]["spec"]["model"]
+            let source: String =
+                model["name"].stringValue
+                ?? ModelVolume(uri: model["uri"].stringValue ?? "").shortURI
+            let share: JSON? = traffic.first { $0["revisionName"].stringValue == entry.objectName }
+            return [
+                "\(entry["revision"].integerValue ?? 0)", entry.objectName,
+                source + (model["version"].stringValue.map { ":" + $0 } ?? ""),
+                "\(share["percent"].integerValue ?? 0)%",
+                Resource(entry).annotation(ModelDeploymentPlanner.outcomeAnnotation) ?? "<none>",
+                Resource(entry).annotation("kubernetes.io/change-cause") ?? "<none>",
+            ]
+        }
+        let names: [String] = ["REVISION", "NAME", "MODEL", "TRAFFIC", "OUTCOME", "CHANGE-CAUSE"]
+        Standard.say([place.printed] + PrintedTable(names: names, rows: rows).lines)
+    }
+
+    /// During or after a failed rollout this goes back to the stable revision, otherwise to the
+    /// one that was promoted before it.
+    package static func undo(
+        _ place: ObjectPlace, to number: Int, _ change: ChangeOptions, _ session: Session
+    ) throws {
+        let object: JSON = try session.get(place)
+        let entries: [JSON] = try history(of: object, place, session)
+        let status: JSON? = object["status"]
+        let stable: String? = status["latestReadyRevision"].stringValue
+        let isSettled: Bool =
+            stable == status["latestCreatedRevision"].stringValue
+            && status["modelStatus"]["transitionStatus"] != "InvalidSpec"
+        let wanted: JSON? = entries.last { entry in
+            guard number == 0 else { return entry["revision"].integerValue == Int64(number) }
+            guard isSettled else { return entry.objectName == stable }
+            return entry.objectName != stable
+                && Resource(entry).annotation(ModelDeploymentPlanner.outcomeAnnotation)
+                    == "Promoted"
+        }
+        guard let wanted else {
+            throw CommandFailure(
+                number == 0
+                    ? "no earlier revision of \(place.printed) has served"
+                    : "unable to find specified revision \(number) in history")
+        }
+        let model: JSON? = wanted["data"]["spec"]["model"]
+        if let name = model["name"].stringValue,
+            !(try ModelObjects.versions(of: name, in: place.namespace, session)).contains(where: {
+                $0["spec"]["version"] == model["version"]
+            })
+        {
+            throw CommandFailure(
+                "revision \(wanted.objectName) needs version \(model["version"].stringValue ?? "") of model \(name), "
+                    + "which has been deleted: restore its Model, or serve its file again")
+        }
+        var spec: JSON = object["spec"] ?? .emptyObject
+        for field in ModelDeploymentPlanner.revisionFields {
+            spec[field] = wanted["data"]["spec"][field]
+        }
+        spec["canaryTrafficPercent"] = nil
+        // An earlier release has recorded neither runtimes nor checks.
+        if wanted["data"]["runtime"] != nil {
+            let latest: JSON? = status["latestCreatedRevision"]
+            // After a rollback, the revision that was undone still stands for the stored runtime.
+            let undone: JSON? = spec["rollback"]["to"] == latest ? spec["rollback"]["from"] : latest
+            spec["rollback"] = undone.map { ["to": .string(wanted.objectName), "from": $0] }
+        }
+        var annotations: JSON = object["metadata"]["annotations"] ?? .emptyObject
+        if let text = Resource(wanted).annotation(ModelDeploymentPlanner.checksAnnotation) {
+            let checks = try JSON(parsing: text)
+            spec["rollout"]["checks"] =
+                checks == [] || spec["rollout"]["strategy"] == "Recreate" ? nil : checks
+            for key in [ModelAPI.exampleAnnotation, ModelAPI.exampleChecksAnnotation] {
+                annotations[key] = wanted["metadata"]["annotations"][key]
+            }
+        }
+        let steps: JSON = [
+            [
+                "op": "test", "path": "/metadata/generation",
+                "value": .integer(Resource(object).generation),
+            ],
+            ["op": "replace", "path": "/spec", "value": spec],
+            ["op": "add", "path": "/metadata/annotations", "value": annotations],
+        ]
+        let outcome: JSON = try change.patch(place, steps, type: .json, verb: "rollout", session)
+        try change.say("rolled back", place, outcome, session)
+    }
+
+    package static func restart(_ place: ObjectPlace, _ change: ChangeOptions, _ session: Session)
+        throws
+    {
+        var time: JSON { .string(Timestamp.text(seconds: Standard.nowSeconds)) }
+        if try session.get(place)["spec"]["restartedAt"] == time { Standard.pause(.seconds(1)) }
+        let outcome: JSON = try change.patch(
+            place, ["spec": ["restartedAt": time]], type: .merge, verb: "rollout", session)
+        try change.say("restarted", place, outcome, session)
+    }
+
+    /// Ends the rollout that is under way, by an annotation that names it.
+    package static func end(
+        _ place: ObjectPlace, promotes: Bool, _ change: ChangeOptions, _ session: Session
+    ) throws {
+        guard place.kind.kind == kind else {
+            throw CommandFailure(
+                "\(place.printed): only a modeldeployment can be promoted or aborted")
+        }
+        // A rollout that was asked for a moment ago has no ID yet.
+        var found: JSON?
+        _ = try Waiting(session, timeout: .seconds(30)).follow(place) { object in
+            found = object
+            guard let object else { return true }
+            let status: JSON? = object["status"]
+            return status["observedGeneration"].integerValue ?? 0 >= Resource(object).generation
+                && (status["rollout"] == nil || status["rollout"]["id"] != nil)
+        }
+        let object: JSON = try found ?? session.get(place)
+        let rollout: JSON? = object["status"]["rollout"]
+        guard let id = rollout["id"] else {
+            throw CommandFailure("\(place.printed) has no rollout under way")
+        }
+        guard rollout["phase"] != "RolledBack" else {
+            throw CommandFailure(
+                "\(place.printed) was rolled back; 'keelson rollout restart' tries again")
+        }
+        let key: String =
+            promotes
+            ? ModelDeploymentPlanner.promoteAnnotation : ModelDeploymentPlanner.abortAnnotation
+        var patch: JSON = ["metadata": ["annotations": [key: id]]]
+        if promotes, object["spec"]["canaryTrafficPercent"] != nil {
+            patch["spec"] = ["canaryTrafficPercent": .null, "model": ["stableVersion": .null]]
+        }
+        let outcome: JSON = try change.patch(place, patch, type: .merge, verb: "rollout", session)
+        try change.say(promotes ? "promoted" : "aborted", place, outcome, session)
+    }
+}

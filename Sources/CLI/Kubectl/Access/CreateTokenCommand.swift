@@ -1,0 +1,59 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import ResourceModel
+
+struct CreateTokenCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "token", abstract: "Print a new token of a ServiceAccount.",
+        discussion: "keelson create token deployer --duration 8h")
+    @Argument(help: "Name of the ServiceAccount.") var name: String
+    @Option(help: "How long it is valid (default: the server's choice, 1h).") var duration: String?
+    @Option(help: "Audience; repeatable (default: the API server).") var audience: [String] = []
+    @Option(help: "Pod, Secret or Node with which the token ends.") var boundObjectKind: String?
+    @Option(help: "Name of that object.") var boundObjectName: String?
+    @Option(help: "UID of that object.") var boundObjectUid: String?
+    @Option(
+        name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json or yaml."
+    )
+    var output: String?
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let format: ObjectOutput? = try output.map { try ObjectOutput($0, allowsTable: false) }
+        guard (boundObjectKind == nil) == (boundObjectName == nil),
+            boundObjectUid == nil || boundObjectKind != nil
+        else {
+            throw CommandFailure(
+                "--bound-object-kind and --bound-object-name must be given together")
+        }
+        var spec: JSON = ["audiences": .array(audience.map(JSON.string))]
+        if let duration, let time = try ShortDuration.parse(duration, flag: "duration") {
+            spec["expirationSeconds"] = .integer(time.components.seconds)
+        }
+        if let boundObjectKind, let boundObjectName {
+            spec["boundObjectRef"] = [
+                "apiVersion": "v1", "kind": .string(boundObjectKind),
+                "name": .string(boundObjectName),
+            ]
+            spec["boundObjectRef"]["uid"] = boundObjectUid.map(JSON.string)
+        }
+        let account: ObjectPlace = ObjectPlace(
+            try session.directory.kind(named: "serviceaccounts"), namespace: session.namespace,
+            name: name)
+        var request: ClusterClient.Request = ClusterClient.Request(
+            "POST", try account.path("token"))
+        request.body =
+            (["apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec]
+            as JSON).encoded
+        do {
+            let issued: JSON = try session.client.json(request)
+            let token: String =
+                (issued["status"]["token"].stringValue ?? "") + (Standard.isTerminal ? "\n" : "")
+            Standard.write(format?.text(of: issued, nil) ?? token)
+        } catch let failure as APIFailure {
+            throw CommandFailure("failed to create token: " + failure.message)
+        }
+    }
+}

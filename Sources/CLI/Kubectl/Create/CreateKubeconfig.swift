@@ -1,0 +1,110 @@
+internal import ArgumentParser
+internal import Certificates
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import Manifests
+internal import Primitives
+internal import ResourceModel
+
+/// `keelson create kubeconfig`: makes a key, and has a CertificateSigningRequest for it approved
+/// and signed. The key never reaches the server. Its `--user` is not who asks.
+struct CreateKubeconfigCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "kubeconfig",
+        abstract: "Print a kubeconfig with a new client certificate for --user.",
+        discussion: "keelson create kubeconfig --user jane --ttl 30d -n shop > jane.config")
+    @Option(help: "Group of the user; repeatable.") var group: [String] = []
+    @Option(help: "Lifetime of the certificate, from 10m to 365d. It cannot be revoked.")
+    var ttl: String = "30d"
+    @OptionGroup(title: "Connection") var connection: ClusterOptions
+
+    var cluster: ClusterOptions {
+        var options: ClusterOptions = connection
+        options.user = []
+        return options
+    }
+
+    func run(_ session: Session) throws {
+        guard connection.user.count == 1, let user = connection.user.first, !user.isEmpty else {
+            throw CommandFailure("exactly one --user is required")
+        }
+        guard !group.contains("") else { throw CommandFailure("--group cannot be empty") }
+        let made: (request: String, key: String) = try SigningRequest.make(
+            for: CertificateSubject(commonName: user, organizations: group))
+        let credentials: JSON = [
+            "client-certificate-data": try certificate(for: made.request, session),
+            "client-key-data": .string(Base64.encode(made.key.utf8)),
+        ]
+        Standard.write(Manifest.text(of: Self.kubeconfig(user, credentials, session)))
+    }
+
+    private func seconds() throws -> Int64 {
+        let days: UInt16? = ttl.hasSuffix("d") ? UInt16(ttl.dropLast()) : nil
+        // The error below names the range, with days.
+        let seconds: Int64? =
+            days.map { Int64($0) * 86_400 }
+            ?? (try? ShortDuration.parse(ttl, flag: "ttl"))?.components.seconds
+        guard let seconds, (600...CertificateAuthority.leafSeconds).contains(seconds) else {
+            throw CommandFailure("invalid --ttl \(GoText.quoted(ttl)): expected 10m to 365d")
+        }
+        return seconds
+    }
+
+    /// In Base64, as the status has it.
+    private func certificate(for pem: String, _ session: Session) throws -> JSON {
+        let request: JSON = [
+            "apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest",
+            "metadata": ["generateName": "kubeconfig-"],
+            "spec": [
+                "request": .string(Base64.encode(pem.utf8)),
+                "signerName": "kubernetes.io/kube-apiserver-client",
+                "usages": ["digital signature", "client auth"],
+                "expirationSeconds": .integer(try seconds()),
+            ],
+        ]
+        var place: ObjectPlace = try session.place(of: request)
+        place.name = try Creation.create(
+            request, place, manager: "keelson", validation: .strict, dryRun: .none, session
+        ).objectName
+        // The server removes a request that is left.
+        defer { try? session.delete(place) }
+        let approval: JSON = ["type": "Approved", "status": "True", "reason": "CreateKubeconfig"]
+        _ = try session.patch(
+            place, ["status": ["conditions": [approval]]], type: .merge, manager: "keelson",
+            subresource: "approval")
+        var issued: JSON?
+        _ = try Waiting(session, timeout: .seconds(60)).follow(place) { object in
+            let conditions: [JSON] = object["status"]["conditions"].arrayValue ?? []
+            if let failure = conditions.first(where: { $0["type"] == "Failed" }) {
+                throw CommandFailure("not signed: \(failure["message"].stringValue ?? "")")
+            }
+            issued = object["status"]["certificate"]
+            return issued != nil
+        }
+        guard let issued else {
+            throw CommandFailure("the request was not signed within a minute; see the server's log")
+        }
+        return issued
+    }
+
+    /// Leads to the server that was asked, and trusts it in the same way.
+    private static func kubeconfig(_ user: String, _ credentials: JSON, _ session: Session) -> JSON
+    {
+        let endpoint: ClusterEndpoint = session.client.endpoint
+        var cluster: JSON = ["server": .string(endpoint.server)]
+        cluster["certificate-authority-data"] = endpoint.identity.authorities.map {
+            .string(Base64.encode($0))
+        }
+        cluster["tls-server-name"] = endpoint.identity.serverName.map(JSON.string)
+        if endpoint.identity.trustsAnyone { cluster["insecure-skip-tls-verify"] = true }
+        var context: JSON = ["cluster": "keelson", "user": .string(user)]
+        if session.namespaceIsGiven { context["namespace"] = .string(session.namespace) }
+        return [
+            "apiVersion": "v1", "kind": "Config", "current-context": "keelson",
+            "clusters": [["name": "keelson", "cluster": cluster]],
+            "contexts": [["name": "keelson", "context": context]],
+            "users": [["name": .string(user), "user": credentials]],
+        ]
+    }
+}

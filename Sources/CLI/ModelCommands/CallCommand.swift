@@ -1,0 +1,148 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import CommandSupport
+internal import HostSystem
+internal import Manifests
+internal import ModelKinds
+internal import ModelSources
+internal import Primitives
+internal import Printing
+internal import ResourceModel
+
+struct CallCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "call",
+        abstract: "Send a request to a model, through the API server and the gateway.",
+        discussion: """
+            Without a body it sends the example request that `model serve` found.
+
+            keelson model call iris
+            keelson model call iris -d @request.json
+            keelson model call chat --prompt 'What is the capital of France?'
+            keelson model call iris --path /v2/models/iris
+            """)
+
+    @Argument(help: "Name of the ModelDeployment.") var name: String
+    @Option(name: .shortAndLong, help: "JSON body of a POST, or @FILE, or @- for standard input.")
+    var data: String?
+    @Option(help: "Ask a chat model this, and print the text of its answer.") var prompt: String?
+    @Option(help: "Path of the request (default: by the format). Without a body it is a GET.")
+    var path: String?
+    @Option(help: "API key (default: $KEELSON_API_KEY).") var apiKey: String?
+    @Option(help: "During a rollout: canary, stable or a revision's name.") var revision: String?
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard data == nil || prompt == nil else {
+            throw CommandFailure("--data cannot be combined with --prompt")
+        }
+        var served: ServedModel = ServedModel(
+            try ModelObjects.place(
+                "ModelDeployment", String(name.trimmingPrefix("modeldeployment/")), session),
+            session)
+        served.apiKey = apiKey ?? served.apiKey
+        let deployment: JSON = try session.get(served.place)
+        let (model, format): (String, String) = try ServedModel.identify(deployment, session)
+        var example = ExampleRequest(of: deployment)
+        if example == nil, data == nil, prompt == nil, path == nil {
+            example = try served.serverExample()?.request
+        }
+        var body: Bytes? = try data.map {
+            $0.hasPrefix("@") ? try Standard.read(String($0.dropFirst())) : Bytes($0.utf8)
+        }
+        let speaksOpenAI: Bool =
+            prompt != nil
+            || deployment["spec"]["openAI"] != nil && example == nil
+                && !format.hasSuffix("embeddings")
+        let target: String =
+            path
+            ?? (speaksOpenAI
+                ? "/v1/chat/completions"
+                : example?.path ?? ExampleRequest.path(format: format, model: model))
+        if let prompt {
+            body = ExampleRequest.chat(prompt, model: model).encoded
+        } else if body == nil, path == nil {
+            guard let example else {
+                throw CommandFailure(
+                    "\(served.place.printed) has no example request: give --data, --prompt or --path"
+                )
+            }
+            body = Bytes(example.body.utf8)
+        }
+        // The path may come from an annotation, and must not lead to another route of the API.
+        let plain: BytePath = BytePath(
+            target.prefix { $0 != "?" }.lowercased().replacing("%2e", with: "."))
+        guard plain.isAbsolute, !plain.hasDotDot,
+            [target, served.apiKey ?? "", revision ?? ""].allSatisfy({
+                $0.utf8.allSatisfy { (0x21...0x7E).contains($0) }
+            })
+        else {
+            throw CommandFailure(
+                "the path must begin with / and have no `..`; it, the key and the revision must be printable ASCII"
+            )
+        }
+        do {
+            try print(served, target, body)
+        } catch let failure as APIFailure where failure.reason == .unknown || failure.code == 404 {
+            throw CommandFailure("\(target) got status \(failure.code): \(failure.message)")
+        }
+    }
+
+    /// A response is written as it comes, so that a stream shows.
+    private func print(_ served: ServedModel, _ target: String, _ body: Bytes?) throws {
+        var (kept, last): (Bytes, UInt8?) = ([], nil)
+        try served.send(target, body: body, revision: revision) { piece in
+            guard prompt == nil else {
+                kept += piece.prefix((16 << 20) - kept.count)
+                return
+            }
+            last = piece.last ?? last
+            // A model must not steer the terminal.
+            Standard.write(
+                Standard.isTerminal ? piece.map { $0 < 0x20 && $0 != 0x0A ? 0x20 : $0 } : piece)
+        }
+        guard prompt != nil else { return Standard.write(last == nil || last == 0x0A ? "" : "\n") }
+        // Any other response is shown as it is.
+        let text: String? = (try? JSON(parsing: kept))["choices"][0]["message"]["content"]
+            .stringValue
+        Standard.say(text ?? String(decoding: kept, as: UTF8.self))
+    }
+}
+
+struct RuntimesCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "runtimes", abstract: "List the built-in runtimes.",
+        discussion: """
+            A stored runtime for the same format, or with the same name, takes the place of one.
+
+            keelson model runtimes
+            keelson model runtimes keelson-sklearn > my-runtime.yaml
+            """)
+
+    @Argument(help: "Print this runtime's manifest.") var name: String?
+    @Flag(help: "As they are on the process runtime.") var process: Bool = false
+
+    func run() throws {
+        let all: [JSON] = BuiltInRuntimes.all(runsImages: !process)
+        guard let name else {
+            let rows: [[String]] = all.map { runtime in
+                let spec: JSON? = runtime["spec"]
+                let packages: [String] = BuiltInRuntimes.packages(of: runtime)
+                return [
+                    runtime.objectName, spec["supportedModelFormats"][0]["name"].stringValue ?? "",
+                    spec["containers"][0]["image"].stringValue
+                        ?? (packages.isEmpty ? "<none>" : packages.joined(separator: " ")),
+                ]
+            }
+            return Standard.say(
+                PrintedTable(names: ["NAME", "FORMAT", process ? "PACKAGES" : "IMAGE"], rows: rows)
+                    .lines)
+        }
+        guard let runtime = all.first(where: { $0.objectName == name }) else {
+            throw ValidationError(
+                "no built-in runtime has the name \(GoText.quoted(name)): see keelson model runtimes"
+            )
+        }
+        Standard.write(Manifest.text(of: runtime))
+    }
+}
