@@ -19,6 +19,10 @@ public struct APIRequest: Sendable, Equatable {
     public var contentType: String
     /// The body.
     public var body: Bytes
+    /// Further headers, by their names in lower case.
+    package var headers: [String: String] = [:]
+    /// False for a request that a pod answers: its redirects and `Retry-After` are not followed.
+    package var trustsResponse: Bool = true
 
     /// Describes a request.
     public init(

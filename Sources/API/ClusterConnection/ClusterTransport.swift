@@ -44,7 +44,7 @@ public final class ClusterTransport: APITransport {
 
     public func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         do {
-            return Response(answer: try await perform(httpRequest(request)), transport: self)
+            return Response(answer: try await perform(request), transport: self)
         } catch {
             throw failure(error)
         }
@@ -56,8 +56,8 @@ public final class ClusterTransport: APITransport {
         return .serviceUnavailable(error.description)
     }
 
-    private func perform(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        var attempts: RequestAttempts = RequestAttempts(request, to: endpoint)
+    private func perform(_ request: APIRequest) async throws(HTTPFailure) -> HTTPAnswer {
+        var attempts: RequestAttempts = RequestAttempts(httpRequest(request), to: endpoint)
         while !Task.isCancelled {
             let attempt: RequestAttempts.Attempt =
                 attempts.next(try await endpoint.credentials?.awaitCurrent())
@@ -69,7 +69,8 @@ public final class ClusterTransport: APITransport {
                 try? await Task.sleep(for: delay)
                 continue
             }
-            guard let delay = try attempts.delay(afterStatus: answer.status, header: answer.header)
+            guard request.trustsResponse,
+                let delay = try attempts.delay(afterStatus: answer.status, header: answer.header)
             else {
                 if let warning = answer.header("warning") { onWarning(warning) }
                 return answer
@@ -84,9 +85,13 @@ public final class ClusterTransport: APITransport {
         var sent: HTTPRequest = HTTPRequest(
             request.method, endpoint.server + request.target,
             headers: [
-                HTTPHeader("Accept", accept), HTTPHeader("User-Agent", "keelson"),
+                HTTPHeader("Accept", request.headers["accept"] ?? accept),
+                HTTPHeader("User-Agent", "keelson"),
             ],
             timeout: Self.requestTimeout)
+        sent.headers += request.headers.filter { $0.key != "accept" }.map {
+            HTTPHeader($0.key, $0.value)
+        }
         if !request.contentType.isEmpty {
             sent.headers.append(HTTPHeader("Content-Type", request.contentType))
             sent.body = request.body

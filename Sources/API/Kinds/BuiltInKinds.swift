@@ -20,6 +20,7 @@ package enum BuiltInKinds {
         .volumeAttributesClass, .deviceClass, .resourceClaim, .resourceClaimTemplate,
         .resourceSlice, .backupPolicy, .mutatingAdmissionPolicy, .mutatingAdmissionPolicyBinding,
         .clusterTrustBundle, .podCertificateRequest, .deviceTaintRule, .storageVersionMigration,
+        .manifestSet,
     ]
 
     /// Kinds of requests and answers that are never stored, by their place in the API.

@@ -121,6 +121,7 @@ static void become(
     if (process->has_no_new_privileges) NEED(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0));
     if (process->has_seccomp_filter) NEED(keelson_filter_system_calls());
     NEED(keelson_drop_capabilities(process->dropped_capabilities));
+    if (process->sandbox != NULL) NEED(keelson_enter_sandbox(process->sandbox));
     AT(USER);
     /* The library's calls would signal all threads of the parent to follow. */
     if (process->supplemental_group_count > 0) {

@@ -6,7 +6,8 @@ internal import Primitives
 /// the payload's length (4) and the payload.
 struct LinkFrame: Sendable {
     enum Kind: UInt8 {
-        /// Method, target and content type, each ended by a zero byte, and then the body.
+        /// Method, target, content type, the names and values of headers, and an empty name, each
+        /// ended by a zero byte, and then the body.
         case request
         /// The answer is no longer wanted.
         case cancel
@@ -28,7 +29,9 @@ struct LinkFrame: Sendable {
     }
 
     init(_ id: UInt32, _ request: APIRequest) {
-        let head: String = "\(request.method)\0\(request.target)\0\(request.contentType)\0"
+        let headers: String = request.headers.map { "\($0.key)\0\($0.value)\0" }.joined()
+        let head: String =
+            "\(request.method)\0\(request.target)\0\(request.contentType)\0\(headers)\0"
         self.init(.request, id, payload: Bytes(head.utf8) + request.body)
     }
 
@@ -39,7 +42,10 @@ struct LinkFrame: Sendable {
             rest = rest.dropFirst(bytes.count + 1)
             return String(decoding: bytes, as: UTF8.self)
         }
-        return APIRequest(text(), text(), contentType: text(), body: Bytes(rest))
+        var request = APIRequest(text(), text(), contentType: text())
+        while case let name = text(), !name.isEmpty { request.headers[name] = text() }
+        request.body = Bytes(rest)
+        return request
     }
 
     var encoded: ByteBuffer {

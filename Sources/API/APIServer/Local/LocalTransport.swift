@@ -40,6 +40,7 @@ package struct LocalTransport: APITransport {
     package func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         var headers: [(name: String, value: String)] = [("authorization", "Bearer \(token)")]
         if !request.contentType.isEmpty { headers.append(("content-type", request.contentType)) }
+        for (name, value) in request.headers { headers.append((name, value)) }
         let head = RequestHead(
             method: request.method, target: request.target, headers: headers, version: 2)
         do {

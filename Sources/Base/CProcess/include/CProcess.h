@@ -15,6 +15,16 @@ struct keelson_mount {
     int is_read_only;
 };
 
+/* Confines a program that reads untrusted input. It also loses all capabilities. */
+struct keelson_sandbox {
+    /* Null-terminated lists of the only files and trees that it may open; null leaves out Landlock. */
+    char *const *readable;
+    char *const *writable;
+    int has_network;
+    uint64_t memory_bytes;
+    uint64_t file_bytes;
+};
+
 /* What a process is started as. All pointers stay the caller's. */
 struct keelson_process {
     const char *path;
@@ -55,6 +65,8 @@ struct keelson_process {
     int has_seccomp_filter;
     /* For /proc/self/oom_score_adj, in decimal; empty keeps the caller's. */
     const char *oom_score;
+    /* Null for none. */
+    const struct keelson_sandbox *sandbox;
 };
 
 /* The step of a start that failed. */
@@ -137,6 +149,8 @@ int keelson_supervise(const struct keelson_shim *shim);
 int keelson_make_root_read_only(const struct keelson_mount *mounts, int count);
 int keelson_drop_capabilities(uint64_t dropped);
 int keelson_filter_system_calls(void);
+int keelson_enter_sandbox(const struct keelson_sandbox *sandbox);
+int keelson_landlock_version(void);
 
 /* Creates a socket in the network namespace behind a descriptor. */
 int keelson_socket_in_namespace(int network_namespace, int family, int type);
