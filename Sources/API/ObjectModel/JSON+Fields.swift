@@ -32,6 +32,16 @@ extension JSON {
         set { self[intOrNil: name] = newValue }
     }
 
+    package subscript(int64OrNil name: String) -> Int64? {
+        get { self[name].integerValue }
+        set { self[name] = newValue.map(JSON.integer) }
+    }
+
+    package subscript(int64 name: String) -> Int64 {
+        get { self[name].integerValue ?? 0 }
+        set { self[name] = .integer(newValue) }
+    }
+
     @usableFromInline package subscript(secondsOrNil name: String) -> Seconds? {
         get { Seconds(self[name]) }
         set { self[intOrNil: name] = newValue?.count }

@@ -21,6 +21,18 @@ import Testing
         #expect(Set(present) == Set(sources.keys))
     }
 
+    @Test func `an absent field can be told from its zero value, and removed`() {
+        var pod = Pod(["spec": ["nodeName": "", "hostPID": .null, "future": true]])
+        #expect(pod[optional: \.spec.nodeName] == "")
+        #expect(pod[optional: \.spec.hostPID] == nil)
+        #expect(pod[optional: \.spec.volumes] == nil)
+        #expect(pod.status.isAbsent)
+        pod[optional: \.spec.nodeName] = nil
+        pod[optional: \.metadata.namespace] = nil
+        pod.spec[optional: \.hostPID] = false
+        #expect(pod.json == ["spec": ["hostPID": false, "future": true]])
+    }
+
     @Test func `a write makes the objects on its path, and keeps unknown fields`() {
         var deployment = Deployment(["spec": ["future": true, "replicas": 2]])
         deployment.spec.replicas = nil
