@@ -88,8 +88,8 @@ package struct LineLog: LogHandler {
 
 extension LineLog {
     /// A logger that writes to standard error from a level on, named as etcd does.
-    package static func logger(level: String) -> Logger {
-        let handler = LineLog(outputs: LogOutputs())
+    package static func logger(level: String, writesJSON: Bool = false) -> Logger {
+        let handler = LineLog(outputs: LogOutputs(), writesJSON: writesJSON)
         var log = Logger(label: "keelson") { _ in handler }
         log.logLevel = self.level(level)
         return log
