@@ -79,22 +79,20 @@ package final class RecorderLink {
             for: CertificateSubject(commonName: "keelson-login")
         ).request
         // With an owner that does not exist, the garbage collector removes it at once.
-        var metadata: JSON = [
-            "name": .string(loginName(token[...])),
-            "ownerReferences": [
-                [
-                    "apiVersion": "v1", "kind": "Namespace", "name": "keelson-login",
-                    "uid": "keelson-login",
-                ]
-            ],
-        ]
-        metadata["labels"][Resource.backupExclusion] = "true"
-        let spec: JSON = [
-            "signerName": "backup.keelson.dev/login", "usages": ["digital signature"],
-            "request": .string(Base64.encode(request.utf8)),
-        ]
-        return token + "."
-            + Resource(try client.call("POST", logins, ["metadata": metadata, "spec": spec]))
-            .resourceVersion
+        let owner = MetaV1.OwnerReference.with {
+            $0.apiVersion = "v1"
+            $0.kind = "Namespace"
+            $0.name = "keelson-login"
+            $0.uid = "keelson-login"
+        }
+        let signing = CertificatesV1.CertificateSigningRequest.with {
+            $0.metadata.name = loginName(token[...])
+            $0.metadata.ownerReferences = [owner]
+            $0.metadata.labels[Resource.backupExclusion] = "true"
+            $0.spec.signerName = "backup.keelson.dev/login"
+            $0.spec.usages = ["digital signature"]
+            $0.spec.request = Base64.encode(request.utf8)
+        }
+        return token + "." + Resource(try client.call("POST", logins, signing.json)).resourceVersion
     }
 }

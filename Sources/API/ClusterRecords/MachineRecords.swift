@@ -1,3 +1,4 @@
+package import Messages
 package import ResourceModel
 
 package enum JoinRole: String, Sendable {
@@ -67,24 +68,23 @@ package struct ServerRecord: ClusterRecord {
     package init(url: String) { self.url = url }
 
     package init?(json: JSON?) {
-        guard let url = json["url"].stringValue else { return nil }
+        let server = KeelsonV1.Server(json ?? .null)
+        guard let url = server.url else { return nil }
         self.init(url: url)
-        node = json["node"].stringValue
-        member = json["member"].stringValue
-        name = json["name"].stringValue
-        peers = json["peers"].stringValue
-        peerAuthority = json["peerAuthority"].stringValue
+        node = server.node
+        member = server.member
+        name = server.name
+        peers = server.peers
+        peerAuthority = server.peerAuthority
     }
 
-    package var json: JSON {
-        var json: JSON = ["url": .string(url)]
-        json["node"] = node.map(JSON.string)
-        json["member"] = member.map(JSON.string)
-        json["name"] = name.map(JSON.string)
-        json["peers"] = peers.map(JSON.string)
-        json["peerAuthority"] = peerAuthority.map(JSON.string)
-        return json
+    package var message: KeelsonV1.Server {
+        KeelsonV1.Server(
+            url: url, node: node, member: member, name: name, peers: peers,
+            peerAuthority: peerAuthority)
     }
+
+    package var json: JSON { message.json }
 }
 
 /// Where a node serves logs and exec. It is written anew at each start.
@@ -144,17 +144,15 @@ package struct CredentialsRecord: ClusterRecord {
     package init(authorities: String) { self.authorities = authorities }
 
     package init?(json: JSON?) {
-        guard let authorities = json["authorities"].stringValue else { return nil }
+        let credentials = KeelsonV1.Credentials(json ?? .null)
+        guard let authorities = credentials.authorities else { return nil }
         self.init(authorities: authorities)
-        client = json["client"].integerValue
-        server = json["server"].integerValue
+        client = credentials.client
+        server = credentials.server
     }
 
     package var json: JSON {
-        var json: JSON = ["authorities": .string(authorities)]
-        json["client"] = client.map(JSON.integer)
-        json["server"] = server.map(JSON.integer)
-        return json
+        KeelsonV1.Credentials(authorities: authorities, client: client, server: server).json
     }
 }
 

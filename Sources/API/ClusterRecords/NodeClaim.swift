@@ -1,3 +1,4 @@
+internal import Messages
 package import ResourceModel
 
 /// Which agent process says that it is a node. A copy of a data directory has the node's
@@ -17,17 +18,15 @@ package struct Claimant: Equatable, Sendable {
     }
 
     init?(_ json: JSON?) {
-        let texts: [String] = ["process", "machine", "address"].compactMap { json[$0].stringValue }
+        let claim = KeelsonV1.NodeClaim(json ?? .null)
+        let texts: [String] = [claim.process, claim.machine, claim.address].compactMap(\.self)
         guard texts.count == 3, texts.allSatisfy({ $0.utf8.count <= 64 }) else { return nil }
         self.init(process: texts[0], machine: texts[1], address: texts[2])
-        moves = json["moves"].integerValue ?? 0
+        moves = claim.moves
     }
 
     var json: JSON {
-        [
-            "process": .string(process), "machine": .string(machine), "address": .string(address),
-            "moves": .integer(moves),
-        ]
+        KeelsonV1.NodeClaim(process: process, machine: machine, address: address, moves: moves).json
     }
 
     package mutating func move(to new: String) {
@@ -48,14 +47,15 @@ package struct NodeClaim: Equatable, Sendable {
     package init?(json: JSON?) {
         guard let claimant = Claimant(json) else { return nil }
         self.claimant = claimant
-        takesOverAt = json["takesOverAt"].integerValue
-        isDuplicate = json["isDuplicate"] == true
+        let claim = KeelsonV1.NodeClaim(json ?? .null)
+        takesOverAt = claim.takesOverAt
+        isDuplicate = claim.isDuplicate
     }
 
     package var json: JSON {
-        var json: JSON = claimant.json
-        json["takesOverAt"] = takesOverAt.map(JSON.integer)
-        json["isDuplicate"] = .bool(isDuplicate)
-        return json
+        var claim = KeelsonV1.NodeClaim(claimant.json)
+        claim.takesOverAt = takesOverAt
+        claim.isDuplicate = isDuplicate
+        return claim.json
     }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// What a write changed, and which field manager made it. It holds no values.
@@ -21,22 +22,23 @@ package struct ChangeSummary: Equatable, Sendable {
 
     /// - Parameter previous: nil for a new object, or if it is not known.
     package init(from previous: JSON?, to object: JSON) {
-        let entries: [JSON] = object["metadata"]["managedFields"].arrayValue ?? []
+        let entries: [MetaV1.ManagedFieldsEntry] = Resource(object).metadata.managedFields
         guard let previous else {
-            let managers: Set<String?> = Set(entries.map { $0["manager"].stringValue })
-            if managers.count == 1 { manager = entries[0]["manager"].stringValue }
+            if Set(entries.map(\.manager)).count == 1 { manager = entries[0][optional: \.manager] }
             return
         }
         compare(previous, object, [])
         // A write takes ownership of each value that it changes. Times do not tell: an entry keeps
         // its time while its set of fields stays the same.
-        let owner: JSON? = entries.last { Self.ownsChange($0["fieldsV1"], previous, object) }
-        let before: [JSON] = previous["metadata"]["managedFields"].arrayValue ?? []
-        // A new manager that applies the present values changes none.
-        let newcomer: JSON? = entries.last { entry in
-            !before.contains { $0["manager"] == entry["manager"] }
+        let owner: MetaV1.ManagedFieldsEntry? = entries.last {
+            Self.ownsChange($0.fieldsV1, previous, object)
         }
-        manager = (owner ?? newcomer)["manager"].stringValue
+        let before: [MetaV1.ManagedFieldsEntry] = Resource(previous).metadata.managedFields
+        // A new manager that applies the present values changes none.
+        let newcomer: MetaV1.ManagedFieldsEntry? = entries.last { entry in
+            !before.contains { $0.manager == entry.manager }
+        }
+        manager = (owner ?? newcomer)?[optional: \.manager]
     }
 
     /// Whether a controller made the write. A recording has no users, so the manager decides there.

@@ -1,3 +1,4 @@
+package import Messages
 package import Primitives
 package import ResourceModel
 package import StoreModel
@@ -15,7 +16,7 @@ package struct RestoreOptions: Sendable {
     package var overwritesVolumes: Bool = false
     package var isDryRun: Bool = false
     /// A label selector, resources and storage classes.
-    package var filter: JSON?
+    package var filter: KeelsonV1.RestoreFilter?
     /// The `next` of the previous response.
     package var after: String?
 
@@ -24,19 +25,20 @@ package struct RestoreOptions: Sendable {
     }
 
     package init(parsing body: Bytes) throws(APIFailure) {
-        guard let json = try? JSON(parsing: body),
-            case .revision(let revision)? = Moment(json["revision"].stringValue ?? ""),
-            case .time(let milliseconds)? = Moment(json["time"].stringValue ?? "")
+        guard let request = try? KeelsonV1.RestoreRequest(JSON(parsing: body)),
+            case .revision(let revision)? = Moment(request.revision),
+            case .time(let milliseconds)? = Moment(request.time)
         else {
             throw .badRequest("expected a JSON object with a revision such as r4711, and a time")
         }
         self.init(DatedRevision(revision, milliseconds: milliseconds))
-        (namespace, toNamespace) = (json["namespace"].stringValue, json["toNamespace"].stringValue)
-        objects = (json["objects"].arrayValue ?? []).map {
-            ($0["resource"].stringValue ?? "", $0["name"].stringValue ?? "")
-        }
-        (overwritesVolumes, isDryRun) = (json["overwriteVolumes"] == true, json["dryRun"] == true)
-        (after, filter) = (json["after"].stringValue, json["filter"])
+        namespace = request.namespace
+        toNamespace = request.toNamespace
+        objects = request.objects.map { ($0.resource, $0.name) }
+        overwritesVolumes = request.overwriteVolumes
+        isDryRun = request.dryRun
+        after = request.after
+        filter = request.filter
         for case let name? in [namespace, toNamespace] where !NameRule.dns1123Label.allows(name) {
             throw .badRequest("invalid namespace \(GoText.quoted(name)): expected a DNS label")
         }
@@ -46,18 +48,13 @@ package struct RestoreOptions: Sendable {
     }
 
     package var json: JSON {
-        var json: JSON = [
-            "revision": .string(Moment.revision(revision).description),
-            "time": .string(Moment.time(milliseconds: milliseconds).description),
-            "objects": .array(
-                objects.map { ["resource": .string($0.kind), "name": .string($0.name)] }),
-            "overwriteVolumes": .bool(overwritesVolumes), "dryRun": .bool(isDryRun),
-        ]
-        json["namespace"] = namespace.map(JSON.string)
-        json["toNamespace"] = toNamespace.map(JSON.string)
-        json["after"] = after.map(JSON.string)
-        json["filter"] = filter
-        return json
+        KeelsonV1.RestoreRequest(
+            revision: Moment.revision(revision).description,
+            time: Moment.time(milliseconds: milliseconds).description,
+            objects: objects.map { KeelsonV1.RestoreTarget(resource: $0.kind, name: $0.name) },
+            overwriteVolumes: overwritesVolumes, dryRun: isDryRun, namespace: namespace,
+            toNamespace: toNamespace, after: after, filter: filter
+        ).json
     }
 }
 

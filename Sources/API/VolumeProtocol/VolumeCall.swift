@@ -1,3 +1,4 @@
+package import Objects
 package import Primitives
 package import ResourceModel
 
@@ -25,9 +26,11 @@ package struct VolumeCall: Sendable {
         (self.node, self.isAdministrator, self.authorize) = (node, isAdministrator, authorize)
     }
 
-    package func json() throws(APIFailure) -> JSON {
+    package func message<Message: JSONView>(_ type: Message.Type = Message.self) throws(APIFailure)
+        -> Message
+    {
         guard body.count <= 1 << 16, let json = try? JSON(parsing: body), json.objectValue != nil
         else { throw .badRequest("the body is not a JSON object") }
-        return json
+        return Message(json)
     }
 }

@@ -1,4 +1,5 @@
 internal import ClusterRecords
+internal import Objects
 package import ResourceModel
 
 /// The names that servers, nodes and commands share for volume backups
@@ -52,13 +53,13 @@ package enum VolumeKeys {
     package static let settledClaim: String = "backup.keelson.dev/settled-claim"
 
     package static func annotation(_ key: String, of object: JSON?) -> String? {
-        object["metadata"]["annotations"][key].stringValue
+        Resource(object ?? .null).annotation(key)
     }
 
     /// Whether a PersistentVolume is a file system that nodes mount for its pods: CSI or NFS.
     package static func isMounted(_ volume: JSON?) -> Bool {
-        (volume["spec"]["csi"] ?? volume["spec"]["nfs"]) != nil
-            && volume["spec"]["volumeMode"] != "Block"
+        let spec: PersistentVolumeSpec = PersistentVolume(volume ?? .null).spec
+        return (spec.csi != nil || spec.nfs != nil) && spec.volumeMode != "Block"
     }
 
     /// What names a claim's last restore; nil if it has had none.
@@ -69,9 +70,7 @@ package enum VolumeKeys {
 
     /// A merge patch that sets annotations, and removes those that are nil.
     package static func patch(_ annotations: [String: String?]) -> JSON {
-        var values: JSON = .emptyObject
-        for (key, value) in annotations { values[key] = value.map(JSON.string) ?? JSON.null }
-        return ["metadata": ["annotations": values]]
+        Resource.annotationPatch(annotations)
     }
 
     /// As in `1.5 GiB`.

@@ -1,4 +1,5 @@
-package import ResourceModel
+package import Messages
+internal import ResourceModel
 
 /// What a server tells a node to do with one of its volumes.
 package struct VolumeTask: Sendable, Equatable {
@@ -23,19 +24,17 @@ package struct VolumeTask: Sendable, Equatable {
     package init() {}
 
     /// An action of a later version is not ours to perform.
-    package init(_ json: JSON) {
-        action = Action(rawValue: json["action"].stringValue ?? "") ?? .idle
-        request = json["request"].stringValue ?? ""
-        checkSeconds = min(3_600, max(1, json["checkSeconds"].integerValue ?? 30))
-        prefersKept = json["prefersKept"] == true
-        mayStartEmpty = json["mayStartEmpty"] == true
+    package init(_ task: KeelsonV1.VolumeTask) {
+        action = Action(rawValue: task.action) ?? .idle
+        request = task.request
+        checkSeconds = min(3_600, max(1, task.checkSeconds ?? 30))
+        prefersKept = task.prefersKept
+        mayStartEmpty = task.mayStartEmpty
     }
 
-    package var json: JSON {
-        [
-            "action": .string(action.rawValue), "request": .string(request),
-            "checkSeconds": .integer(checkSeconds), "prefersKept": .bool(prefersKept),
-            "mayStartEmpty": .bool(mayStartEmpty),
-        ]
+    package var message: KeelsonV1.VolumeTask {
+        KeelsonV1.VolumeTask(
+            action: action.rawValue, request: request, checkSeconds: checkSeconds,
+            prefersKept: prefersKept, mayStartEmpty: mayStartEmpty)
     }
 }

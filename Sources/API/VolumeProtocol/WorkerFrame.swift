@@ -1,22 +1,26 @@
+package import Messages
 package import Primitives
-package import ResourceModel
+internal import ResourceModel
 
 /// A message on the standard streams of `keelson volume-worker`: a line of JSON, then `length` bytes
 /// (docs/internals/formats/volume-backups.md).
 package struct WorkerFrame: Sendable {
     package static let verb: String = "volume-worker"
 
-    package var head: JSON
+    package var head: KeelsonV1.WorkerMessage
     package var body: Bytes
 
-    package init(_ head: JSON, body: Bytes = []) { (self.head, self.body) = (head, body) }
+    package init(_ head: KeelsonV1.WorkerMessage, body: Bytes = []) {
+        (self.head, self.body) = (head, body)
+    }
 
     /// Takes a whole frame from the start of a buffer; nil if it has none yet.
     package init?(taking buffer: inout Bytes) throws(VolumeError) {
         let end: Int? = buffer.firstIndex(of: 0x0A)
         if end == nil, buffer.count < 1 << 16 { return nil }
-        guard let end, let head = try? JSON(parsing: Bytes(buffer[..<end])),
-            let length = head["length"].integerValue.map(Int.init(clamping:)),
+        guard let end,
+            let head = try? KeelsonV1.WorkerMessage(JSON(parsing: Bytes(buffer[..<end]))),
+            let length = head.length,
             (0...VolumeKeys.fileBytesMax).contains(length)
         else { throw VolumeError("the pod's output is not that of this release's image") }
         guard buffer.count > end + length else { return nil }
@@ -25,8 +29,8 @@ package struct WorkerFrame: Sendable {
     }
 
     package var encoded: Bytes {
-        var line: JSON = head
-        line["length"] = .integer(Int64(body.count))
-        return line.encoded + [0x0A] + body
+        var line: KeelsonV1.WorkerMessage = head
+        line.length = body.count
+        return line.json.encoded + [0x0A] + body
     }
 }

@@ -1,6 +1,7 @@
 internal import BackupArchive
 package import EtcdServer
 internal import Kinds
+package import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -14,82 +15,85 @@ package struct BackupPolicy: Sendable, Equatable {
     /// The Secret that flags seed.
     package static let seededSecretName: String = "keelson-backup"
 
-    package let object: JSON
+    package let object: BackupV1alpha1.BackupPolicy
 
-    package init(_ object: JSON) { self.object = object }
+    package init(_ object: JSON) { self.object = BackupV1alpha1.BackupPolicy(object) }
+
+    /// A policy that is not stored, for reading the backups at a location.
+    package init(location: String, secretName: String? = nil, isContinuous: Bool = false) {
+        object = .with {
+            $0.spec.location = location
+            $0.spec.secretName = secretName ?? ""
+            $0.spec.continuous = isContinuous
+        }
+    }
 
     /// What the flags of a recorder say of volumes.
     package init(_ settings: BackupSettings, backsUpVolumes: Bool) {
-        func duration(_ nanoseconds: Int64?) -> JSON? {
-            nanoseconds.map { .string(PolicyDuration.text(milliseconds: $0 / 1_000_000)) }
+        func duration(_ nanoseconds: Int64?) -> String? {
+            nanoseconds.map { PolicyDuration.text(milliseconds: $0 / 1_000_000) }
         }
-        var spec: JSON = [
-            "location": .string(settings.location), "schedule": .string(settings.schedule),
-            "volumes": ["enabled": .bool(backsUpVolumes)],
-        ]
-        spec["interval"] = duration(settings.intervalNanoseconds)
-        for (name, count) in [
-            "count": settings.count, "daily": settings.daily, "weekly": settings.weekly,
-            "monthly": settings.monthly,
-        ] {
-            spec["retention"][name] = .integer(Int64(count))
+        object = .with {
+            $0.spec.location = settings.location
+            $0.spec.schedule = settings.schedule
+            $0.spec.volumes.enabled = backsUpVolumes
+            $0.spec[optional: \.interval] = duration(settings.intervalNanoseconds)
+            $0.spec.retention.count = settings.count
+            $0.spec.retention.daily = settings.daily
+            $0.spec.retention.weekly = settings.weekly
+            $0.spec.retention.monthly = settings.monthly
+            $0.spec.retention[optional: \.maxAge] = duration(settings.ageNanosecondsMax)
         }
-        spec["retention"]["maxAge"] = duration(settings.ageNanosecondsMax)
-        object = ["spec": spec]
     }
 
-    private var spec: JSON? { object["spec"] }
-    package var location: String { spec["location"].stringValue ?? "" }
+    private var spec: BackupV1alpha1.BackupPolicySpec { object.spec }
+    package var location: String { spec.location }
     package var isRemote: Bool { isBucketLocation(location) }
-    package var secretName: String? {
-        spec["secretName"].stringValue.flatMap { $0.isEmpty ? nil : $0 }
-    }
+    package var secretName: String? { spec.secretName.isEmpty ? nil : spec.secretName }
     package var isRehearsal: Bool {
-        object["metadata"]["annotations"][Self.rehearsalAnnotation] != nil
+        object.annotation(Self.rehearsalAnnotation) != nil
     }
     package var backsUpVolumes: Bool {
-        !isRehearsal && spec["volumes"]["enabled"].boolValue ?? isRemote
+        !isRehearsal && spec.volumes[optional: \.enabled] ?? isRemote
     }
 
     package var keepDeletedMilliseconds: Int64 {
-        Self.milliseconds(spec["volumes"]["keepDeleted"]) ?? 86_400_000
+        Self.milliseconds(spec.volumes.keepDeleted) ?? 86_400_000
     }
 
     /// Nil if drills are off.
     package var drillMilliseconds: Int64? {
-        spec["drill"]["enabled"] == false
-            ? nil : Self.milliseconds(spec["drill"]["interval"]) ?? 86_400_000
+        spec.drill[optional: \.enabled] == false
+            ? nil : Self.milliseconds(spec.drill.interval) ?? 86_400_000
     }
 
     /// The moment that `--restore-from` went back to, since 1970.
     package var restoredToMilliseconds: Int64? {
-        object["metadata"]["annotations"][Self.restoredToAnnotation].stringValue
-            .flatMap(ArchiveTime.milliseconds)
+        object.annotation(Self.restoredToAnnotation).flatMap(ArchiveTime.milliseconds)
     }
 
     /// Location, schedule and retention.
     package var settings: BackupSettings {
         var settings: BackupSettings = BackupSettings()
-        func nanoseconds(_ value: JSON?) -> Int64? {
+        func nanoseconds(_ value: String) -> Int64? {
             Self.milliseconds(value).map { $0 * 1_000_000 }
         }
-        func count(_ name: String) -> Int? { spec["retention"][name].integerValue.map { Int($0) } }
         settings.location = location
-        settings.intervalNanoseconds = nanoseconds(spec["interval"])
-        settings.schedule = spec["schedule"].stringValue ?? ""
-        settings.isContinuous = spec["continuous"] == true
+        settings.intervalNanoseconds = nanoseconds(spec.interval)
+        settings.schedule = spec.schedule
+        settings.isContinuous = spec.continuous
         settings.segmentNanoseconds =
-            nanoseconds(spec["segmentInterval"]) ?? settings.segmentNanoseconds
-        settings.compresses = spec["compression"] != "none"
-        settings.count = count("count") ?? settings.count
-        settings.ageNanosecondsMax = nanoseconds(spec["retention"]["maxAge"])
+            nanoseconds(spec.segmentInterval) ?? settings.segmentNanoseconds
+        settings.compresses = spec.compression != "none"
+        settings.count = spec.retention[optional: \.count] ?? settings.count
+        settings.ageNanosecondsMax = nanoseconds(spec.retention.maxAge)
         // The API has validated it.
-        settings.archiveBytesMax = spec["retention"]["maxLocalArchiveSize"].flatMap {
-            try? Int(Quantity($0).roundedUp)
+        settings.archiveBytesMax = spec.retention[optional: \.maxLocalArchiveSize].flatMap {
+            try? Int(Quantity(parsing: $0).roundedUp)
         }
-        settings.daily = count("daily") ?? 0
-        settings.weekly = count("weekly") ?? 0
-        settings.monthly = count("monthly") ?? 0
+        settings.daily = spec.retention.daily
+        settings.weekly = spec.retention.weekly
+        settings.monthly = spec.retention.monthly
         return settings
     }
 
@@ -97,16 +101,14 @@ package struct BackupPolicy: Sendable, Equatable {
     /// whatever reason.
     package func problems(nowMilliseconds now: Int64) -> [String] {
         guard !isRehearsal else { return [] }
-        let status: JSON? = object["status"]
-        var found: [String] = (status["errors"].arrayValue ?? []).compactMap(\.stringValue)
-        if drillMilliseconds != nil, status["lastDrill"]["passed"] == false {
-            found.append("backup drill failed: \(status["lastDrill"]["message"].stringValue ?? "")")
+        let status: BackupV1alpha1.BackupPolicyStatus = object.status
+        var found: [String] = status.errors
+        if drillMilliseconds != nil, status.lastDrill[optional: \.passed] == false {
+            found.append("backup drill failed: \(status.lastDrill.message)")
         }
-        let text: String? = status["lastSnapshotTime"].stringValue
+        let text: String? = status[optional: \.lastSnapshotTime]
         let last: Int64? = text.flatMap(ArchiveTime.milliseconds)
-        let created: Int64 =
-            object["metadata"]["creationTimestamp"].stringValue.flatMap(ArchiveTime.milliseconds)
-            ?? 0
+        let created: Int64 = object.creation.seconds * 1_000
         guard let schedule = try? BackupSchedule(settings) else {
             return found + ["backups have an invalid schedule: edit backuppolicy/default"]
         }
@@ -124,7 +126,7 @@ package struct BackupPolicy: Sendable, Equatable {
     package func unsavedKeyProblem(_ atRestKey: String?) -> String? {
         let annotation: String = "backup.keelson.dev/encryption-config-saved"
         guard let mark = atRestKey.map(Self.mark),
-            object["metadata"]["annotations"][annotation] != .string(mark)
+            object.annotation(annotation) != mark
         else { return nil }
         return
             "a restore needs the file of --encryption-provider-config, which no backup has. Keep a copy "
@@ -140,7 +142,7 @@ package struct BackupPolicy: Sendable, Equatable {
         return String(digest.text.prefix(12))
     }
 
-    private static func milliseconds(_ value: JSON?) -> Int64? {
-        value.stringValue.flatMap(PolicyDuration.milliseconds)
+    private static func milliseconds(_ value: String) -> Int64? {
+        value.isEmpty ? nil : PolicyDuration.milliseconds(value)
     }
 }

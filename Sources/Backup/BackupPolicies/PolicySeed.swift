@@ -4,6 +4,7 @@ package import EtcdServer
 internal import FoundationEssentials
 internal import Kinds
 internal import ObjectStorage
+internal import Objects
 internal import Primitives
 package import ResourceModel
 package import StoreModel
@@ -124,64 +125,63 @@ package struct PolicySeed: Sendable {
             if let before { return before[path] != own[path] }
             return !Self.entries(record).contains { $0[path] == own[path] }
         }
-        var policy: JSON =
-            stored
-            ?? Self.object("backup.keelson.dev/v1alpha1", "BackupPolicy", "default", nowSeconds)
+        var policy: BackupV1alpha1.BackupPolicy =
+            stored.map(BackupV1alpha1.BackupPolicy.init) ?? Self.object("default", nowSeconds)
+        let old = BackupV1alpha1.BackupPolicy(stored ?? .null)
         var notes: JSON = record ?? .emptyObject
         if stored == nil, let defaultLocation {
-            policy.setValue(.string(defaultLocation), at: "spec.location")
+            policy.spec.location = defaultLocation
             notes["defaultLocation"] = .string(defaultLocation)
         }
         if stored == nil, isNewCluster || defaultLocation != nil, fields["continuous"] == nil {
-            policy.setValue(true, at: "spec.continuous")
-            policy.setValue("1Gi", at: "spec.retention.maxLocalArchiveSize")
+            policy.spec.continuous = true
+            policy.spec.retention.maxLocalArchiveSize = "1Gi"
             notes["isContinuousByDefault"] = true
         }
         for path in news where !Self.secretFields.contains(path) {
-            policy.setValue(own[path], at: "spec." + path)
-            if path == "interval" { policy["spec"]["schedule"] = nil }
-            if path == "schedule" { policy["spec"]["interval"] = nil }
+            policy.json.setValue(own[path], at: "spec." + path)
+            if path == "interval" { policy.spec[optional: \.schedule] = nil }
+            if path == "schedule" { policy.spec[optional: \.interval] = nil }
         }
-        if stored == nil, !isNewCluster, BackupPolicy(policy).isRemote {
-            policy.setValue(false, at: "spec.volumes.enabled")
+        if stored == nil, !isNewCluster, BackupPolicy(policy.json).isRemote {
+            policy.spec.volumes.enabled = false
         }
         let mayFill: Bool = [nil, BackupPolicy.seededSecretName].contains(
-            BackupPolicy(policy).secretName)
+            BackupPolicy(policy.json).secretName)
         if mayFill, news.contains(where: Self.secretFields.contains) {
             secret = filled(secret, news, nowSeconds)
-            policy["spec"]["secretName"] = .string(BackupPolicy.seededSecretName)
+            policy.spec.secretName = BackupPolicy.seededSecretName
         }
-        if policy["spec"] != stored["spec"] {
-            policy["metadata"]["generation"] = .integer(
-                (stored["metadata"]["generation"].integerValue ?? 0) + 1)
+        if policy.spec.json != old.spec.json {
+            policy.metadata.generation = old.metadata.generation + 1
         }
         var entry: JSON = .emptyObject
         for path in own.keys.sorted() { entry[path] = own[path] }
         if before != nil || !own.isEmpty { notes["servers", default: .emptyObject][member] = entry }
-        (stored, record) = (policy, notes == .emptyObject ? record : notes)
-        var effective: JSON? = policy["spec"]
-        effective["location"] = .string(location(under: BackupPolicy(policy), record: record))
+        stored = policy.json
+        if notes != .emptyObject { record = notes }
+        var effective: BackupV1alpha1.BackupPolicySpec = policy.spec
+        effective.location = location(under: BackupPolicy(policy.json), record: record)
         return own.keys.sorted().compactMap { path in
             guard !Self.secretFields.contains(path) else {
                 return mayFill || path == "s3" ? nil : "secretName"
             }
-            return effective?.value(at: path) == own[path] ? nil : path
+            return effective.json.value(at: path) == own[path] ? nil : path
         }
     }
 
     private func filled(_ stored: JSON?, _ news: [String], _ nowSeconds: Int64) -> JSON {
-        var secret: JSON =
-            stored ?? Self.object("v1", "Secret", BackupPolicy.seededSecretName, nowSeconds)
-        secret["metadata"]["namespace"] = "kube-system"
-        secret["type"] = secret["type"] ?? "Opaque"
+        var secret: CoreV1.Secret =
+            stored.map(CoreV1.Secret.init) ?? Self.object(BackupPolicy.seededSecretName, nowSeconds)
+        secret.metadata.namespace = "kube-system"
+        if secret.type.isEmpty { secret.type = "Opaque" }
         func set(_ name: String, _ text: String?) {
-            secret["data", default: .emptyObject][name] = text.map {
-                .string(Base64.encode(Bytes($0.utf8)))
-            }
+            if secret.data.isAbsent { secret.data = [:] }
+            secret.data[name] = text.map { Base64.encode($0.utf8) }
         }
         if news.contains("key") { set(BackupSecret.encryptionKey, keys.text) }
         if news.contains("s3") { for name in BackupSecret.locationKeys { set(name, s3[name]) } }
-        return secret
+        return secret.json
     }
 
     private static func entries(_ record: JSON?) -> [JSON] {
@@ -194,15 +194,11 @@ package struct PolicySeed: Sendable {
         return .string(String(digest.text.prefix(16)))
     }
 
-    static func object(
-        _ version: String, _ kind: String, _ name: String, _ nowSeconds: Int64
-    ) -> JSON {
-        [
-            "apiVersion": .string(version), "kind": .string(kind),
-            "metadata": [
-                "name": .string(name), "uid": .string(UUID().uuidString.lowercased()),
-                "creationTimestamp": .string(Timestamp.text(seconds: nowSeconds)),
-            ],
-        ]
+    static func object<Kind: BuiltInKind & JSONView>(_ name: String, _ nowSeconds: Int64) -> Kind {
+        Kind.with {
+            $0.metadata.name = name
+            $0.metadata.uid = UUID().uuidString.lowercased()
+            $0.metadata.creationTimestamp = WallTime(seconds: nowSeconds)
+        }
     }
 }

@@ -1,5 +1,6 @@
 package import BackupArchive
 package import ObjectStorage
+internal import Objects
 internal import Primitives
 package import ResourceModel
 package import StoreModel
@@ -20,16 +21,16 @@ package struct ResolvedBackupPolicy: Sendable, Equatable {
         }
         var values: [String: String] = [:]
         var keys: BackupKeys = BackupKeys()
-        for member in object["data"].objectValue?.members ?? [] {
-            let bytes: Bytes = member.value.stringValue.flatMap(Base64.decode) ?? []
-            if member.name == BackupSecret.encryptionKey {
-                keys = try BackupKeys(parsing: bytes, path: "\(member.name) in the \(name)")
-            } else if BackupSecret.locationKeys.contains(member.name) {
-                values[member.name] = String(decoding: bytes, as: UTF8.self)
+        for member in CoreV1.Secret(object ?? .null).data.entries {
+            let bytes: Bytes = Base64.decode(member.value) ?? []
+            if member.key == BackupSecret.encryptionKey {
+                keys = try BackupKeys(parsing: bytes, path: "\(member.key) in the \(name)")
+            } else if BackupSecret.locationKeys.contains(member.key) {
+                values[member.key] = String(decoding: bytes, as: UTF8.self)
             } else {
                 // A misspelt encryptionKey would leave the backups readable.
                 throw .failed(
-                    "the \(name) has the unknown key \(GoText.quoted(member.name)): expected "
+                    "the \(name) has the unknown key \(GoText.quoted(member.key)): expected "
                         + ([BackupSecret.encryptionKey] + BackupSecret.locationKeys).joined(
                             separator: ", ")
                 )
@@ -57,14 +58,15 @@ package struct ResolvedBackupPolicy: Sendable, Equatable {
     package func reading(_ ancestor: ClusterLineage.Ancestor, _ store: any KeyValueClient)
         async throws -> ResolvedBackupPolicy
     {
-        var (result, object): (ResolvedBackupPolicy, JSON) = (self, policy.object)
-        object["spec"]["location"] = .string(ancestor.location)
-        result.policy = BackupPolicy(object)
+        var result: ResolvedBackupPolicy = self
+        var object: BackupV1alpha1.BackupPolicy = policy.object
+        object.spec.location = ancestor.location
+        result.policy = BackupPolicy(object.json)
         if let name = ancestor.secretName,
             let own = try await store.document(BackupSecret.key(name), isLocal: true).value
         {
-            object["spec"]["secretName"] = .string(name)
-            result.secret = try ResolvedBackupPolicy(BackupPolicy(object), secret: own).secret
+            object.spec.secretName = name
+            result.secret = try ResolvedBackupPolicy(BackupPolicy(object.json), secret: own).secret
         }
         return result
     }
@@ -105,13 +107,13 @@ package enum BackupSecret {
     ) throws -> JSON? {
         let values: [String: String] = try Self.values(for: location)
         guard !values.isEmpty, values != policy?.secret else { return nil }
-        var secret: JSON = PolicySeed.object("v1", "Secret", name, nowSeconds)
-        secret["metadata"]["namespace"] = "kube-system"
-        secret["type"] = "Opaque"
+        var secret: CoreV1.Secret = PolicySeed.object(name, nowSeconds)
+        secret.metadata.namespace = "kube-system"
+        secret.type = "Opaque"
         for (key, text) in values.sorted(by: <) {
-            secret["data", default: .emptyObject][key] = .string(Base64.encode(Bytes(text.utf8)))
+            secret.data[key] = Base64.encode(text.utf8)
         }
-        return secret
+        return secret.json
     }
 
     /// This process's settings for a location; empty if that needs none.

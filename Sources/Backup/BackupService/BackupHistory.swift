@@ -69,9 +69,7 @@ package final class BackupHistory: HistoryArchive {
         location: String, cluster: String, keys: BackupKeys, log: Logger,
         decrypt: @escaping Decryption
     ) throws {
-        let policy: BackupPolicy = BackupPolicy([
-            "spec": ["location": .string(location), "continuous": true]
-        ])
+        let policy = BackupPolicy(location: location, isContinuous: true)
         var resolved: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
         resolved.keys = keys
         (self.log, self.decrypt) = (log, decrypt)

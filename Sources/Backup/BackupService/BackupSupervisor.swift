@@ -4,6 +4,7 @@ package import EtcdServer
 internal import HostSystem
 package import Logging
 internal import ObjectStorage
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 package import StoreModel
@@ -41,7 +42,7 @@ package actor BackupSupervisor {
     /// Why the policy cannot be followed. What ran before goes on meanwhile.
     private var problem: (text: String, logged: ContinuousClock.Instant)?
     /// Until it is in the status.
-    private var drillResult: JSON?
+    private var drillResult: BackupV1alpha1.DrillResult?
 
     /// - Parameters:
     ///   - store: must decrypt what is encrypted at rest.
@@ -170,13 +171,13 @@ package actor BackupSupervisor {
     private func publish() async throws {
         guard running != nil || problem != nil, try await state().isLeader else { return }
         var policy: StoredDocument = try await store.document(BackupPolicy.key, isLocal: true)
-        guard policy.value != nil else { return }
+        guard var object = policy.value.map(BackupV1alpha1.BackupPolicy.init) else { return }
         let report: BackupReport? = running?.service.report.withLock { $0 }
-        var status: JSON = policy.value["status"] ?? .emptyObject
-        status["member"] = .string(member)
+        var status: BackupV1alpha1.BackupPolicyStatus = object.status
+        status.member = member
         if let report, report.isActive, let time = report.snapshotMilliseconds {
-            status["lastSnapshotTime"] = .string(Timestamp.text(seconds: time / 1_000))
-            status["lastSnapshotRevision"] = .integer(report.snapshotRevision.rawValue)
+            status.lastSnapshotTime = Timestamp.text(seconds: time / 1_000)
+            status.lastSnapshotRevision = Int(report.snapshotRevision.rawValue)
         }
         var errors: [String] = BackupReport.Job.allCases.compactMap { job in
             report?.problems[job].map { "backup of member \(member): \(job) failed: \($0)" }
@@ -186,11 +187,12 @@ package actor BackupSupervisor {
             policy.value.flatMap { BackupPolicy($0).unsavedKeyProblem(atRestKey) }.map { [$0] }
             ?? []
         if let problem { errors.append("backuppolicy/default is not in effect: \(problem.text)") }
-        status["errors"] = errors.isEmpty ? nil : .array(errors.map(JSON.string))
-        let result: JSON? = drillResult
-        if let result { status["lastDrill"] = result }
-        policy.value["status"] = status
-        if try await store.save([policy]), drillResult == result { drillResult = nil }
+        status[optional: \.errors] = errors.isEmpty ? nil : errors
+        let result: BackupV1alpha1.DrillResult? = drillResult
+        if let result { status.lastDrill = result }
+        object.status = status
+        policy.value = object.json
+        if try await store.save([policy]), drillResult?.json == result?.json { drillResult = nil }
     }
 
     private func runDrills() async {
@@ -204,24 +206,24 @@ package actor BackupSupervisor {
                 let state = try? await state(), state.isLeader, let cluster = state.identity
             else { continue }
             let location: String = running.service.settings.location
-            var result: JSON = .emptyObject
+            var result = BackupV1alpha1.DrillResult(.emptyObject)
             // Retention may remove a snapshot while it is being read.
-            for _ in 0..<2 where result["passed"] != true {
+            for _ in 0..<2 where !result.passed {
                 do {
                     let summary: String = try await drill(running.resolved, location, cluster)
-                    result = ["passed": true, "message": .string(summary)]
+                    result.passed = true
+                    result.message = summary
                 } catch {
                     guard !Task.isCancelled else { return }
-                    result = [
-                        "passed": false, "message": .string(String("\(error)".prefix(1_000))),
-                    ]
+                    result.passed = false
+                    result.message = String("\(error)".prefix(1_000))
                 }
             }
             ended = BackupService.now
-            result["time"] = .string(Timestamp.text(seconds: ended / 1_000))
+            result.time = Timestamp.text(seconds: ended / 1_000)
             log.log(
-                level: result["passed"] == true ? .info : .warning, "backup drill ended",
-                metadata: ["result": "\(result["message"].stringValue ?? "")"])
+                level: result.passed ? .info : .warning, "backup drill ended",
+                metadata: ["result": "\(result.message)"])
             drillResult = result
         }
     }
@@ -229,9 +231,9 @@ package actor BackupSupervisor {
     /// Nil if drills are off.
     private static func drillDue(_ policy: BackupPolicy, began: Int64, ended: Int64) -> Int64? {
         guard let interval = policy.drillMilliseconds else { return nil }
-        let last: JSON? = policy.object["status"]["lastDrill"]
-        let time: Int64? = last["time"].stringValue.flatMap(ArchiveTime.milliseconds)
-        let pause: Int64 = last["passed"] == true ? interval : min(interval, drillRetryMilliseconds)
+        let last: BackupV1alpha1.DrillResult = policy.object.status.lastDrill
+        let time: Int64? = ArchiveTime.milliseconds(last.time)
+        let pause: Int64 = last.passed ? interval : min(interval, drillRetryMilliseconds)
         let earliest: Int64 = max(began, ended) + min(interval, firstDrillMilliseconds)
         return max(earliest, time.map { $0 + pause } ?? 0)
     }

@@ -4,6 +4,7 @@ internal import Backups
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Logging
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -77,50 +78,58 @@ final class StatusPublisher {
         let isContinuous: Bool =
             service.writers == .leaderArchives
             ? report.archivedMilliseconds != nil : service.settings.isContinuous
-        var data: JSON = [
-            "member": .string(service.member), "location": .string(service.settings.location),
+        var data: StringMap = [
+            "member": service.member, "location": service.settings.location,
             "mode": !report.isActive
                 ? "standby" : isContinuous ? "continuous" : "scheduled",
         ]
         if report.isActive, let time = report.snapshotMilliseconds {
-            data["lastSnapshotTime"] = Self.time(time)
-            data["lastSnapshotRevision"] = .string("\(report.snapshotRevision)")
+            data["lastSnapshotTime"] = Timestamp.text(seconds: time / 1_000)
+            data["lastSnapshotRevision"] = "\(report.snapshotRevision)"
         }
         for job in BackupReport.Job.allCases {
-            data[job.rawValue + "Error"] = report.problems[job].map { .string($0) }
+            data[job.rawValue + "Error"] = report.problems[job]
         }
-        var metadata: JSON = metadata(name, uid, started)
-        metadata["labels"] = [RestoreSelection.statusLabel: "true"]
-        return ["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data]
+        return CoreV1.ConfigMap.with {
+            $0.metadata = metadata(name, uid, started)
+            $0.metadata.labels = [RestoreSelection.statusLabel: "true"]
+            $0.data = data
+        }.json
     }
 
     private func event(
         _ title: String, _ eventUID: String, _ reason: String, _ notice: BackupReport.Notice
     ) -> JSON {
-        let object: JSON = [
-            "apiVersion": "v1", "kind": "ConfigMap", "namespace": "kube-system",
-            "name": .string(name), "uid": .string(uid),
-        ]
-        var event: JSON = ["apiVersion": "v1", "kind": "Event", "involvedObject": object]
-        event["metadata"] = metadata(title, eventUID, notice.firstMilliseconds)
-        event["reason"] = .string(reason)
-        event["message"] = .string(String(notice.message.prefix(1_000)))
-        event["type"] = notice.isWarning ? "Warning" : "Normal"
-        event["count"] = .integer(Int64(notice.count))
-        event["firstTimestamp"] = Self.time(notice.firstMilliseconds)
-        event["lastTimestamp"] = Self.time(notice.lastMilliseconds)
-        event["source"] = ["component": "keelson-backup"]
-        return event
+        let object = CoreV1.ObjectReference.with {
+            $0.apiVersion = "v1"
+            $0.kind = "ConfigMap"
+            $0.namespace = "kube-system"
+            $0.name = name
+            $0.uid = uid
+        }
+        var event = CoreV1.Event.with { $0.involvedObject = object }
+        event.metadata = metadata(title, eventUID, notice.firstMilliseconds)
+        event.reason = reason
+        event.message = String(notice.message.prefix(1_000))
+        event.type = notice.isWarning ? "Warning" : "Normal"
+        event.count = notice.count
+        event.firstTimestamp = Self.time(notice.firstMilliseconds)
+        event.lastTimestamp = Self.time(notice.lastMilliseconds)
+        event.source.component = "keelson-backup"
+        return event.json
     }
 
-    private func metadata(_ name: String, _ uid: String, _ milliseconds: Int64) -> JSON {
-        [
-            "name": .string(name), "namespace": "kube-system", "uid": .string(uid),
-            "creationTimestamp": Self.time(milliseconds),
-        ]
+    private func metadata(_ name: String, _ uid: String, _ milliseconds: Int64) -> MetaV1.ObjectMeta
+    {
+        MetaV1.ObjectMeta.with {
+            $0.name = name
+            $0.namespace = "kube-system"
+            $0.uid = uid
+            $0.creationTimestamp = Self.time(milliseconds)
+        }
     }
 
-    private static func time(_ milliseconds: Int64) -> JSON {
-        .string(Timestamp.text(seconds: milliseconds / 1_000))
+    private static func time(_ milliseconds: Int64) -> WallTime {
+        WallTime(seconds: milliseconds / 1_000)
     }
 }

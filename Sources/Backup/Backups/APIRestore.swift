@@ -1,3 +1,4 @@
+package import Messages
 internal import Objects
 internal import Primitives
 package import ResourceModel
@@ -21,16 +22,16 @@ package enum APIRestore {
     ]
 
     /// - Parameter items: as the history API lists them, each with its `resource` and `object`.
-    package static func objects(_ items: [JSON]) -> ObjectList {
+    package static func objects(_ items: [KeelsonV1.HistoryObject]) -> ObjectList {
         ObjectList(
             items.compactMap { item in
-                guard let object = item["object"], let name = object["metadata"]["name"].stringValue
-                else { return nil }
+                let object: Resource = item.object
+                guard !object.name.isEmpty else { return nil }
                 return KeyValue(
                     ObjectName(
-                        kind: item["resource"].stringValue ?? "",
-                        namespace: object["metadata"]["namespace"].stringValue, name: name),
-                    object.encoded)
+                        kind: item.resource, namespace: object[optional: \.metadata.namespace],
+                        name: object.name),
+                    object.json.encoded)
             })
     }
 
@@ -70,7 +71,10 @@ package enum APIRestore {
             }
         case "persistentvolumes" where present == nil:
             // Reserved for a claim of that name, which will have a new UID.
-            for field in ["uid", "resourceVersion"] { object["spec"]["claimRef"]?[field] = nil }
+            var volume = PersistentVolume(object)
+            volume.spec.claimRef?[optional: \.uid] = nil
+            volume.spec.claimRef?[optional: \.resourceVersion] = nil
+            object = volume.json
         case "persistentvolumeclaims":
             if present != nil {
                 for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
@@ -78,9 +82,9 @@ package enum APIRestore {
                 }
             }
             for annotation in bindingAnnotations { keep("metadata", "annotations", annotation) }
-            if saved["spec"]["volumeName"] != nil,
-                present["metadata"]["uid"] != saved["metadata"]["uid"],
-                saved["spec"]["volumeName"] != present["spec"]["volumeName"]
+            let live = PersistentVolumeClaim(present ?? .null)
+            if let volume = PersistentVolumeClaim(saved).spec[optional: \.volumeName],
+                live.uid != Resource(saved).uid, volume != live.spec[optional: \.volumeName]
             {
                 note = "without its data: see keelson restore --overwrite-volumes"
             }
@@ -106,12 +110,13 @@ package enum APIRestore {
             return hasFinished(saved, name) && isStaged ? status : nil
         case "pods":
             guard hasFinished(saved, name),
-                present == nil || present["spec"]["schedulingGates"] == gates
+                present.map({ .array(Pod($0).spec.schedulingGates.map(\.json)) == gates }) ?? true
             else { return nil }
-            for field in ["qosClass", "observedGeneration", "ephemeralContainerStatuses"] {
-                status[field] = nil
-            }
-            return status
+            var restored = PodStatus(status)
+            restored.qosClass = nil
+            restored[optional: \.observedGeneration] = nil
+            restored[optional: \.ephemeralContainerStatuses] = nil
+            return restored.json
         case _ where name.isCustom && present["status"] ?? .emptyObject == .emptyObject:
             // The generation starts over, and the operator has yet to see it.
             if status["observedGeneration"].integerValue != nil { status["observedGeneration"] = 0 }
@@ -143,54 +148,48 @@ package enum APIRestore {
     /// The revision that a StatefulSet in a rollout gives the pods below its partition.
     /// Nil if the present one needs no correction: only one that an interrupted restore created does.
     package static func outgoingRevision(_ saved: JSON, _ name: ObjectName, over present: JSON?)
-        -> JSON?
+        -> String?
     {
-        let status: JSON? = saved["status"]
-        let update: JSON? = status["updateRevision"]
-        guard name.kind == "statefulsets.apps", status["currentRevision"] != update else {
-            return nil
-        }
-        if let set = present.map(Resource.init) {
-            guard set.generation == 1, present["status"]["currentRevision"] ?? update == update,
-                set.integer("status.updatedReplicas") ?? 0 < set.integer("spec.replicas") ?? 1
+        guard name.kind == "statefulsets.apps" else { return nil }
+        let status: AppsV1.StatefulSetStatus = StatefulSet(saved).status
+        let update: String = status.updateRevision
+        guard status.currentRevision != update else { return nil }
+        if let set = present.map(StatefulSet.init) {
+            guard set.generation == 1, set.status[optional: \.currentRevision] ?? update == update,
+                set.status.updatedReplicas < set.spec.replicas ?? 1
             else { return nil }
         }
-        return status["currentRevision"]
+        return status[optional: \.currentRevision]
     }
 
     package static func hasFinished(_ saved: JSON, _ name: ObjectName) -> Bool {
         guard name.kind == "jobs.batch" else { return name.kind == "pods" && Pod(saved).isFinished }
-        return ["Complete", "Failed"].contains { Conditions(of: saved)[$0]["status"] == "True" }
+        return ["Complete", "Failed"].contains(where: Conditions(of: saved).isTrue)
     }
 
     /// The merge patch that gives an object's fields back to their managers; nil unless one of them
     /// uses server-side apply, which would otherwise conflict with the restore.
     package static func ownership(of saved: JSON) -> JSON? {
-        let entries: [JSON] = (saved["metadata"]["managedFields"].arrayValue ?? []).filter {
-            $0["subresource"] != "status"
+        let entries: [MetaV1.ManagedFieldsEntry] = Resource(saved).metadata.managedFields.filter {
+            $0.subresource != "status"
         }
-        guard entries.contains(where: { $0["operation"] == "Apply" }) else { return nil }
-        return ["metadata": ["managedFields": .array(entries)]]
+        guard entries.contains(where: { $0.operation == "Apply" }) else { return nil }
+        return Resource.with { $0.metadata.managedFields = entries }.json
     }
 
     /// A Service without the address, or else the node ports, that another has taken since.
     package static func withoutAllocations(_ service: JSON, address: Bool) -> JSON {
-        var result: JSON = service
+        var result = CoreV1.Service(service)
         if address {
-            result["spec"]["clusterIP"] = nil
-            result["spec"]["clusterIPs"] = nil
-            return result
+            result.spec[optional: \.clusterIP] = nil
+            result.spec[optional: \.clusterIPs] = nil
+        } else {
+            result.spec[optional: \.healthCheckNodePort] = nil
+            for index in result.spec.ports.indices {
+                result.spec.ports[index][optional: \.nodePort] = nil
+            }
         }
-        result["spec"]["healthCheckNodePort"] = nil
-        result["spec"]["ports"] = service["spec"]["ports"].arrayValue.map { ports in
-            .array(
-                ports.map { given in
-                    var port: JSON = given
-                    port["nodePort"] = nil
-                    return port
-                })
-        }
-        return result
+        return result.json
     }
 
     static func take(

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -9,16 +10,8 @@ enum ClaimOrigin {
     static let source: String = "backup.keelson.dev/restore-source"
 
     /// `NAMESPACE/NAME/UID`.
-    static func name(of claim: JSON) -> JSON {
-        .string(
-            ["namespace", "name", "uid"].map { claim["metadata"][$0].stringValue ?? "" }
-                .joined(separator: "/"))
-    }
-
-    static func set(_ annotation: String, to value: JSON?, in claim: inout JSON) {
-        guard claim["metadata"]["annotations"][annotation] != value else { return }
-        claim.setValue(claim["metadata"]["annotations"] ?? .emptyObject, at: "metadata.annotations")
-        claim["metadata"]["annotations"][annotation] = value
+    static func name(of claim: PersistentVolumeClaim) -> String {
+        "\(claim.namespace)/\(claim.name)/\(claim.uid)"
     }
 
     /// A new claim is marked. One that exists has its data, and keeps the marks that it has.
@@ -27,17 +20,18 @@ enum ClaimOrigin {
     ) -> RestoreStep {
         // What is encrypted at rest is written as it is.
         guard let moment = selection.moment, step.name.kind == "persistentvolumeclaims",
-            var claim = try? JSON(parsing: step.value), let original = try? JSON(parsing: saved)
+            var claim = try? PersistentVolumeClaim(JSON(parsing: step.value)),
+            let original = try? PersistentVolumeClaim(JSON(parsing: saved))
         else { return step }
         if let present {
-            let there: JSON? = (try? JSON(parsing: present))["metadata"]["annotations"]
-            for annotation in [time, source] { set(annotation, to: there[annotation], in: &claim) }
+            let live: Resource? = try? Resource(JSON(parsing: present))
+            for key in [time, source] { claim.metadata.annotations[key] = live?.annotation(key) }
         } else {
-            set(time, to: .string(moment), in: &claim)
-            if !selection.isCopy { set(source, to: name(of: original), in: &claim) }
+            claim.metadata.annotations[time] = moment
+            if !selection.isCopy { claim.metadata.annotations[source] = name(of: original) }
         }
         var step: RestoreStep = step
-        step.value = claim.encoded
+        step.value = claim.json.encoded
         return step
     }
 }
@@ -46,10 +40,9 @@ extension RestorePlan {
     /// `NAMESPACE/NAME/UID` of the claim in the backup that a step restores; nil for other objects.
     package func origin(of step: RestoreStep) -> String? {
         guard step.name.kind == "persistentvolumeclaims",
-            let saved = image.entry(step.name), let claim = try? JSON(parsing: saved.value)
+            let saved = image.entry(step.name),
+            let claim = try? PersistentVolumeClaim(JSON(parsing: saved.value))
         else { return nil }
-        return selection.isCopy
-            ? claim["metadata"]["annotations"][ClaimOrigin.source].stringValue
-            : ClaimOrigin.name(of: claim).stringValue
+        return selection.isCopy ? claim.annotation(ClaimOrigin.source) : ClaimOrigin.name(of: claim)
     }
 }

@@ -38,10 +38,10 @@ package struct ClusterDependencies {
             guard name.kind != "nodes", name.kind != "namespaces" || filter.narrows,
                 !selection.wants(name),
                 let object = try? JSON(parsing: entry.value),
-                object["metadata"]["deletionTimestamp"] == nil
+                !Resource(object).isTerminating
             else { return }
             saved[name] = entry.value
-            if let uid = object["metadata"]["uid"].stringValue { namesByUID[uid] = name }
+            if let uid = Resource(object)[optional: \.metadata.uid] { namesByUID[uid] = name }
             if name.kind == ObjectName.definitions { definitionNames.append(name) }
             guard let whole, name.kind != "namespaces", filter.includes(name),
                 filter.matches(entry.value)
@@ -93,18 +93,21 @@ package struct ClusterDependencies {
     /// Whether Helm installed it with a release of the namespace, or it names one of the namespace's
     /// service accounts or Services.
     private static func isPart(_ object: JSON, _ name: ObjectName, of namespace: String) -> Bool {
-        let release: JSON? = object["metadata"]["annotations"]["meta.helm.sh/release-namespace"]
-        let subjects: [JSON] =
-            name.kind == "clusterrolebindings" + rbac ? object["subjects"].arrayValue ?? [] : []
-        let services: [JSON?] =
-            (object["webhooks"].arrayValue ?? []).map { $0["clientConfig"]["service"] }
-            + [
-                object["spec"]["service"],
-                object.value(at: "spec.conversion.webhook.clientConfig.service"),
-            ]
-        return release == .string(namespace)
-            || services.contains { $0["namespace"] == .string(namespace) }
-            || subjects.contains { $0["namespace"] == .string(namespace) }
+        let subjects: [RbacV1.Subject] =
+            name.kind == "clusterrolebindings" + rbac
+            ? RbacV1.ClusterRoleBinding(object).subjects : []
+        return Resource(object).annotation("meta.helm.sh/release-namespace") == namespace
+            || serviceNamespaces(of: object).contains(namespace)
+            || ApiextensionsV1.CustomResourceDefinition(object).spec.conversion.webhook.clientConfig
+                .service.namespace == namespace
+            || subjects.contains { $0.namespace == namespace }
+    }
+
+    /// The namespaces of the Services that a webhook configuration or an APIService calls.
+    static func serviceNamespaces(of object: JSON) -> [String?] {
+        AdmissionregistrationV1.ValidatingWebhookConfiguration(object).webhooks.map {
+            $0.clientConfig.service?.namespace
+        } + [ApiregistrationV1.APIService(object).spec.service?.namespace]
     }
 
     private func references(of object: JSON, _ name: ObjectName) -> [ObjectName] {
@@ -112,20 +115,19 @@ package struct ClusterDependencies {
         if let namespace = name.namespace {
             found.append(ObjectName(kind: "namespaces", name: namespace))
         }
-        found += (object["metadata"]["ownerReferences"].arrayValue ?? []).compactMap {
-            $0["uid"].stringValue.flatMap { namesByUID[$0] }
-        }
+        found += Resource(object).owners.compactMap { namesByUID[$0.uid] }
         if name.kind != ObjectName.definitions { found += Self.classes(in: object["spec"]) }
-        if object["roleRef"]["kind"] == "ClusterRole",
-            let role = object["roleRef"]["name"].stringValue
-        {
-            found.append(ObjectName(kind: "clusterroles" + Self.rbac, name: role))
+        let role: RbacV1.RoleRef = RbacV1.RoleBinding(object).roleRef
+        if role.kind == "ClusterRole" {
+            found.append(ObjectName(kind: "clusterroles" + Self.rbac, name: role.name))
         }
         if name.kind == "persistentvolumeclaims", !isCopy,
-            let volume = object["spec"]["volumeName"].stringValue
+            let volume = PersistentVolumeClaim(object).spec[optional: \.volumeName]
         {
             let place: ObjectName = ObjectName(kind: "persistentvolumes", name: volume)
-            if let value = saved[place], Self.outlivesClaim(try? JSON(parsing: value)) {
+            if let value = saved[place], let bound = try? PersistentVolume(JSON(parsing: value)),
+                Self.outlivesClaim(bound)
+            {
                 found.append(place)
             }
         }
@@ -133,10 +135,10 @@ package struct ClusterDependencies {
     }
 
     /// A provisioner deletes the data of other volumes, and a node's directory follows its claim.
-    private static func outlivesClaim(_ volume: JSON?) -> Bool {
-        volume["spec"]["persistentVolumeReclaimPolicy"] == "Retain"
-            && volume["metadata"]["annotations"]["pv.kubernetes.io/provisioned-by"]
-                != .string(LocalStorage.provisioner)
+    private static func outlivesClaim(_ volume: PersistentVolume) -> Bool {
+        volume.spec.persistentVolumeReclaimPolicy == "Retain"
+            && volume.metadata.annotations["pv.kubernetes.io/provisioned-by"]
+                != LocalStorage.provisioner
     }
 
     private static func classes(in value: JSON?) -> [ObjectName] {
@@ -150,17 +152,16 @@ package struct ClusterDependencies {
     }
 
     /// An operator does not start without the kinds that its role names, even if they have no objects.
-    private func definitions(managedBy role: JSON, _ name: ObjectName) -> [ObjectName] {
-        guard name.kind.hasSuffix("roles" + Self.rbac), role["aggregationRule"] == nil else {
+    private func definitions(managedBy object: JSON, _ name: ObjectName) -> [ObjectName] {
+        let role = RbacV1.ClusterRole(object)
+        guard name.kind.hasSuffix("roles" + Self.rbac), role.aggregationRule == nil else {
             return []
         }
-        return (role["rules"].arrayValue ?? []).flatMap { rule -> [ObjectName] in
-            let groups: [JSON] = rule["apiGroups"].arrayValue ?? []
-            let resources: [JSON] = rule["resources"].arrayValue ?? []
-            return definitionNames.filter {
+        return role.rules.flatMap { rule -> [ObjectName] in
+            definitionNames.filter {
                 let kind: ObjectName = ObjectName(kind: $0.name, name: "")
-                return groups.contains(.string(kind.group))
-                    && (resources.contains("*") || resources.contains(.string(kind.resource)))
+                return rule.apiGroups.contains(kind.group)
+                    && (rule.resources.contains("*") || rule.resources.contains(kind.resource))
             }
         }
     }

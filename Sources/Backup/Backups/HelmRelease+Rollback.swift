@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// A release that was upgraded since the backup would have two deployed revisions. As
@@ -22,7 +23,7 @@ extension HelmRelease {
     }
 
     private static func isDeployed(_ record: JSON?) -> Bool {
-        record["metadata"]["labels"]["status"] == "deployed"
+        Resource(record ?? .null).labels["status"] == "deployed"
     }
 
     /// The records that are written in place of the saved ones, or besides them.
@@ -66,10 +67,13 @@ extension HelmRelease {
                     wanted["version"] = .integer(Int64(number))
                     wanted["info"]["description"] = .string("Rollback to \(revision(target))")
                     record["data"]["release"] = encoded(wanted, isSecret: isSecret)
-                    record["metadata"]["name"] = .string(name.name)
-                    record["metadata"]["labels"]["version"] = .string("\(number)")
-                    record["metadata"]["uid"] = .string(derivedUID(name.key + (time ?? "")))
-                    result[name] = (record, "Helm's rollback to revision \(revision(target))")
+                    var rollback = Resource(record)
+                    rollback.metadata.name = name.name
+                    rollback.metadata.labels["version"] = "\(number)"
+                    rollback.metadata.uid = derivedUID(name.key + (time ?? ""))
+                    result[name] = (
+                        rollback.json, "Helm's rollback to revision \(revision(target))"
+                    )
                 }
             }
             for case (let name, var old?) in outdated {

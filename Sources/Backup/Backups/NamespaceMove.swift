@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -61,7 +62,7 @@ private struct NamespaceMove {
         if name.namespace != nil { members.insert(Self.member(object)) }
         references.names.insert(name.name)
         if name.kind == "services" { references.services.insert(name.name) }
-        guard let uid = object["metadata"]["uid"].stringValue else { return }
+        guard let uid = Resource(object)[optional: \.metadata.uid] else { return }
         uids[uid] = derivedUID("\(uid)/\(target)")
     }
 
@@ -77,65 +78,64 @@ private struct NamespaceMove {
         object["metadata"][name.namespace == nil ? "name" : "namespace"] = .string(target)
         switch name.kind {
         case "namespaces":
-            object["metadata"]["labels"]["kubernetes.io/metadata.name"] = .string(target)
+            var namespace = CoreV1.Namespace(object)
+            namespace.metadata.labels["kubernetes.io/metadata.name"] = target
+            return namespace.json
         case "services":
             // The original keeps its addresses and its node ports.
-            var spec: JSON = object["spec"] ?? .emptyObject
-            if spec["clusterIP"] != "None" {
-                spec["clusterIP"] = nil
-                spec["clusterIPs"] = nil
+            if CoreV1.Service(object).spec.clusterIP != "None" {
+                object = APIRestore.withoutAllocations(object, address: true)
             }
-            for field in ["healthCheckNodePort", "externalIPs", "loadBalancerIP"] {
-                spec[field] = nil
-            }
-            spec["ports"] = spec["ports"].arrayValue.map { ports in
-                .array(ports.map { Self.removing("nodePort", from: $0) })
-            }
-            object["spec"] = spec
+            var service = CoreV1.Service(APIRestore.withoutAllocations(object, address: false))
+            service.spec[optional: \.externalIPs] = nil
+            service.spec[optional: \.loadBalancerIP] = nil
+            return service.json
         case "persistentvolumeclaims":
             // A volume serves one claim; the copy gets a new one.
-            object["spec"]["volumeName"] = nil
-            object["status"] = ["phase": "Pending"]
-            if var annotations = object["metadata"]["annotations"].objectValue {
-                annotations.removeAll {
-                    $0.name.hasPrefix("pv.kubernetes.io/")
-                        || $0.name == "volume.kubernetes.io/selected-node"
-                }
-                object["metadata"]["annotations"] = .object(annotations)
+            var claim = PersistentVolumeClaim(object)
+            let hasData: Bool = claim.spec[optional: \.volumeName] != nil
+            claim.spec[optional: \.volumeName] = nil
+            claim.status = .with { $0.phase = "Pending" }
+            for (key, _) in claim.metadata.annotations.entries
+            where key.hasPrefix("pv.kubernetes.io/") || key == "volume.kubernetes.io/selected-node"
+            {
+                claim.metadata.annotations[key] = nil
             }
-            let hasData: Bool = original["spec"]["volumeName"] != nil
-            ClaimOrigin.set(
-                ClaimOrigin.source, to: hasData ? ClaimOrigin.name(of: original) : nil, in: &object)
+            claim.metadata.annotations[ClaimOrigin.source] =
+                hasData ? ClaimOrigin.name(of: PersistentVolumeClaim(original)) : nil
+            return claim.json
         case "pods":
-            object["spec"]["nodeName"] = nil
-            if !APIRestore.hasFinished(object, name) { object["status"] = ["phase": "Pending"] }
-        case "secrets" where object["type"] == "kubernetes.io/service-account-token":
+            var pod = Pod(object)
+            pod.spec[optional: \.nodeName] = nil
+            if !pod.isFinished { pod.status = .with { $0.phase = .pending } }
+            return pod.json
+        case "secrets" where CoreV1.Secret(object).type == "kubernetes.io/service-account-token":
             // It would act as the original's account.
-            object["data"]?["token"] = nil
-        default: break
+            var secret = CoreV1.Secret(object)
+            secret.data["token"] = nil
+            return secret.json
+        default: return object
         }
-        return object
     }
 
     private func rewritten(_ original: JSON) -> JSON {
-        var object: JSON = references.rewritten(original)
-        guard original["kind"] == "Secret" else { return object }
-        for member in original["data"].objectValue?.members ?? [] {
-            let text: String? = member.value.stringValue.flatMap(Base64.decode)
-                .flatMap { String(validating: $0, as: UTF8.self) }
-            object["data"][member.name] =
-                text.map {
-                    .string(Base64.encode(references.rewritten(text: $0, field: member.name).utf8))
-                }
-                ?? member.value
+        let object: JSON = references.rewritten(original)
+        guard Resource(original).kind.kind == "Secret" else { return object }
+        var secret = CoreV1.Secret(object)
+        for (key, value) in CoreV1.Secret(original).data.entries {
+            let text: String? = Base64.decode(value).flatMap {
+                String(validating: $0, as: UTF8.self)
+            }
+            secret.data[key] =
+                text.map { Base64.encode(references.rewritten(text: $0, field: key).utf8) } ?? value
         }
-        return object
+        return secret.json
     }
 
     private func release(_ record: JSON, _ name: ObjectName) throws(BackupError) -> JSON {
         let copied: JSON? = HelmRelease.copied(record, isSecret: name.kind == "secrets", to: target)
         {
-            let namespace: String = $0["metadata"]["namespace"].stringValue ?? ""
+            let namespace: String = Resource($0).namespace
             let isCopied: Bool =
                 ["", references.source].contains(namespace) && members.contains(Self.member($0))
             return isCopied ? rewritten($0) : nil
@@ -146,12 +146,6 @@ private struct NamespaceMove {
                     + "act on the objects of \(references.source)")
         }
         return copied
-    }
-
-    private static func removing(_ name: String, from value: JSON) -> JSON {
-        var value: JSON = value
-        value[name] = nil
-        return value
     }
 
     private func renamed(_ value: JSON) -> JSON {

@@ -1,4 +1,5 @@
-internal import Objects
+internal import Messages
+package import Objects
 internal import Primitives
 package import ResourceModel
 internal import StoreModel
@@ -50,9 +51,9 @@ package struct Portability {
         guard selection.filter.names == nil,
             !selection.objects.contains(where: { name.isOfKind($0.kind) && name.name == $0.name })
         else { return false }
-        let (labels, annotations): (JSON?, JSON?) = (
-            object["metadata"]["labels"], object["metadata"]["annotations"]
-        )
+        let metadata: MetaV1.ObjectMeta = Resource(object).metadata
+        let labels: StringMap = metadata.labels
+        let annotations: StringMap = metadata.annotations
         if Self.machineKinds.contains(name.kind) || labels["kubernetes.io/bootstrapping"] != nil
             || labels["kube-aggregator.kubernetes.io/automanaged"] != nil
             || annotations["apf.kubernetes.io/autoupdate-spec"] == "true"
@@ -65,14 +66,15 @@ package struct Portability {
         case "priorityclasses.scheduling.k8s.io" where name.name.hasPrefix("system-"): return true
         // Each implementation hashes its templates in its own way.
         case "controllerrevisions.apps"
-        where isMove && object["metadata"]["ownerReferences"] != nil: return true
+        where isMove && metadata[optional: \.ownerReferences] != nil: return true
         // That of a volume backup that was under way. Unlike a user's, its VolumeSnapshot is excluded from backups.
         case "volumesnapshotcontents.snapshot.storage.k8s.io":
-            let reference: JSON? = object["spec"]["volumeSnapshotRef"]
+            let reference: ExternalKinds.VolumeSnapshotReference =
+                ExternalKinds.VolumeSnapshotContent(object).spec.volumeSnapshotRef
             let snapshot = ObjectName(
                 kind: "volumesnapshots.snapshot.storage.k8s.io",
-                namespace: reference["namespace"].stringValue,
-                name: reference["name"].stringValue ?? "")
+                namespace: reference.namespace,
+                name: reference.name)
             if snapshot.name.hasPrefix("keelson-backup-"),
                 saved(snapshot).map({ Resource($0).isExcludedFromBackup }) ?? true
             {
@@ -81,9 +83,9 @@ package struct Portability {
         case "endpoints":
             let service: JSON? = saved(
                 ObjectName(kind: "services", namespace: name.namespace, name: name.name))
-            if service["spec"]["selector"] != nil { return true }
+            if !CoreV1.Service(service ?? .null).spec.selector.isAbsent { return true }
         case "endpointslices.discovery.k8s.io":
-            if labels["endpointslice.kubernetes.io/managed-by"].stringValue?.hasSuffix(".k8s.io")
+            if labels["endpointslice.kubernetes.io/managed-by"]?.hasSuffix(".k8s.io")
                 == true
             {
                 return true
@@ -91,43 +93,36 @@ package struct Portability {
         default: break
         }
         guard isMove, selection.namespace == nil || name.namespace == nil else { return false }
-        let subjects: [JSON] = object["subjects"].arrayValue ?? []
-        let services: [JSON?] =
-            (object["webhooks"].arrayValue ?? []).map { $0["clientConfig"]["service"] } + [
-                object["spec"]["service"]
-            ]
+        let subjects: [RbacV1.Subject] = RbacV1.ClusterRoleBinding(object).subjects
         return Self.installedKinds.contains(name.kind)
             || name.group == "flowcontrol.apiserver.k8s.io"
             || Self.systemNamespaces.contains(
                 name.kind == "namespaces" ? name.name : name.namespace)
             || (name.namespace == nil
                 && (["system:", "kubeadm:", "keelson:", "eks:"].contains(where: name.name.hasPrefix)
-                    || object["spec"]["controller"].stringValue?.hasPrefix("keelson.dev/") == true
+                    || NetworkingV1.IngressClass(object).spec.controller.hasPrefix("keelson.dev/")
                     || annotations["meta.helm.sh/release-namespace"] == "kube-system"
                     || (!subjects.isEmpty
-                        && subjects.allSatisfy { $0["namespace"] == "kube-system" })
-                    || services.contains { $0["namespace"] == "kube-system" }))
+                        && subjects.allSatisfy { $0.namespace == "kube-system" })
+                    || ClusterDependencies.serviceNamespaces(of: object).contains("kube-system")))
     }
 
     /// Why a PersistentVolume that is missing is not created; nil if it is.
-    package func objection(toCreating volume: JSON) -> String? {
-        if volume["spec"]["persistentVolumeReclaimPolicy"] != "Retain" {
+    package func objection(toCreating volume: PersistentVolume) -> String? {
+        if volume.spec.persistentVolumeReclaimPolicy != "Retain" {
             return isMove
                 ? "the old cluster deletes its data with its claim" : "its data was deleted with it"
         }
-        return isMove && (volume["spec"]["local"] ?? volume["spec"]["hostPath"]) != nil
+        return isMove && (volume.spec.local != nil || volume.spec.hostPath != nil)
             ? "it is on a node of the old cluster" : nil
     }
 
     /// Whether a volume waits for a claim of this name, or for any.
-    package static func isRetained(_ volume: JSON?, for claim: ObjectName) -> Bool {
-        let holder: JSON? = volume["spec"]["claimRef"]
-        return volume["spec"]["persistentVolumeReclaimPolicy"] == "Retain"
-            && volume["metadata"]["deletionTimestamp"] == nil
-            && (holder == nil
-                || (holder["namespace"].stringValue, holder["name"].stringValue) == (
-                    claim.namespace, claim.name
-                ))
+    package static func isRetained(_ volume: PersistentVolume, for claim: ObjectName) -> Bool {
+        let holder: CoreV1.ObjectReference? = volume.spec.claimRef
+        return volume.spec.persistentVolumeReclaimPolicy == "Retain"
+            && !volume.isTerminating
+            && holder.map { $0.namespace == claim.namespace && $0.name == claim.name } != false
     }
 
     /// An object without what only its old cluster could use, and what of it will still not work.
@@ -137,80 +132,96 @@ package struct Portability {
     ) {
         var (object, caveats): (JSON, [String]) = (given, [])
         let present: JSON? = try target(name)
-        if name.kind == "secrets", given["type"] == "kubernetes.io/service-account-token" {
+        if name.kind == "secrets",
+            CoreV1.Secret(given).type == "kubernetes.io/service-account-token"
+        {
             // The controller issues a token for the account's new UID.
             let uid: String = "kubernetes.io/service-account.uid"
-            object["data"] = present["data"]
-            object["metadata"]["annotations"]?[uid] = present["metadata"]["annotations"][uid]
+            var secret = CoreV1.Secret(given)
+            let live = CoreV1.Secret(present ?? .null)
+            secret.data = live.data
+            if !secret.metadata.annotations.isAbsent {
+                secret.metadata.annotations[uid] = live.annotation(uid)
+            }
+            object = secret.json
         }
         guard isMove else { return (object, []) }
         switch name.kind {
         case "services":
-            for field in ["ipFamilies"]
-                + (given["spec"]["clusterIP"] == "None" ? [] : ["clusterIP", "clusterIPs"])
-            {
-                object["spec"][field] = present["spec"][field]
+            var service = CoreV1.Service(given)
+            let live: CoreV1.ServiceSpec = CoreV1.Service(present ?? .null).spec
+            service.spec[optional: \.ipFamilies] = live[optional: \.ipFamilies]
+            if service.spec.clusterIP != "None" {
+                service.spec[optional: \.clusterIP] = live[optional: \.clusterIP]
+                service.spec[optional: \.clusterIPs] = live[optional: \.clusterIPs]
             }
-            if let address = (given["spec"]["loadBalancerIP"] ?? given["spec"]["externalIPs"][0])
-                .stringValue
+            object = service.json
+            if let address = service.spec[optional: \.loadBalancerIP]
+                ?? service.spec.externalIPs.first
             {
                 caveats.append("the address \(address) leads to the old cluster")
             }
         case "persistentvolumeclaims":
-            for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
+            var claim = PersistentVolumeClaim(given)
+            let live = PersistentVolumeClaim(present ?? .null)
+            for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"]
+            where !claim.metadata.annotations.isAbsent {
                 let key: String = group + "/storage-provisioner"
-                object["metadata"]["annotations"]?[key] = present["metadata"]["annotations"][key]
+                claim.metadata.annotations[key] = live.annotation(key)
             }
             if let missing = try missingClass(
-                given["spec"]["storageClassName"], Self.storageClasses, target)
+                claim.spec.storageClassName, Self.storageClasses, target)
             {
-                if saved(missing)["metadata"]["annotations"][
-                    "storageclass.kubernetes.io/is-default-class"] == "true"
+                if StorageClass(saved(missing) ?? .null).annotation(
+                    "storageclass.kubernetes.io/is-default-class") == "true"
                 {
-                    object["spec"]["storageClassName"] = present["spec"]["storageClassName"]
+                    claim.spec.storageClassName = live.spec.storageClassName
                 } else {
                     caveats.append("the target has no \(missing)")
                 }
             }
+            object = claim.json
         default: break
         }
-        let pod: JSON? =
+        // Any kind may have a pod template where a Job or a CronJob has it.
+        let scheduled: JobSpec = CronJob(given).spec.jobTemplate.spec
+        let pod: PodSpec =
             name.kind == "pods"
-            ? given["spec"]
-            : (given["spec"]["jobTemplate"]["spec"] ?? given["spec"])["template"]["spec"]
-        let classes: [(JSON?, String)] =
-            (given["spec"]["volumeClaimTemplates"].arrayValue ?? []).map {
-                ($0["spec"]["storageClassName"], Self.storageClasses)
+            ? Pod(given).spec : (scheduled.isAbsent ? Job(given).spec : scheduled).template.spec
+        let classes: [(String?, String)] =
+            StatefulSet(given).spec.volumeClaimTemplates.map {
+                ($0.spec.storageClassName, Self.storageClasses)
             }
             + [
-                (pod["runtimeClassName"], "runtimeclasses.node.k8s.io"),
-                (given["spec"]["ingressClassName"], "ingressclasses.networking.k8s.io"),
+                (pod.runtimeClassName, "runtimeclasses.node.k8s.io"),
+                (
+                    NetworkingV1.Ingress(given).spec.ingressClassName,
+                    "ingressclasses.networking.k8s.io"
+                ),
             ]
         caveats += try classes.compactMap { try missingClass($0, $1, target) }.map {
             "the target has no \($0)"
         }
-        let pinned: JSON? =
-            pod["nodeSelector"]["kubernetes.io/hostname"]
-            ?? (name.kind == "pods" ? nil : pod["nodeName"])
+        let pinned: String? =
+            pod.nodeSelector["kubernetes.io/hostname"]
+            ?? (name.kind == "pods" ? nil : pod.nodeName)
         if let node = try missingClass(pinned, "nodes", target) {
             caveats.append("it is pinned to the node \(node.name)")
         }
-        let containers: [JSON] = ["initContainers", "containers"].flatMap {
-            pod[$0].arrayValue ?? []
-        }
-        if !runsHostImages, containers.contains(where: { $0["image"] == "host" }) {
+        let containers: [Container] = pod.initContainers + pod.containers
+        if !runsHostImages, containers.contains(where: { $0.image == "host" }) {
             caveats.append("only Keelson runs `image: host`")
         }
-        if (pod["volumes"].arrayValue ?? []).contains(where: { $0["hostPath"] != nil }) {
+        if pod.volumes.contains(where: { $0.hostPath != nil }) {
             caveats.append("the files of its hostPath volumes stay on the old nodes")
         }
         return (object, caveats)
     }
 
-    private func missingClass(_ name: JSON?, _ kind: String, _ target: Lookup) rethrows
+    private func missingClass(_ name: String?, _ kind: String, _ target: Lookup) rethrows
         -> ObjectName?
     {
-        guard let name = name.stringValue, !name.isEmpty else { return nil }
+        guard let name, !name.isEmpty else { return nil }
         let place: ObjectName = ObjectName(kind: kind, name: name)
         return try target(place) == nil ? place : nil
     }

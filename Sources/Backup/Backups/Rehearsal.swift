@@ -37,14 +37,15 @@ package struct Rehearsal: Sendable {
     /// Why a pod may not run: it would leave the machine past the pod network's filter.
     package func refusal(ofPod pod: JSON) -> String? {
         guard !allowsEgress else { return nil }
-        let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
+        let spec: PodSpec = Pod(pod).spec
+        let volumes: [CoreV1.Volume] = spec.volumes
         let ways: [(isUsed: Bool, name: String)] = [
             (!hasPodNetwork, "the process runtime"),
-            (pod["spec"]["hostNetwork"] == true, "hostNetwork"),
-            (volumes.contains { $0["nfs"] != nil }, "an NFS volume"),
+            (spec.hostNetwork, "hostNetwork"),
+            (volumes.contains { $0.nfs != nil }, "an NFS volume"),
             (
                 volumes.contains {
-                    $0["csi"]["driver"].stringValue?.hasSuffix(".keelson.dev") == false
+                    $0.csi?.driver.hasSuffix(".keelson.dev") == false
                 }, "a CSI volume"
             ),
         ]
@@ -60,90 +61,110 @@ package struct Rehearsal: Sendable {
             return nil
         }
         var object: JSON = original
-        if let path = podSpecPaths[name.kind], var spec = object.value(at: path),
-            spec.objectValue != nil,
+        if let path = podSpecPaths[name.kind], var spec = object.value(at: path).map(PodSpec.init),
+            spec.json.objectValue != nil,
             name.kind != "pods" || !Pod(original).isFinished
         {
-            for field in ["nodeName", "nodeSelector", "affinity", "topologySpreadConstraints"] {
-                spec[field] = nil
-            }
-            object.setValue(spec, at: path)
+            spec[optional: \.nodeName] = nil
+            spec.nodeSelector = .absent
+            spec.affinity = nil
+            spec[optional: \.topologySpreadConstraints] = nil
+            object.setValue(spec.json, at: path)
         }
         switch name.kind {
-        case "pods": return confined(pod: object)
-        case "persistentvolumes": return confined(volume: object)
-        case "persistentvolumeclaims": return confined(claim: object)
-        case "cronjobs.batch": object["spec"]["suspend"] = true
+        case "pods": return confined(pod: Pod(object))?.json
+        case "persistentvolumes": return confined(volume: PersistentVolume(object))?.json
+        case "persistentvolumeclaims": return confined(claim: PersistentVolumeClaim(object)).json
+        case "cronjobs.batch":
+            var cronJob = CronJob(object)
+            cronJob.spec.suspend = true
+            return cronJob.json
         case "configmaps" where Self.authorities.contains(name.name): return nil
         case "secrets"
         where name.namespace == "kube-system" && name.name.hasPrefix("keelson-restore-"):
             return nil
-        case "secrets" where object["type"] == "kubernetes.io/service-account-token":
-            object["data"] = nil
+        case "secrets" where CoreV1.Secret(object).type == "kubernetes.io/service-account-token":
+            var secret = CoreV1.Secret(object)
+            secret.data = .absent
+            return secret.json
         case "storageclasses.storage.k8s.io"
-        where object["provisioner"] != .string(LocalStorage.provisioner):
-            object["provisioner"] = .string(LocalStorage.provisioner)
-            object["volumeBindingMode"] = "WaitForFirstConsumer"
-            for field in ["parameters", "mountOptions", "allowedTopologies"] { object[field] = nil }
+        where StorageClass(object).provisioner != LocalStorage.provisioner:
+            var local = StorageClass(object)
+            local.provisioner = LocalStorage.provisioner
+            local.volumeBindingMode = "WaitForFirstConsumer"
+            local.parameters = .absent
+            local[optional: \.mountOptions] = nil
+            local[optional: \.allowedTopologies] = nil
+            return local.json
         case _ where name.group == "admissionregistration.k8s.io":
-            object["webhooks"] = object["webhooks"].arrayValue.map {
-                .array($0.filter { $0["clientConfig"]["url"] == nil })
-            }
+            var configuration = AdmissionregistrationV1.ValidatingWebhookConfiguration(object)
+            configuration[optional: \.webhooks]?.removeAll { $0.clientConfig.url != nil }
+            return configuration.json
         case _
         where name.group == "apiextensions.k8s.io"
-            && object["spec"]["conversion"]["webhook"]["clientConfig"]["url"] != nil:
-            object["spec"]["conversion"] = ["strategy": "None"]
-        default: break
+            && ApiextensionsV1.CustomResourceDefinition(object).spec.conversion.webhook.clientConfig
+                .url != nil:
+            var definition = ApiextensionsV1.CustomResourceDefinition(object)
+            definition.spec.conversion = .with { $0.strategy = "None" }
+            return definition.json
+        default: return object
         }
-        return object
     }
 
-    private func confined(pod original: JSON) -> JSON? {
-        guard !Pod(original).isFinished else { return original }
-        guard original["metadata"]["deletionTimestamp"] == nil,
-            Pod(original).controller?.json["apiVersion"] != "apps/v1",
-            Pod(original).controller?.json["kind"] != "Node"
+    private func confined(pod original: Pod) -> Pod? {
+        guard !original.isFinished else { return original }
+        let owner = MetaV1.OwnerReference(original.controller?.json ?? .null)
+        guard !original.isTerminating, owner.apiVersion != "apps/v1", owner.kind != "Node"
         else { return nil }
-        var pod: JSON = original
-        pod["status"] = ["phase": "Pending"]
-        if refusal(ofPod: pod) != nil {
-            pod["spec"]["schedulingGates"] = [["name": "keelson.dev/rehearsal"]]
+        var pod: Pod = original
+        pod.status = .with { $0.phase = .pending }
+        if refusal(ofPod: pod.json) != nil {
+            pod.spec.schedulingGates = [.with { $0.name = "keelson.dev/rehearsal" }]
         }
         return pod
     }
 
     /// Other storage is the original's own: a pod would write to it, and a provisioner delete it.
-    private func confined(volume original: JSON) -> JSON? {
-        guard
-            original["spec"]["local"]["path"]
-                == .string(LocalStorage.path(ofVolume: Resource(original).name))
+    private func confined(volume original: PersistentVolume) -> PersistentVolume? {
+        guard original.spec.local?.path == LocalStorage.path(ofVolume: original.name)
         else { return nil }
-        var volume: JSON = original
-        let isNode: JSON = [
-            "key": "kubernetes.io/hostname", "operator": "In", "values": [.string(node)],
-        ]
-        volume["spec"]["nodeAffinity"] = [
-            "required": ["nodeSelectorTerms": [["matchExpressions": [isNode]]]]
-        ]
+        var volume: PersistentVolume = original
+        volume.spec.nodeAffinity = CoreV1.VolumeNodeAffinity(node: node)
         for state in ["hold", "moved-from", "activity", "error"] {
-            volume["metadata"]["annotations"]?["backup.keelson.dev/" + state] = nil
+            volume.metadata.annotations["backup.keelson.dev/" + state] = nil
         }
         return volume
     }
 
     /// One whose volume is dropped gets one of the default class, with its last backup if it has any.
-    private func confined(claim original: JSON) -> JSON {
-        var claim: JSON = original
-        claim["metadata"]["annotations"]?[Self.selectedNode] = nil
-        guard let volume = claim["spec"]["volumeName"].stringValue, !localVolumes.contains(volume)
+    private func confined(claim original: PersistentVolumeClaim) -> PersistentVolumeClaim {
+        var claim: PersistentVolumeClaim = original
+        claim.metadata.annotations[Self.selectedNode] = nil
+        guard let volume = claim.spec[optional: \.volumeName], !localVolumes.contains(volume)
         else { return claim }
-        for field in ["volumeName", "storageClassName", "selector", "dataSource", "dataSourceRef"] {
-            claim["spec"][field] = nil
-        }
-        claim["spec"]["accessModes"] = ["ReadWriteOnce"]
-        claim["status"] = ["phase": "Pending"]
-        ClaimOrigin.set(ClaimOrigin.source, to: ClaimOrigin.name(of: original), in: &claim)
-        ClaimOrigin.set(ClaimOrigin.time, to: nil, in: &claim)
+        claim.spec[optional: \.volumeName] = nil
+        claim.spec.storageClassName = nil
+        claim.spec.selector = nil
+        claim.spec.dataSource = nil
+        claim.spec.dataSourceRef = nil
+        claim.spec.accessModes = ["ReadWriteOnce"]
+        claim.status = .with { $0.phase = "Pending" }
+        claim.metadata.annotations[ClaimOrigin.source] = ClaimOrigin.name(of: original)
+        claim.metadata.annotations[ClaimOrigin.time] = nil
         return claim
+    }
+}
+
+extension CoreV1.VolumeNodeAffinity {
+    /// Ties a local volume to its node.
+    package init(node: String) {
+        let isNode = CoreV1.NodeSelectorRequirement.with {
+            $0.key = "kubernetes.io/hostname"
+            $0.operator = "In"
+            $0.values = [node]
+        }
+        let term = CoreV1.NodeSelectorTerm.with { $0.matchExpressions = [isNode] }
+        self.init(.emptyObject)
+        required = .with { $0.nodeSelectorTerms = [term] }
     }
 }

@@ -1,3 +1,4 @@
+package import Messages
 internal import Objects
 internal import Primitives
 package import ResourceModel
@@ -25,25 +26,20 @@ package struct RestoreFilter: Sendable, Equatable {
         }
     }
 
-    package init(_ json: JSON?) throws(BackupError) {
-        try self.init(selector: json["selector"].stringValue ?? "")
-        resources = (json["resources"].arrayValue ?? []).compactMap(\.stringValue)
-        excludedResources = (json["excludedResources"].arrayValue ?? []).compactMap(\.stringValue)
-        for member in json["storageClasses"].objectValue?.members ?? [] {
-            storageClasses[member.name] = member.value.stringValue
-        }
-        names = json["keys"].map { Set([ObjectName](keys: $0)) }
+    package init(_ filter: KeelsonV1.RestoreFilter) throws(BackupError) {
+        try self.init(selector: filter.selector)
+        resources = filter.resources
+        excludedResources = filter.excludedResources
+        for (old, new) in filter.storageClasses.entries { storageClasses[old] = new }
+        names = filter.keys.map { Set([ObjectName](keys: $0)) }
     }
 
-    package var json: JSON {
-        var json: JSON = [
-            "selector": .string(selectorText), "resources": .array(resources.map(JSON.string)),
-            "excludedResources": .array(excludedResources.map(JSON.string)),
-            "storageClasses": .emptyObject,
-        ]
-        for (old, new) in storageClasses { json["storageClasses"][old] = .string(new) }
-        json["keys"] = names.map { Array($0).keys }
-        return json
+    package var message: KeelsonV1.RestoreFilter {
+        var filter = KeelsonV1.RestoreFilter(
+            selector: selectorText, resources: resources, excludedResources: excludedResources,
+            storageClasses: [:], keys: names.map { Array($0).keys })
+        for (old, new) in storageClasses { filter.storageClasses[old] = new }
+        return filter
     }
 
     var hasSelector: Bool { !selectorText.isEmpty }

@@ -82,8 +82,8 @@ package struct RestoreOutline {
         for (owner, present) in try await read(Array(jobs.keys)) {
             // What cannot be decoded is reported where it is restored.
             let saved: JSON? = source.entry(owner).flatMap { try? JSON(parsing: $0.value) }
-            let times: [String] = [saved, present].map {
-                $0["status"]["lastScheduleTime"].stringValue ?? ""
+            let times: [Int64] = [saved, present].map {
+                CronJob($0 ?? .null).status.lastScheduleTime?.seconds ?? .min
             }
             if times[0] < times[1] { selection.superseded.formUnion(jobs[owner] ?? []) }
         }
@@ -94,7 +94,7 @@ package struct RestoreOutline {
         if present == nil, !selection.filter.excludes(dependency) {
             selection.dependencies.insert(dependency)
         }
-        guard present["metadata"]["deletionTimestamp"] != nil,
+        guard Resource(present ?? .null).isTerminating,
             dependency.kind != "persistentvolumes"
         else { return }
         throw BackupError(

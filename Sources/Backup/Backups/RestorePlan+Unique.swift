@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -11,25 +12,31 @@ extension RestorePlan {
             var object = try? JSON(parsing: step.value)
         else { return step }
         var step: RestoreStep = step
-        if object["globalDefault"] == true {
-            guard let other = try await holder(besides: step.name, { $0["globalDefault"] == true })
+        if case var priority = SchedulingV1.PriorityClass(object), priority.globalDefault {
+            guard
+                let other = try await holder(
+                    besides: step.name, { SchedulingV1.PriorityClass($0).globalDefault })
             else { return step }
-            object["globalDefault"] = nil
+            priority[optional: \.globalDefault] = nil
+            object = priority.json
             step.note = "\(other) is the global default now, so this one is not"
         } else if step.name.kind == "nodes" {
-            let saved: JSON? = object["spec"]["podCIDR"]
-            let there: JSON? = present.flatMap { try? JSON(parsing: $0) }["spec"]
-            if let kept = there["podCIDR"].stringValue {
-                guard there["podCIDR"] != saved else { return step }
+            var node = Node(object)
+            let saved: String? = node.spec[optional: \.podCIDR]
+            let live: NodeSpec = Node(present.flatMap { try? JSON(parsing: $0) } ?? .null).spec
+            if let kept = live[optional: \.podCIDR] {
+                guard kept != saved else { return step }
                 step.note = "it keeps its pod subnet \(kept)"
-            } else if let subnet = saved.stringValue,
-                let other = try await holder(besides: step.name, { $0["spec"]["podCIDR"] == saved })
+            } else if let subnet = saved,
+                let other = try await holder(besides: step.name, { Node($0).spec.podCIDR == saved })
             {
                 step.note = "\(other) has its pod subnet \(subnet), so it gets a new one"
             } else {
                 return step
             }
-            for field in ["podCIDR", "podCIDRs"] { object["spec"][field] = there[field] }
+            node.spec[optional: \.podCIDR] = live[optional: \.podCIDR]
+            node.spec[optional: \.podCIDRs] = live[optional: \.podCIDRs]
+            object = node.json
         } else {
             return step
         }

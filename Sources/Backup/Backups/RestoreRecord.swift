@@ -1,4 +1,5 @@
-package import ResourceModel
+package import Messages
+internal import ResourceModel
 
 /// What a restore does with one object, as every command prints it.
 package struct RestoreRecord: Sendable, Equatable {
@@ -47,30 +48,26 @@ package struct RestoreRecord: Sendable, Equatable {
         }
     }
 
-    package init(_ json: JSON) {
+    package init(_ item: KeelsonV1.RestoredObject) {
         self.init(
             ObjectName(
-                kind: json["resource"].stringValue ?? "", namespace: json["namespace"].stringValue,
-                name: json["name"].stringValue ?? ""),
-            Action(rawValue: json["action"].stringValue ?? "") ?? .change)
-        (note, volume) = (json["note"].stringValue, json["volume"].stringValue)
-        fields = (json["fields"].arrayValue ?? []).compactMap(\.stringValue)
-        error = json["error"].stringValue
-        caveats = (json["warnings"].arrayValue ?? []).compactMap(\.stringValue)
-        expectation = json["expectation"].stringValue.flatMap(Expectation.init)
+                kind: item.resource, namespace: item.namespace,
+                name: item.name),
+            Action(rawValue: item.action) ?? .change)
+        note = item.note
+        volume = item.volume
+        fields = item.fields
+        error = item.error
+        caveats = item.warnings
+        expectation = item.expectation.flatMap(Expectation.init)
     }
 
-    package var json: JSON {
-        var json: JSON = .emptyObject
-        let texts: KeyValuePairs<String, String?> = [
-            "action": action.rawValue, "resource": name.kind, "namespace": name.namespace,
-            "name": name.name, "note": note, "volume": volume, "error": error,
-            "expectation": expectation?.rawValue,
-        ]
-        for (key, text) in texts { json[key] = text.map(JSON.string) }
-        if !fields.isEmpty { json["fields"] = .array(fields.map(JSON.string)) }
-        if !caveats.isEmpty { json["warnings"] = .array(caveats.map(JSON.string)) }
-        return json
+    package var message: KeelsonV1.RestoredObject {
+        KeelsonV1.RestoredObject(
+            action: action.rawValue, resource: name.kind, namespace: name.namespace,
+            name: name.name, note: note, volume: volume, error: error,
+            expectation: expectation?.rawValue, fields: fields.isEmpty ? nil : fields,
+            warnings: caveats.isEmpty ? nil : caveats)
     }
 
     /// As in `create configmaps default/a`, with details below. What is skipped without a note is only counted.

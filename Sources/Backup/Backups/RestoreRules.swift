@@ -27,15 +27,18 @@ extension RestoreSelection {
                 if filter.matches($1.value) { result.labelled?.insert($0) }
             }
         }
-        func workload(_ reference: JSON?, beside name: ObjectName) -> ObjectName {
-            ObjectName(
-                kind: (reference["kind"].stringValue ?? "").lowercased() + "s.apps",
-                namespace: name.namespace, name: reference["name"].stringValue ?? "")
+        func workload(_ json: JSON?, beside name: ObjectName) -> ObjectName {
+            let reference = CoreV1.ObjectReference(json ?? .null)
+            return ObjectName(
+                kind: reference.kind.lowercased() + "s.apps",
+                namespace: name.namespace, name: reference.name)
         }
         forEach("horizontalpodautoscalers.autoscaling", in: source) { name, scaler in
-            let least: Int = scaler.integer("spec.minReplicas") ?? 1
-            result.autoscaled[workload(scaler.json["spec"]["scaleTargetRef"], beside: name)] =
-                least...max(least, scaler.integer("spec.maxReplicas") ?? least)
+            let spec: AutoscalingV2.HorizontalPodAutoscalerSpec =
+                AutoscalingV2.HorizontalPodAutoscaler(scaler.json).spec
+            let least: Int = spec.minReplicas ?? 1
+            result.autoscaled[workload(spec.scaleTargetRef.json, beside: name)] =
+                least...max(least, spec.maxReplicas)
         }
         var revisions: [ObjectName: [ObjectName]] = [:]
         for kind in ["replicasets.apps", "controllerrevisions.apps"] where !includesOwned {
@@ -51,7 +54,8 @@ extension RestoreSelection {
                 continue
             }
             // A controller recreates only the current revision, and none while it is paused.
-            guard names.count > 1 || (try? JSON(parsing: value))["spec"]["paused"] == true else {
+            guard names.count > 1 || (try? Deployment(JSON(parsing: value)).spec.paused) == true
+            else {
                 continue
             }
             result.history.formUnion(names.filter { objects.isEmpty || !wants($0) })
@@ -75,13 +79,13 @@ extension RestoreSelection {
         var updates: [ObjectName: String] = [:]
         forEach("statefulsets.apps", in: source) { name, set in
             guard revisions[name]?.contains(where: result.history.contains) == true else { return }
-            updates[name] = set.json["status"]["updateRevision"].stringValue
+            updates[name] = StatefulSet(set.json).status[optional: \.updateRevision]
         }
         guard !updates.isEmpty else { return result }
         forEach("pods", in: source) { name, pod in
             guard let update = updates[workload(pod.controller?.json, beside: name)],
                 !pod.isTerminating,
-                pod.metadata["labels"]["controller-revision-hash"].stringValue ?? update != update,
+                pod.metadata.labels["controller-revision-hash"] ?? update != update,
                 !filter.excludes(name), objects.isEmpty || !wants(name)
             else { return }
             result.history.insert(name)
@@ -116,8 +120,10 @@ extension RestoreSelection {
             keep("ephemeralContainers", because: "they belong to a debugging session")
             // It starts anew, and the rollout must not take it for ready.
             if history.contains(name) {
-                object["spec"]["nodeName"] = nil
-                object["status"] = ["phase": "Pending"]
+                var pod = Pod(object)
+                pod.spec[optional: \.nodeName] = nil
+                pod.status = .with { $0.phase = .pending }
+                object = pod.json
             }
         }
         let pod = Resource(name.kind == "pods" ? saved : saved["spec"]["template"] ?? .null)
@@ -161,10 +167,8 @@ extension RestoreSelection {
                 keep(field, because: "a claim is never replaced or resized")
             }
         case "statefulsets.apps"
-        where saved["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"] == "Delete":
-            if Resource(saved).integer("spec.replicas") ?? 1 < Resource(present).integer(
-                "spec.replicas") ?? 1
-            {
+        where StatefulSet(saved).spec.persistentVolumeClaimRetentionPolicy?.whenScaled == "Delete":
+            if StatefulSet(saved).spec.replicas ?? 1 < StatefulSet(present).spec.replicas ?? 1 {
                 keep("replicas", because: "scaling down would delete claims. Scale it yourself")
             }
         default: break
@@ -184,10 +188,9 @@ extension RestoreSelection {
 
     /// Whether a Job was running its only permitted attempt. Its pods are not restored, so it would start over.
     private static func mustNotRepeat(_ job: JSON, _ name: ObjectName) -> Bool {
-        let object = Resource(job)
-        return object.integer("spec.backoffLimitPerIndex") ?? object.integer("spec.backoffLimit")
-            == 0
-            && job["status"]["startTime"].stringValue != nil && !APIRestore.hasFinished(job, name)
+        let object = Job(job)
+        return object.spec.backoffLimitPerIndex ?? object.spec.backoffLimit == 0
+            && object.status.startTime != nil && !APIRestore.hasFinished(job, name)
     }
 
     /// The CronJob that has made a Job.
@@ -203,18 +206,18 @@ extension RestoreSelection {
         let object: Resource = Resource(saved)
         if history.contains(name) || Self.cronJob(of: object, name) != nil
             || (name.kind == "pods" && object.controller != nil && Pod(object).isFinished)
-            || (name.kind == "jobs.batch" && object.integer("spec.ttlSecondsAfterFinished") != nil)
+            || (name.kind == "jobs.batch" && Job(saved).spec.ttlSecondsAfterFinished != nil)
         {
             return .transient
         }
         if name.kind == "pods", object.controller == nil, Pod(object).isReady { return .ready }
         guard name.group == "apps" else { return nil }
-        let wanted: Int = object.integer("spec.replicas") ?? 0
+        // StatefulSets and ReplicaSets count their replicas in the same fields.
+        let workload = Deployment(saved)
         let isUnready: Bool =
-            saved["spec"]["paused"] == true || object.integer("status.readyReplicas") ?? 0 < wanted
-            || ["status.unavailableReplicas", "status.numberUnavailable"].contains {
-                object.integer($0) ?? 0 > 0
-            }
+            workload.spec.paused || workload.status.readyReplicas < workload.spec.replicas ?? 0
+            || workload.status.unavailableReplicas > 0
+            || DaemonSet(saved).status.numberUnavailable > 0
         return isUnready ? .unready : nil
     }
 }
@@ -223,22 +226,24 @@ extension RestoreStep {
     /// What a claim is to be filled from.
     package var dataSource: (group: String, kind: String, namespace: String?, name: String)? {
         // What is encrypted at rest is written as it is.
-        guard name.kind == ObjectName.claims, let spec = (try? JSON(parsing: value))["spec"],
-            let source = spec["dataSourceRef"] ?? spec["dataSource"],
-            let text = source["name"].stringValue
+        guard name.kind == ObjectName.claims,
+            let spec = try? PersistentVolumeClaim(JSON(parsing: value)).spec,
+            let source = spec.dataSourceRef ?? spec.dataSource.map({ .init($0.json) }),
+            let text = source[optional: \.name]
         else { return nil }
         return (
-            source["apiGroup"].stringValue ?? "", source["kind"].stringValue ?? "",
-            source["namespace"].stringValue ?? name.namespace, text
+            source.apiGroup ?? "", source.kind,
+            source.namespace ?? name.namespace, text
         )
     }
 
     /// A new claim would wait for ever for a snapshot or a claim that is gone.
     package mutating func dropDataSource() throws {
         caveats.append("spec.dataSource is not restored: \(dataSource?.name ?? "") is gone")
-        var claim: JSON = try JSON(parsing: value)
-        for field in ["dataSource", "dataSourceRef"] { claim["spec"][field] = nil }
-        value = claim.encoded
+        var claim = try PersistentVolumeClaim(JSON(parsing: value))
+        claim.spec.dataSource = nil
+        claim.spec.dataSourceRef = nil
+        value = claim.json.encoded
     }
 }
 

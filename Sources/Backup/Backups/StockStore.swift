@@ -1,3 +1,4 @@
+internal import Objects
 package import Primitives
 internal import ResourceModel
 package import StoreModel
@@ -75,8 +76,9 @@ package struct StockStore: KeyValueClient {
                 let key = layout.stockKey(of: request.key)
             else { break }
             // What is encrypted has its address.
-            if name.kind == "services", let spec = (try? JSON(parsing: request.value))["spec"],
-                spec["clusterIP"] == nil, spec["type"] != "ExternalName"
+            if name.kind == "services",
+                let spec = try? CoreV1.Service(JSON(parsing: request.value)).spec,
+                !spec.isAbsent, spec[optional: \.clusterIP] == nil, spec.type != "ExternalName"
             {
                 throw .refused("\(name) needs a new address from kube-apiserver: " + remedy)
             }

@@ -1,5 +1,6 @@
 internal import APIServer
 internal import Authorization
+internal import Messages
 internal import ObjectHistory
 internal import Objects
 internal import Primitives
@@ -12,7 +13,7 @@ extension HistoryService {
 
     /// `changes`: the newest first.
     func changes(_ query: QueryParameters, _ user: UserInfo, _ reach: HistoryReader.Reach)
-        async throws(APIFailure) -> JSON
+        async throws(APIFailure) -> KeelsonV1.ChangeList
     {
         let retired: DeletedCRDSelector = DeletedCRDSelector(
             served: Set(reader.registry.contents.resources.map(Self.name)),
@@ -57,7 +58,7 @@ extension HistoryService {
             of: Set(page.events.map(\.revision)), reach)
         // The archive has no previous values, but an earlier change in the page may.
         var earlier: [Bytes: Bytes] = [:]
-        var items: [JSON] = []
+        var items: [KeelsonV1.Change] = []
         for change in page.events.reversed() {
             let stored: KeyValue = change.event.keyValue
             let previous: Bytes? = change.event.previous?.value ?? earlier[stored.key]
@@ -83,16 +84,12 @@ extension HistoryService {
                         kind: kind ?? access.resource))
             }
         }
-        var result: JSON = ["revision": .integer(last.rawValue), "items": .array(items.reversed())]
-        result["next"] = page.next.map { .string(Moment.revision($0).description) }
-        result["gaps"] = .array(
-            page.gaps.map {
-                [
-                    "first": .integer($0.lowerBound.rawValue),
-                    "last": .integer($0.upperBound.rawValue),
-                ]
+        return KeelsonV1.ChangeList(
+            revision: last.rawValue, items: items.reversed(),
+            next: page.next.map { Moment.revision($0).description },
+            gaps: page.gaps.map {
+                KeelsonV1.RevisionRange(first: $0.lowerBound.rawValue, last: $0.upperBound.rawValue)
             })
-        return result
     }
 
     /// By the rules of `HistoryScope.add`.
@@ -109,32 +106,30 @@ extension HistoryService {
     private static func item(
         _ change: DatedEvent, _ previous: Bytes?, by user: String?, resource: String, kind: String
     )
-        -> JSON
+        -> KeelsonV1.Change
     {
         let event: Event = change.event
         let place: [String] = event.keyValue.key.split(separator: 0x2F).dropFirst(3).map {
             String(decoding: $0, as: UTF8.self)
         }
-        var item: JSON = [
-            "revision": .integer(change.revision.rawValue),
-            "time": .string(Moment.time(milliseconds: change.milliseconds).description),
-            "type": event.kind == .delete ? "DELETED" : event.isCreate ? "ADDED" : "MODIFIED",
-            "resource": .string(resource), "kind": .string(kind),
-            "name": .string(place.last ?? ""),
-        ]
-        if place.count > 1 { item["namespace"] = place.first.map(JSON.string) }
-        item["user"] = user.map(JSON.string)
+        var item = KeelsonV1.Change(
+            revision: change.revision.rawValue,
+            time: Moment.time(milliseconds: change.milliseconds).description,
+            type: event.kind == .delete ? "DELETED" : event.isCreate ? "ADDED" : "MODIFIED",
+            resource: resource, kind: kind, name: place.last ?? "")
+        if place.count > 1 { item.namespace = place.first }
+        item.user = user
         // A deletion has no value, and no manager.
         let before: JSON? = previous.flatMap { try? JSON(parsing: $0) }
         let isOwned: Bool = before.flatMap { Resource($0).controller } != nil
         guard let object = try? JSON(parsing: event.keyValue.value) else {
-            item["byController"] = .bool(user == nil && isOwned)
+            item.byController = user == nil && isOwned
             return item
         }
         let summary = ChangeSummary(from: before, to: object)
-        item["byController"] = .bool(summary.isByController(user: user, isOwned: isOwned))
-        item["manager"] = summary.manager.map(JSON.string)
-        item["fields"] = .array(summary.fields.map(JSON.string))
+        item.byController = summary.isByController(user: user, isOwned: isOwned)
+        item.manager = summary.manager
+        item.fields = summary.fields
         return item
     }
 }

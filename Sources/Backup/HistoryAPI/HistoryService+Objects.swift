@@ -1,5 +1,7 @@
 internal import APIServer
+internal import Messages
 internal import ObjectHistory
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -42,7 +44,7 @@ extension HistoryService {
             return object.isReadable && filter.covers(served.keys.place(of: $0.key))
                 && filter.chooses(object) ? object : nil
         }
-        var view: ObjectView = try reader.encoder.view(call)
+        var view: APIServer.ObjectView = try reader.encoder.view(call)
         // Ages are those of then.
         if case .time(let time) = moment {
             view = ObjectView(served, form: view.form) { time / 1_000 }
@@ -56,7 +58,7 @@ extension HistoryService {
 
     /// `objects`: those of several resources, each in the version in which it was stored.
     func objects(_ query: QueryParameters, _ user: UserInfo, _ reach: HistoryReader.Reach)
-        async throws(APIFailure) -> JSON
+        async throws(APIFailure) -> KeelsonV1.HistoryObjectList
     {
         let scope: HistoryScope = try await scope(query, user, others: ["at"])
         let revision: Revision =
@@ -65,15 +67,18 @@ extension HistoryService {
             } else {
                 try await past.newest()
             }
-        let items: [JSON] = try await past.keyValues(scope.selection, at: revision, reach)
-            .compactMap { stored in
-                // What is no object must not hide all others.
-                guard let resource = scope.resource(of: stored.key),
-                    var object = try? JSON(parsing: stored.value), VersionedObject.isObject(object)
-                else { return nil }
-                object["metadata"]["resourceVersion"] = .string("\(stored.modRevision)")
-                return ["resource": .string(Self.name(of: resource)), "object": object]
-            }
-        return ["revision": .integer(revision.rawValue), "items": .array(items)]
+        let items: [KeelsonV1.HistoryObject] = try await past.keyValues(
+            scope.selection, at: revision, reach
+        )
+        .compactMap { stored in
+            // What is no object must not hide all others.
+            guard let resource = scope.resource(of: stored.key),
+                var object = try? Resource(JSON(parsing: stored.value)),
+                VersionedObject.isObject(object.json)
+            else { return nil }
+            object.metadata.resourceVersion = "\(stored.modRevision)"
+            return KeelsonV1.HistoryObject(resource: Self.name(of: resource), object: object)
+        }
+        return KeelsonV1.HistoryObjectList(revision: revision.rawValue, items: items)
     }
 }

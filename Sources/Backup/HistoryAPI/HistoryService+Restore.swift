@@ -1,6 +1,8 @@
 internal import APIServer
 internal import Authorization
+internal import Messages
 internal import ObjectHistory
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -10,17 +12,15 @@ internal import Synchronization
 extension HistoryService {
     /// `moment`: the state that a restore to a moment would use.
     func moment(_ query: QueryParameters, _ reach: HistoryReader.Reach) async throws(APIFailure)
-        -> JSON
+        -> KeelsonV1.HistoryMoment
     {
         guard let moment = try Self.moment("at", in: query) else {
             throw .badRequest("the parameter at is required")
         }
         let (state, isExact): (DatedRevision, Bool) = try await past.state(
             atOrBefore: moment, reach)
-        return [
-            "revision": .integer(state.revision.rawValue), "time": .string(state.time),
-            "isExact": .bool(isExact),
-        ]
+        return KeelsonV1.HistoryMoment(
+            revision: state.revision.rawValue, time: state.time, isExact: isExact)
     }
 
     /// `restore`. It writes to the store, so it takes the permission to do everything, except for
@@ -84,12 +84,13 @@ extension HistoryService {
         let custom: [RegistryKeys] = builtIn.compactMap { stored in
             // What is no object defines nothing.
             guard stored.key.starts(with: definitions),
-                let spec = (try? JSON(parsing: stored.value))["spec"],
-                let group = spec["group"].stringValue,
-                let plural = spec["names"]["plural"].stringValue
+                let spec = try? ApiextensionsV1.CustomResourceDefinition(
+                    JSON(parsing: stored.value)
+                ).spec, !spec.group.isEmpty, !spec.names.plural.isEmpty
             else { return nil }
             return RegistryKeys(
-                group: group, resource: plural, isNamespaced: spec["scope"] == "Namespaced")
+                group: spec.group, resource: spec.names.plural,
+                isNamespaced: spec.scope == "Namespaced")
         }
         return builtIn + (custom.isEmpty ? [] : try await read(custom))
     }

@@ -1,4 +1,5 @@
 package import APIServer
+internal import Messages
 package import ObjectHistory
 internal import Primitives
 package import ResourceModel
@@ -70,24 +71,23 @@ package final class HistoryService: APIRoutes {
         if case .resource(let address) = ResourcePath(path) {
             answer = try await resource(at: address, request, user, reach)
         } else {
-            var result: JSON
+            let result: JSON
             switch path {
-            case []: result = ["revision": .integer(try await past.newest().rawValue)]
-            case ["objects"]: result = try await objects(request.query, user, reach)
-            case ["changes"]: result = try await changes(request.query, user, reach)
-            case ["moment"]: result = try await moment(request.query, reach)
+            case []: result = KeelsonV1.History(revision: try await past.newest().rawValue).json
+            case ["objects"]: result = try await objects(request.query, user, reach).json
+            case ["changes"]: result = try await changes(request.query, user, reach).json
+            case ["moment"]: result = try await moment(request.query, reach).json
             case ["restore"]:
                 result = try await restore(try RestoreOptions(parsing: request.body), user, reach)
             default: throw .pageNotFound
             }
-            result["oldest"] = [
-                "time": .string(reach.oldest.time),
-                "revision": .integer(reach.oldest.revision.rawValue),
-                "source": reach.oldest == reach.store ? "store" : "backup",
-            ]
-            result["hasBackup"] = .bool(reach.archive != nil)
-            result["warning"] = reach.warning.map(JSON.string)
-            answer = Answer(body: result.encoded)
+            var history = KeelsonV1.History(result)
+            history.oldest = KeelsonV1.HistoryStart(
+                time: reach.oldest.time, revision: reach.oldest.revision.rawValue,
+                source: reach.oldest == reach.store ? "store" : "backup")
+            history.hasBackup = reach.archive != nil
+            history.warning = reach.warning
+            answer = Answer(body: history.json.encoded)
         }
         answer.headers.append(("keelson-history-oldest", reach.oldest.time))
         return answer

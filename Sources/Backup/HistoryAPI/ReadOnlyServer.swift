@@ -3,6 +3,7 @@ package import Logging
 internal import NIOCore
 internal import NIOPosix
 package import ObjectHistory
+internal import Objects
 internal import Primitives
 package import ResourceModel
 package import StoreModel
@@ -64,28 +65,32 @@ package struct ReadOnlyServer: Sendable {
         _ = try await store.forEachObject(resource.keys, in: nil) { found.append($0) }
         for stored in found {
             // What cannot be decoded has been reported.
-            guard var definition = try? JSON(parsing: stored.value), let spec = definition["spec"]
+            guard
+                var definition = try? ApiextensionsV1.CustomResourceDefinition(
+                    JSON(parsing: stored.value)), case let spec = definition.spec, !spec.isAbsent
             else { continue }
-            if spec["conversion"]["strategy"] == "Webhook" {
+            if spec.conversion.strategy == "Webhook" {
                 let keys: RegistryKeys = RegistryKeys(
-                    group: spec["group"].stringValue ?? "",
-                    resource: spec["names"]["plural"].stringValue ?? "",
-                    isNamespaced: spec["scope"] == "Namespaced")
+                    group: spec.group,
+                    resource: spec.names.plural,
+                    isNamespaced: spec.scope == "Namespaced")
                 let first: KeyValue? = try await store.range(
                     RangeRequest(keys.range(namespace: nil), limit: 1)
                 ).answer.keyValues.first
                 let saved: String? = first.flatMap {
                     StoredObject($0.value)?.value(at: "apiVersion").stringValue
                 }
-                var version: JSON? = spec["versions"].arrayValue?.first { version in
-                    saved.map { BytePath($0).name == version["name"].stringValue }
-                        ?? (version["storage"] == true)
-                }
-                (version["served"], version["storage"]) = (true, true)
-                definition["spec"]["versions"] = version.map { .array([$0]) }
-                definition["spec"]["conversion"] = nil
+                var version: ApiextensionsV1.CustomResourceDefinitionVersion =
+                    spec.versions.first { version in
+                        saved.map { BytePath($0).name == version.name }
+                            ?? version.storage
+                    } ?? .absent
+                version.served = true
+                version.storage = true
+                definition.spec.versions = [version]
+                definition.spec.conversion = .absent
             }
-            await service.observer.serve(definition, at: stored.modRevision)
+            await service.observer.serve(definition.json, at: stored.modRevision)
         }
     }
 }

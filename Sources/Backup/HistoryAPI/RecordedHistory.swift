@@ -4,6 +4,7 @@ package import Logging
 internal import NIOCore
 internal import NIOPosix
 package import ObjectHistory
+internal import Objects
 package import Primitives
 package import ResourceModel
 internal import StoreModel
@@ -44,7 +45,8 @@ package struct RecordedHistory: Sendable {
             let answer = try await history.answer(
                 to: HTTPRequest(head, peerCertificate: nil),
                 from: UserInfo(
-                    name: user["user"].stringValue ?? "", groups: [UserInfo.authenticatedGroup]))
+                    name: AuthorizationV1.SubjectAccessReviewSpec(user).user,
+                    groups: [UserInfo.authenticatedGroup]))
         else { throw APIFailure.pageNotFound }
         return answer.body
     }

@@ -1,6 +1,7 @@
 internal import Backups
 package import ClusterAccess
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import Restoring
@@ -55,12 +56,11 @@ package final class ClaimFiller: VolumeFiller {
     }
 
     /// A fill ends before the writes do, so nothing is waited for after them.
-    var volumes: [JSON] {
+    var volumes: [KeelsonV1.RestoredVolume] {
         abandoned.union(pending.keys).map {
-            [
-                "namespace": .string($0.namespace ?? ""), "name": .string($0.name),
-                "overwrites": .bool(pending[$0]?.fill == .replace),
-            ]
+            KeelsonV1.RestoredVolume(
+                namespace: $0.namespace ?? "", name: $0.name,
+                overwrites: pending[$0]?.fill == .replace)
         }
     }
 

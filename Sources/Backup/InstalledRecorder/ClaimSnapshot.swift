@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
@@ -17,13 +18,13 @@ package struct ClaimSnapshot {
 
     /// The class for a claim: the one that Velero would use, else the default, else any. Nil if it is read in place.
     static func snapshotClass(for due: DueClaim, _ client: ClusterClient) throws -> String? {
-        guard let driver = due.volume.json["spec"]["csi"]["driver"],
+        guard let driver = due.volume.spec.csi?.driver,
             !due.volume.spec.storageClassName.isEmpty,
             due.claim.annotation(VolumeKeys.snapshot) != "false"
         else { return nil }
         let veleros: String = "velero.io/csi-volumesnapshot-class"
         let classes: [Resource] = try client.items(api + "/volumesnapshotclasses").filter {
-            $0.json["driver"] == driver
+            ExternalKinds.VolumeSnapshotClass($0.json).driver == driver
         }
         let preferred: Resource? =
             classes.first { $0.labels[veleros] == "true" }
@@ -34,20 +35,18 @@ package struct ClaimSnapshot {
     }
 
     init(of due: DueClaim, class snapshotClass: String, _ client: ClusterClient) throws {
-        let snapshot: JSON = [
+        var snapshot = ExternalKinds.VolumeSnapshot([
             "apiVersion": .string(Self.group + "/v1"), "kind": "VolumeSnapshot",
-            "metadata": WorkerPodSpec.metadata(.backup, for: Resource(due.claim.json)),
-            "spec": [
-                "volumeSnapshotClassName": .string(snapshotClass),
-                "source": ["persistentVolumeClaimName": .string(due.claim.name)],
-            ],
-        ]
+        ])
+        snapshot.metadata = WorkerPodSpec.metadata(.backup, for: Resource(due.claim.json))
+        snapshot.spec.volumeSnapshotClassName = snapshotClass
+        snapshot.spec.source.persistentVolumeClaimName = due.claim.name
         name =
             Resource(
                 try client.call(
                     "POST",
                     ClusterClient.path("volumesnapshots", in: due.claim.namespace, api: Self.api),
-                    snapshot)
+                    snapshot.json)
             ).name
         (self.due, self.client) = (due, client)
     }
@@ -55,35 +54,35 @@ package struct ClaimSnapshot {
     /// Until the application may go on, which can be long before the snapshot can be cloned.
     func awaitCut(within timeout: Duration, check: () throws -> Void) throws {
         _ = try status(within: timeout, toleratingErrorsFor: .seconds(5), check) {
-            $0["creationTime"].stringValue != nil || $0["readyToUse"] == true
+            $0.creationTime != nil || $0.readyToUse
         }
     }
 
     /// - Returns: the name of a new claim with its content.
     func clone(check: () throws -> Void) throws -> String {
-        let ready: JSON? = try status(
+        let ready: ExternalKinds.VolumeSnapshotStatus = try status(
             within: .seconds(4 * 3_600), toleratingErrorsFor: .seconds(120), check
         ) {
-            $0["readyToUse"] == true
+            $0.readyToUse
         }
-        let size: JSON? =
-            ready["restoreSize"].flatMap { $0 == "0" ? nil : $0 }
-            ?? due.volume.json["spec"]["capacity"]["storage"]
-        let spec: JSON = [
-            "accessModes": due.claim.json["spec"]["accessModes"] ?? [],
-            "storageClassName": .string(due.volume.spec.storageClassName),
-            "resources": ["requests": ["storage": size ?? .null]],
-            "dataSource": [
-                "apiGroup": .string(Self.group), "kind": "VolumeSnapshot", "name": .string(name),
-            ],
-        ]
-        let claim: JSON = [
-            "metadata": WorkerPodSpec.metadata(.backup, for: Resource(due.claim.json)),
-            "spec": spec,
-        ]
+        let size: Quantity? =
+            try ready.restoreSize.flatMap { $0 == "0" ? nil : try Quantity($0) }
+            ?? due.volume.spec.capacity["storage"]
+        let claim = PersistentVolumeClaim.with {
+            $0.metadata = WorkerPodSpec.metadata(.backup, for: Resource(due.claim.json))
+            $0.spec.accessModes = due.claim.spec.accessModes
+            $0.spec.storageClassName = due.volume.spec.storageClassName
+            $0.spec.resources.requests["storage"] = size
+            $0.spec.dataSource = .with {
+                $0.apiGroup = Self.group
+                $0.kind = "VolumeSnapshot"
+                $0.name = name
+            }
+        }
         return Resource(
             try client.call(
-                "POST", ClusterClient.path("persistentvolumeclaims", in: due.claim.namespace), claim
+                "POST", ClusterClient.path("persistentvolumeclaims", in: due.claim.namespace),
+                claim.json
             )
         ).name
     }
@@ -91,18 +90,17 @@ package struct ClaimSnapshot {
     /// - Parameter tolerance: the snapshot controller also reports errors that its next attempt clears.
     private func status(
         within timeout: Duration, toleratingErrorsFor tolerance: Duration,
-        _ check: () throws -> Void, until holds: (JSON?) -> Bool
-    ) throws -> JSON? {
-        var status: JSON?
+        _ check: () throws -> Void, until holds: (ExternalKinds.VolumeSnapshotStatus) -> Bool
+    ) throws -> ExternalKinds.VolumeSnapshotStatus {
+        var status: ExternalKinds.VolumeSnapshotStatus = .absent
         var lastHealthy: ContinuousClock.Instant = .now
         try Blocking.poll(for: timeout, onDelay: onDelay) {
             try check()
-            status = try client.call(
-                "GET",
-                ClusterClient.path("volumesnapshots", in: due.claim.namespace, name, api: Self.api))[
-                    "status"]
+            let path: String = ClusterClient.path(
+                "volumesnapshots", in: due.claim.namespace, name, api: Self.api)
+            status = try ExternalKinds.VolumeSnapshot(client.call("GET", path)).status
             if holds(status) { return nil }
-            let error: String? = status["error"]["message"].stringValue
+            let error: String? = status.error.message
             if error == nil { lastHealthy = .now }
             if let error, lastHealthy.duration(to: .now) > tolerance { throw VolumeError(error) }
             return

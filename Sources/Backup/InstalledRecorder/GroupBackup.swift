@@ -1,5 +1,6 @@
 internal import ClusterAccess
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
@@ -10,7 +11,7 @@ final class GroupBackup {
     private final class Item {
         let due: DueClaim
         var users: [Pod] = []
-        var opened: JSON = .emptyObject
+        var opened = KeelsonV1.Repository()
         var snapshotClass: String?
         var snapshot: ClaimSnapshot?
         /// Why it is read in place although it has a VolumeSnapshotClass.
@@ -18,12 +19,12 @@ final class GroupBackup {
         var worker: WorkerPod?
         var isDirect: Bool = false
         /// The result of the last pass.
-        var pass: JSON?
+        var pass: KeelsonV1.WorkerResult?
         /// Of the state that is saved.
         var milliseconds: Int64 = 0
-        var report: JSON = ["action": "backup"]
+        var report = KeelsonV1.VolumeReport(action: "backup")
 
-        var isPending: Bool { report["error"] == nil && report["message"] == nil }
+        var isPending: Bool { report.error == nil && report.message == nil }
 
         init(_ due: DueClaim) { self.due = due }
     }
@@ -45,7 +46,7 @@ final class GroupBackup {
     }
 
     /// - Returns: for each claim, the body of its `report`.
-    func run() -> [JSON] {
+    func run() -> [KeelsonV1.VolumeReport] {
         defer { tokens.forEach(context.relay.revoke) }
         do {
             _ = try readUsers()
@@ -87,7 +88,7 @@ final class GroupBackup {
         guard areCut else { return }
         forEach { item in
             guard let snapshot = item.snapshot else {
-                let isIdle: Bool = item.users.isEmpty && item.pass["hasChanged"] == false
+                let isIdle: Bool = item.users.isEmpty && item.pass?.hasChanged == false
                 return try commit(item, areHooked ? .hooks : isIdle ? .idle : .live)
             }
             let clone: String
@@ -144,8 +145,8 @@ final class GroupBackup {
     private func forEach(_ step: (Item) throws -> Void) {
         for item in items where item.isPending {
             do { try step(item) } catch {
-                item.report["error"] = .string(
-                    "backup failed: " + VolumeError.text(of: error) + (item.snapshotFailure ?? ""))
+                item.report.error =
+                    "backup failed: " + VolumeError.text(of: error) + (item.snapshotFailure ?? "")
             }
         }
     }
@@ -158,7 +159,8 @@ final class GroupBackup {
 
     private func show(_ progress: String, for due: DueClaim) {
         // A text that is lost is replaced by the next.
-        _ = try? post("activity", ["text": .string("backing up: " + progress)], for: due)
+        _ = try? post(
+            "activity", KeelsonV1.VolumeActivity(text: "backing up: " + progress).json, for: due)
     }
 
     /// To be called after each long step, in which pods may have started or been replaced.
@@ -180,14 +182,14 @@ final class GroupBackup {
     }
 
     private func prepare(_ item: Item) throws {
-        try post("activity", ["text": "backing up"], for: item.due)
-        item.opened = try post("open", for: item.due)
+        try post("activity", KeelsonV1.VolumeActivity(text: "backing up").json, for: item.due)
+        item.opened = try KeelsonV1.Repository(post("open", for: item.due))
         item.snapshotClass = try ClaimSnapshot.snapshotClass(for: item.due, client)
     }
 
     private func startInPlace(_ item: Item) throws {
         guard
-            item.users.isEmpty || item.due.claim.json["spec"]["accessModes"] != ["ReadWriteOncePod"]
+            item.users.isEmpty || item.due.claim.spec.accessModes != ["ReadWriteOncePod"]
         else {
             throw VolumeError(
                 "no second pod can mount a ReadWriteOncePod claim: it needs a VolumeSnapshotClass")
@@ -201,7 +203,7 @@ final class GroupBackup {
             [context, due = item.due, opened = item.opened] in
             try await context.volumes.repository(of: due, opened)
         }
-        let (token, relay): (String, JSON) = context.relay.grant(repository, for: nil)
+        let (token, relay): (String, KeelsonV1.Relay) = context.relay.grant(repository, for: nil)
         tokens.append(token)
         var spec = WorkerPodSpec(
             role: .backup, subject: Resource(item.due.claim.json), claims: [claim],
@@ -211,17 +213,17 @@ final class GroupBackup {
                 spec, client, timeout: .seconds(node == nil ? 1_800 : 300),
                 check: { [unowned self] in try checkDeadline() },
                 onDelay: { show($0, for: item.due) })
-            let facts: JSON = try worker.open(
+            let facts: KeelsonV1.WorkerResult = try worker.open(
                 claim: 0,
                 RepositoryAccess(password: repository.password, relay: relay, files: repository))
             // The user may be the image's, and an NFS server may squash root.
-            if let owner = facts["owner"], spec.owner == nil,
-                ![0, worker.user].contains(owner["uid"])
+            if let owner = facts.owner, spec.owner == nil,
+                ![0, worker.user].contains(owner.uid)
             {
                 spec.owner = owner
                 try worker.remove()
             } else {
-                (item.worker, item.isDirect) = (worker, facts["isDirect"] == true)
+                (item.worker, item.isDirect) = (worker, facts.isDirect)
             }
         }
         var shown: ContinuousClock.Instant = .now
@@ -230,20 +232,21 @@ final class GroupBackup {
             shown = .now
             show("\(VolumeKeys.size(bytes)) transferred", for: due)
         }
-        try item.worker?.perform("prepare", item.opened)
+        try item.worker?.perform("prepare", .init(item.opened.json))
     }
 
     private func read(_ item: Item, isLive: Bool = false) throws {
-        item.pass = try item.worker?.perform(
-            "backup",
-            ["backup": (item.pass ?? item.opened)["backup"] ?? "", "isLive": .bool(isLive)])
+        let parent: String = item.pass?.backup ?? item.opened.backup
+        item.pass = try item.worker.map {
+            try KeelsonV1.WorkerResult($0.perform("backup", .init(backup: parent, isLive: isLive)))
+        }
     }
 
     /// A second pass reads only what has changed, so its files are closer in time.
     private func readInPlace(_ item: Item, mayRepeat: Bool) throws {
         do {
             try read(item)
-            if mayRepeat, item.pass["hasChanged"] == true { try read(item) }
+            if mayRepeat, item.pass?.hasChanged == true { try read(item) }
         } catch let error as VolumeError where error.description.contains("no such file") {
             try read(item, isLive: true)
             try read(item)
@@ -252,23 +255,21 @@ final class GroupBackup {
     }
 
     private func commit(_ item: Item, _ method: BackupMethod) throws {
-        guard var backup = VolumeBackup(name: item.pass["backup"].stringValue ?? "") else {
+        guard var backup = VolumeBackup(name: item.pass?.backup ?? "") else {
             throw VolumeError("restic wrote no snapshot")
         }
         backup.milliseconds = item.milliseconds
-        let body: JSON = [
-            "backup": .string(backup.name), "isRepaired": item.opened["needsIndex"] ?? false,
-            "method": .string(method.rawValue),
-        ]
-        if try post("commit", body, for: item.due)["prunes"] == true {
+        let body = KeelsonV1.CommitRequest(
+            backup: backup.name, isRepaired: item.opened.needsIndex, method: method.rawValue)
+        if try KeelsonV1.CommitResponse(post("commit", body.json, for: item.due)).prunes {
             try item.worker?.perform("prune")
             try post("pruned", for: item.due)
         }
         let remarks: String = (item.snapshotFailure ?? "") + hookFailures.map { "; \($0)" }.joined()
-        item.report["message"] = .string(
+        item.report.message =
             "backed up \(VolumeKeys.size(backup.dataBytes)) \(method.text)"
-                + (item.isDirect
-                    ? "" : ", through the API server: its pod cannot reach the recorder")
-                + remarks)
+            + (item.isDirect
+                ? "" : ", through the API server: its pod cannot reach the recorder")
+            + remarks
     }
 }

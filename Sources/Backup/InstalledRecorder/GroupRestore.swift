@@ -1,6 +1,7 @@
 internal import Backups
 internal import ClusterAccess
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
@@ -132,8 +133,9 @@ struct GroupRestore: Sendable {
         if worker.user != 0, try spec(for: left, client).user == nil {
             // Without root, the files will be the worker's.
             _ = try worker.open(claim: 0, access(first, client))
-            let owner: JSON = try worker.perform("owner", ["backup": .string(first.backup.name)])
-            if owner["uid"] != nil, owner["uid"] != worker.user {
+            let owner = try KeelsonV1.FileOwner(
+                worker.perform("owner", .init(backup: first.backup.name)))
+            if owner.uid != nil, owner.uid != worker.user {
                 worker = try start(for: left, owner: owner, client)
                 mounted = left
             }
@@ -148,7 +150,7 @@ struct GroupRestore: Sendable {
                 shown = .now
                 settings.say(label + "\(VolumeKeys.size(bytes)) transferred")
             }
-            try worker.perform("fetch", ["backup": .string(claim.backup.name)])
+            try worker.perform("fetch", .init(backup: claim.backup.name))
             if let text = try obstacle() { throw VolumeError(text) }
             try Self.mark(claim.name, .writing, client)
             written.insert(claim.name)
@@ -158,7 +160,7 @@ struct GroupRestore: Sendable {
             settings.say(
                 label + "restored from " + claim.backup.summary
                     + (worker.user == 0
-                        ? "" : ", all owned by user \(worker.user.integerValue ?? 0)"))
+                        ? "" : ", all owned by user \(worker.user ?? 0)"))
         }
     }
 
@@ -171,18 +173,19 @@ struct GroupRestore: Sendable {
     }
 
     /// - Parameter facts: what the worker has found in the volume.
-    private func step(for claim: Claim, _ facts: JSON, _ client: ClusterClient) throws
+    private func step(for claim: Claim, _ facts: KeelsonV1.WorkerResult, _ client: ClusterClient)
+        throws
         -> ClaimFill.Step
     {
         // The files of a claim that was cloned just now are a copy.
         if claim.isCreated, claim.phase == .new,
-            try client.call("GET", claim.path)["spec"]["dataSourceRef"] != nil
+            try PersistentVolumeClaim(client.call("GET", claim.path)).spec.dataSourceRef != nil
         {
             return .write
         }
         return claim.fill.step(
-            finding: facts["isPartial"] == true
-                ? .partial : facts["hasData"] == false ? .empty : .files)
+            finding: facts.isPartial
+                ? .partial : facts.hasData == false ? .empty : .files)
     }
 
     private func spec(for claims: [Claim], _ client: ClusterClient) throws -> WorkerPodSpec {
@@ -192,7 +195,8 @@ struct GroupRestore: Sendable {
             model: claims[0].model ?? Pod(JSON.null))
     }
 
-    private func start(for claims: [Claim], owner: JSON?, _ client: ClusterClient) throws
+    private func start(for claims: [Claim], owner: KeelsonV1.FileOwner?, _ client: ClusterClient)
+        throws
         -> WorkerPod
     {
         var pod: WorkerPodSpec = try spec(for: claims, client)

@@ -1,4 +1,5 @@
 package import ClusterAccess
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
@@ -45,9 +46,11 @@ package struct OrphanCleaner {
         let path: String =
             isSnapshot ? ClaimSnapshot.api + "/volumesnapshotcontents" : "/api/v1/persistentvolumes"
         let patch: JSON =
-            isSnapshot ? ["deletionPolicy": "Delete"] : ["persistentVolumeReclaimPolicy": "Delete"]
+            isSnapshot
+            ? ExternalKinds.VolumeSnapshotContent(spec: .init(deletionPolicy: "Delete")).json
+            : PersistentVolume.patch { $0.spec.persistentVolumeReclaimPolicy = "Delete" }
         for storage in try client.items(path) where WorkerMark.isProvisioned(storage, for: object) {
-            try client.callIfFound("PATCH", "\(path)/\(storage.name)", ["spec": patch])
+            try client.callIfFound("PATCH", "\(path)/\(storage.name)", patch)
         }
     }
 
@@ -57,10 +60,10 @@ package struct OrphanCleaner {
         for volume in try client.items("/api/v1/persistentvolumes") {
             let spec: PersistentVolumeSpec = PersistentVolume(volume.json).spec
             guard let uids = volume.annotation(PodHooks.journal),
-                !isActive(spec.claimRef["uid"].stringValue ?? "")
+                !isActive(spec.claimRef?.uid ?? "")
             else { continue }
             let pods: [Resource] = try client.items(
-                ClusterClient.path("pods", in: spec.claimRef["namespace"].stringValue)
+                ClusterClient.path("pods", in: spec.claimRef?.namespace)
             ).filter { uids.contains($0.uid) }
             results.append(
                 Result {

@@ -30,7 +30,7 @@ struct PausedWorkloads {
                 (workload, place) = (Resource(found), next)
             }
             guard let place,
-                workload.json["spec"]["persistentVolumeClaimRetentionPolicy"]["whenScaled"]
+                StatefulSet(workload.json).spec.persistentVolumeClaimRetentionPolicy?.whenScaled
                     != "Delete"
             else {
                 throw VolumeError(

@@ -1,6 +1,8 @@
 internal import EtcdServer
 internal import HostSystem
-package import ResourceModel
+package import Messages
+package import Objects
+internal import ResourceModel
 
 /// The image of the recorder and of its worker pods.
 package struct RecorderImage: Sendable {
@@ -15,16 +17,16 @@ package struct RecorderImage: Sendable {
         self.pullSecret = pullSecret
     }
 
-    var json: JSON {
-        ["image": .string(name), "pullSecret": pullSecret.map(JSON.string) ?? .null]
+    var message: KeelsonV1.Recorder { KeelsonV1.Recorder(image: name, pullSecret: pullSecret) }
+    package var pullSecrets: [CoreV1.LocalObjectReference] {
+        pullSecret.map { name in [.with { $0.name = name }] } ?? []
     }
-    package var pullSecrets: JSON { pullSecret.map { [["name": .string($0)]] } ?? [] }
 }
 
 extension RecorderImage {
     /// Nil if the recorder that has said this backs up no volumes.
-    package init?(_ json: JSON?) {
-        guard let name = json["image"].stringValue else { return nil }
-        self.init(name: name, pullSecret: json["pullSecret"].stringValue)
+    package init?(_ recorder: KeelsonV1.Recorder?) {
+        guard let name = recorder?.image else { return nil }
+        self.init(name: name, pullSecret: recorder?.pullSecret)
     }
 }

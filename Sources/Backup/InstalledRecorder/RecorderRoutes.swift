@@ -7,6 +7,7 @@ internal import Backups
 internal import ClusterAccess
 internal import HistoryAPI
 internal import HostSystem
+internal import Messages
 internal import ObjectHistory
 internal import Objects
 internal import Primitives
@@ -33,8 +34,8 @@ struct RecorderRoutes: Sendable {
     func respond(to head: RequestHead, _ body: Bytes, _ status: RecordingStatus) async throws
         -> Bytes
     {
-        let user: JSON = try await users.user(of: head.header(RecorderLink.header))
-        let name: String = user["user"].stringValue ?? ""
+        let user: RecorderUsers.User = try await users.user(of: head.header(RecorderLink.header))
+        let name: String = user.user
         let isAdministrator: Bool = try await users.allows(
             user, AccessAttributes(verb: "*", group: "*", resource: "*"))
         let review: RecordedHistory.Review = { access throws(APIFailure) in
@@ -60,56 +61,57 @@ struct RecorderRoutes: Sendable {
         case ("history", let route):
             let (history, newest): (RecordedHistory, DatedRevision) = try await past.api()
             let response: Bytes = try await history.respond(
-                to: head, from: user, newest: newest, review: review)
+                to: head, from: user.json, newest: newest, review: review)
             guard route == "changes", let gap = status.gaps.last else { return response }
-            var page = try JSON(parsing: response)
-            page["warning"] =
-                page["warning"]
-                ?? .string(
-                    "the recording has a gap, whose changes are dated at its end: " + gap.text)
-            return page.encoded
-        case ("volumes", "claims"): return try await claims(call, status).encoded
-        case ("recording", nil): return (image?.json ?? .emptyObject).encoded
-        case ("recording", "objects"): return try await objects(call, status, review).encoded
-        case ("recording", "volume"): return try await volume(call).encoded
+            var page = try KeelsonV1.History(JSON(parsing: response))
+            page.warning =
+                page.warning
+                ?? "the recording has a gap, whose changes are dated at its end: " + gap.text
+            return page.json.encoded
+        case ("volumes", "claims"): return try await claims(call, status).json.encoded
+        case ("recording", nil): return (image?.message.json ?? .emptyObject).encoded
+        case ("recording", "objects"): return try await objects(call, status, review).json.encoded
+        case ("recording", "volume"): return try await volume(call).json.encoded
         default: throw APIFailure.pageNotFound
         }
     }
 
-    private func claims(_ call: VolumeCall, _ status: RecordingStatus) async throws -> JSON {
-        var result = try JSON(parsing: await volumes.respond(to: call))
+    private func claims(_ call: VolumeCall, _ status: RecordingStatus) async throws
+        -> KeelsonV1.ClaimList
+    {
+        var result = try KeelsonV1.ClaimList(JSON(parsing: await volumes.respond(to: call)))
         if call.method == "POST" { scheduler?.wake() }
-        guard var policy = result["policy"] else { return result }
+        var policy: KeelsonV1.PolicySummary = result.policy
+        guard !policy.isAbsent else { return result }
         let problems: [String] =
             status.problems(now: Self.now) + [scheduler?.problem].compactMap(\.self)
-        policy["problems"] =
+        policy.problems =
             call.isAdministrator || problems.isEmpty
-            ? .array(problems.map(JSON.string)) : ["backups have a problem: tell an administrator"]
-        (policy["isContinuous"], policy["keepsDeleted"]) = (true, false)
-        policy["lastSnapshotTime"] = status.snapshotMilliseconds.map {
-            .string(Timestamp.text(seconds: $0 / 1_000))
+            ? problems : ["backups have a problem: tell an administrator"]
+        policy.isContinuous = true
+        policy.keepsDeleted = false
+        policy.lastSnapshotTime = status.snapshotMilliseconds.map {
+            Timestamp.text(seconds: $0 / 1_000)
         }
-        policy["remarks"] = .array(
-            (status.omissionLines + status.gaps.suffix(5).map { "Gap: " + $0.text }).map(
-                JSON.string))
+        policy.remarks = status.omissionLines + status.gaps.suffix(5).map { "Gap: " + $0.text }
         let namespaces: [String] =
             call.path.count > 1
             ? [call.path[1]]
             : (try await api.call(APIRequest("GET", "/api/v1/namespaces"))["items"].arrayValue ?? [])
                 .map { Resource($0).name }
-        policy["unrecorded"] = .array(
-            namespaces.filter {
-                recorder.scope?.includes(ObjectName(kind: "namespaces", name: $0)) == false
-            }.map(JSON.string))
-        result["policy"] = policy
+        policy.unrecorded = namespaces.filter {
+            recorder.scope?.includes(ObjectName(kind: "namespaces", name: $0)) == false
+        }
+        result.policy = policy
         return result
     }
 
     private func objects(
         _ call: VolumeCall, _ status: RecordingStatus, _ review: RecordedHistory.Review
-    ) async throws -> JSON {
-        let namespace: String? = try call.json()["namespace"].stringValue
-        guard let moment = Moment(try call.json()["at"].stringValue ?? ""),
+    ) async throws -> KeelsonV1.RecordedObjects {
+        let request: KeelsonV1.RecordedObjectsRequest = try call.message()
+        let namespace: String? = request.namespace
+        guard let moment = Moment(request.at),
             namespace.map(NameRule.dns1123Label.allows) != false
         else {
             throw APIFailure.badRequest("expected a moment, and the name of a namespace")
@@ -137,33 +139,30 @@ struct RecorderRoutes: Sendable {
                     namespace: $0.namespace ?? "", name: $0.name))
         }
         let doubts: [String] = status.doubts(at: time ?? state.milliseconds, now: Self.now)
-        return [
-            "revision": .integer(state.revision.rawValue),
-            "milliseconds": .integer(state.milliseconds), "isComplete": .bool(call.isAdministrator),
-            "newSinceSeconds": .integer(
-                (time ?? state.milliseconds) / 1_000 + (doubts.isEmpty ? 0 : 1)),
-            "warnings": .array(
-                (doubts + status.unreadableLines.map { "the recorder " + $0 }).map(JSON.string)),
-            "items": .array(
-                found.map {
-                    .array([$0.key, $0.value].map { .string(String(decoding: $0, as: UTF8.self)) })
-                }),
-        ]
+        return KeelsonV1.RecordedObjects(
+            revision: state.revision.rawValue, milliseconds: state.milliseconds,
+            isComplete: call.isAdministrator,
+            newSinceSeconds: (time ?? state.milliseconds) / 1_000 + (doubts.isEmpty ? 0 : 1),
+            warnings: doubts + status.unreadableLines.map { "the recorder " + $0 },
+            items: found.map {
+
+                .array([$0.key, $0.value].map { .string(String(decoding: $0, as: UTF8.self)) })
+            })
     }
 
-    private func volume(_ call: VolumeCall) async throws -> JSON {
-        let asked: JSON = try call.json()
-        guard let claim = ClaimIdentity(parsing: asked["claim"].stringValue ?? "") else {
+    private func volume(_ call: VolumeCall) async throws -> KeelsonV1.RecordedVolume {
+        let asked: KeelsonV1.RecordedVolumeRequest = try call.message()
+        guard let claim = ClaimIdentity(parsing: asked.claim) else {
             throw APIFailure.badRequest("expected NAMESPACE/NAME/UID")
         }
         guard
             let saved = try await volumes.saved(
-                claim, atOrBefore: asked["seconds"].integerValue, for: call)
-        else { return .emptyObject }
-        let (token, relay): (String, JSON) = grants.grant(saved.repository, for: .seconds(600))
-        return [
-            "backup": .string(saved.backup.name), "password": .string(saved.repository.password),
-            "token": .string(token), "relay": relay,
-        ]
+                claim, atOrBefore: asked.seconds, for: call)
+        else { return KeelsonV1.RecordedVolume() }
+        let (token, relay): (String, KeelsonV1.Relay) = grants.grant(
+            saved.repository, for: .seconds(600))
+        return KeelsonV1.RecordedVolume(
+            backup: saved.backup.name, password: saved.repository.password, token: token,
+            relay: relay)
     }
 }

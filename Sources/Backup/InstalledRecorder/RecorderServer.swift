@@ -8,6 +8,7 @@ internal import FoundationEssentials
 internal import HealthPages
 internal import HostSystem
 package import Logging
+internal import Messages
 internal import NIOCore
 internal import NIOHTTP1
 internal import Primitives
@@ -44,10 +45,9 @@ package final class RecorderServer: Sendable {
         (tls, self.host) = (try Self.context(signedBy: authority), host)
         let url: String =
             "https://\(host.contains(":") ? "[\(host)]" : host):\(RecorderLink.port)"
-        grants = RepositoryGrants(address: [
-            "url": .string(url), "name": .string(Self.name),
-            "authority": .string(authority.identity.certificate),
-        ])
+        grants = RepositoryGrants(
+            address: KeelsonV1.Relay(
+                url: url, name: Self.name, authority: authority.identity.certificate))
         let transport = ClusterTransport(endpoint)
         let volumes = VolumeService(
             try RecorderSettings(

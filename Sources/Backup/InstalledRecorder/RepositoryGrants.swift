@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -8,25 +9,25 @@ internal import VolumeBackups
 final class RepositoryGrants: Sendable {
     static let route: String = "/relay/"
 
-    private let address: JSON
+    private let address: KeelsonV1.Relay
     /// By the digest of the token.
     private let grants:
         Mutex<[Bytes: (repository: StoredRepository, end: ContinuousClock.Instant?)]> = Mutex([:])
 
     /// - Parameter address: the recorder's `url`, with the `name` and `authority` of its certificate.
-    init(address: JSON) { self.address = address }
+    init(address: KeelsonV1.Relay) { self.address = address }
 
     /// - Parameter idleTime: after which it ends; nil if it will be revoked.
     func grant(_ repository: StoredRepository, for idleTime: Duration?) -> (
-        token: String, relay: JSON
+        token: String, relay: KeelsonV1.Relay
     ) {
         let token: String = RecorderLink.newToken()
         grants.withLock { grants in
             grants = grants.filter { $0.value.end.map { $0 > .now } ?? true }
             grants[Digest.sha256(Bytes(token.utf8))] = (repository, idleTime.map { .now + $0 })
         }
-        var relay: JSON = address
-        relay["url"] = .string((address["url"].stringValue ?? "") + Self.route + token)
+        var relay: KeelsonV1.Relay = address
+        relay.url += Self.route + token
         return (token, relay)
     }
 

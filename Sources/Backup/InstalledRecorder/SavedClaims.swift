@@ -52,7 +52,7 @@ package final class SavedClaims {
         let origin: ClaimIdentity? =
             isCopy
             ? claim.annotation(VolumeKeys.restoreSource).flatMap(ClaimIdentity.init(parsing:))
-            : claim.spec.volumeName.isEmpty ? nil : ClaimIdentity(saved["metadata"])
+            : claim.spec.volumeName.isEmpty ? nil : ClaimIdentity(claim)
         guard let origin else { return nil }
         let label: String = "volume \(name.namespace ?? "")/\(name.name): "
         if let present, !overwrites {

@@ -2,6 +2,7 @@ internal import BackupArchive
 internal import ClusterAccess
 internal import HostSystem
 internal import Logging
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import Synchronization
@@ -114,8 +115,8 @@ package final class VolumeScheduler: Sendable {
     private func backUp(_ group: [DueClaim]) async {
         var failed = Set(group.map(\.identity.uid))
         do {
-            let reports: [JSON] = await runBlocking { [self] in
-                let reports: [JSON] = GroupBackup(group, context) {
+            let reports: [KeelsonV1.VolumeReport] = await runBlocking { [self] in
+                let reports: [KeelsonV1.VolumeReport] = GroupBackup(group, context) {
                     if self.state.withLock({ $0.isStopping }) { throw CancellationError() }
                 }.run()
                 // The next check removes them otherwise, or reports why not.
@@ -128,15 +129,15 @@ package final class VolumeScheduler: Sendable {
             // The next recorder takes up the request.
             try Task.checkCancellation()
             for (due, var report) in zip(group, reports) {
-                report["request"] = due.request.map(JSON.string)
-                try await context.volumes.post("report", report, for: due)
+                report.request = due.request
+                try await context.volumes.post("report", report.json, for: due)
                 context.log.log(
-                    level: report["error"] == nil ? .info : .warning, "volume backup ended",
+                    level: report.error == nil ? .info : .warning, "volume backup ended",
                     metadata: [
                         "claim": "\(due.claim.key)",
-                        "result": "\((report["error"] ?? report["message"]).stringValue ?? "")",
+                        "result": "\(report.error ?? report.message ?? "")",
                     ])
-                if report["error"] == nil { failed.remove(due.identity.uid) }
+                if report.error == nil { failed.remove(due.identity.uid) }
             }
             for due in group where due.needsDrill && !failed.contains(due.identity.uid) {
                 try await drill(due)

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import Messages
 internal import ResourceModel
 package import VolumeBackups
 internal import VolumeProtocol
@@ -24,16 +25,14 @@ package enum VolumeSource: Sendable {
             }
         }
         client.detour = client.detour ?? RecorderLink().send
-        var found: JSON = .emptyObject
+        var found = KeelsonV1.RecordedVolume()
         // It may be restarting.
         try Blocking.poll(for: .seconds(120)) {
             do {
-                found = try client.call(
+                found.json = try client.call(
                     "POST", RecorderLink.route + "/volume",
-                    [
-                        "claim": .string(claim.description),
-                        "seconds": seconds.map(JSON.integer) ?? .null,
-                    ])
+                    KeelsonV1.RecordedVolumeRequest(claim: claim.description, seconds: seconds).json
+                )
                 return nil
             } catch let failure as APIFailure where failure.code >= 500 {
                 return failure.message
@@ -41,12 +40,12 @@ package enum VolumeSource: Sendable {
         }
         var proxied: ClusterEndpoint = client.endpoint
         proxied.server +=
-            RecorderLink.proxy + RepositoryGrants.route + (found["token"].stringValue ?? "")
-        return VolumeBackup(name: found["backup"].stringValue ?? "").map {
+            RecorderLink.proxy + RepositoryGrants.route + found.token
+        return VolumeBackup(name: found.backup).map {
             (
                 $0,
                 RepositoryAccess(
-                    password: found["password"].stringValue ?? "", relay: found["relay"],
+                    password: found.password, relay: found.relay,
                     files: ClusterTransport(proxied))
             )
         }

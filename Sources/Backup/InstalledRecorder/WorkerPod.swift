@@ -1,5 +1,6 @@
 internal import APIClient
 internal import ClusterAccess
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -9,7 +10,7 @@ internal import VolumeProtocol
 struct RepositoryAccess: Sendable {
     let password: String
     /// The recorder's `url`, `name` and `authority`, which the worker tries first.
-    let relay: JSON?
+    let relay: KeelsonV1.Relay?
     /// Serves what comes over the exec stream instead.
     let files: any APITransport
 }
@@ -26,7 +27,7 @@ final class WorkerPod {
     private var files: (any APITransport)?
     private var buffer: Bytes = []
 
-    var user: JSON? { pod.json["spec"]["securityContext"]["runAsUser"] }
+    var user: Int? { pod.spec.securityContext?.runAsUser }
 
     /// The caller removes the pod by its label, also after a failure.
     /// - Parameters:
@@ -45,9 +46,9 @@ final class WorkerPod {
                 try check()
                 pod = Pod(
                     try client.call("GET", ClusterClient.path("pods", in: pod.namespace, pod.name)))
-                let waiting: JSON? = pod.status.containerStatuses.first?.json["state"]["waiting"]
-                if ["ImagePullBackOff", "InvalidImageName"].contains(waiting["reason"].stringValue)
-                {
+                let waiting: CoreV1.ContainerStateWaiting? = pod.status.containerStatuses.first?
+                    .state.waiting
+                if ["ImagePullBackOff", "InvalidImageName"].contains(waiting?.reason) {
                     throw Blocking.FinalError(
                         description:
                             "its node cannot pull \(spec.image.name): name Keelson's image with --image"
@@ -55,7 +56,7 @@ final class WorkerPod {
                 }
                 guard !pod.isFinished else {
                     throw VolumeError(
-                        "pod \(pod.name) has ended \(pod.json["status"]["message"].stringValue ?? "at once")"
+                        "pod \(pod.name) has ended \(pod.status[optional: \.message] ?? "at once")"
                     )
                 }
                 return pod.status.phase == .running ? nil : "pod \(pod.name) has not started"
@@ -75,7 +76,8 @@ final class WorkerPod {
             "GET",
             ClusterClient.path("events", in: pod.namespace)
                 + "?fieldSelector=type%3DWarning,involvedObject.name%3D" + pod.name)
-        return events["items"].arrayValue?.last["message"].stringValue.map { " (\($0))" } ?? ""
+        return events["items"].arrayValue?.last.flatMap { CoreV1.Event($0)[optional: \.message] }
+            .map { " (\($0))" } ?? ""
     }
 
     private static func create(_ spec: WorkerPodSpec, _ client: ClusterClient) throws -> Pod {
@@ -105,20 +107,17 @@ final class WorkerPod {
     }
 
     /// Chooses the claim and the repository of the next commands.
-    func open(claim index: Int, _ access: RepositoryAccess) throws -> JSON {
+    func open(claim index: Int, _ access: RepositoryAccess) throws -> KeelsonV1.WorkerResult {
         files = access.files
-        return try perform(
-            "open",
-            [
-                "path": .string(WorkerPodSpec.mountPath(index)),
-                "password": .string(access.password), "relay": access.relay ?? .null,
-            ])
+        let arguments = KeelsonV1.WorkerMessage(
+            path: WorkerPodSpec.mountPath(index), password: access.password, relay: access.relay)
+        return try KeelsonV1.WorkerResult(perform("open", arguments))
     }
 
     @discardableResult
-    func perform(_ verb: String, _ arguments: JSON = .emptyObject) throws -> JSON {
-        var command: JSON = arguments
-        command["do"] = .string(verb)
+    func perform(_ verb: String, _ arguments: KeelsonV1.WorkerMessage = .init()) throws -> JSON {
+        var command: KeelsonV1.WorkerMessage = arguments
+        command.do = verb
         send(WorkerFrame(command))
         var (heard, errors): (ContinuousClock.Instant, Bytes) = (.now, [])
         while heard.duration(to: .now) < Self.silenceMax {
@@ -136,10 +135,10 @@ final class WorkerPod {
                 }
             }
             while let frame = try WorkerFrame(taking: &buffer) {
-                if let result = frame.head["result"] { return result }
-                if let error = frame.head["error"].stringValue { throw VolumeError(error) }
-                if let bytes = frame.head["transferred"].integerValue { onProgress(bytes) }
-                if let id = frame.head["id"], let files {
+                if let result = frame.head.result { return result }
+                if let error = frame.head.error { throw VolumeError(error) }
+                if let bytes = frame.head.transferred { onProgress(bytes) }
+                if let id = frame.head.id, let files {
                     send(try Self.relay(frame, id, to: files))
                 }
                 heard = .now
@@ -148,15 +147,15 @@ final class WorkerPod {
         throw VolumeError("pod \(pod.name) does not respond")
     }
 
-    private static func relay(_ frame: WorkerFrame, _ id: JSON, to files: any APITransport) throws
+    private static func relay(_ frame: WorkerFrame, _ id: Int64, to files: any APITransport) throws
         -> WorkerFrame
     {
-        let target: String = frame.head["target"].stringValue ?? ""
+        let target: String = frame.head.target
         // Any user who may exec in the namespace can speak for the pod, and the request may carry the user's credentials.
         guard target.hasPrefix("/"),
             target.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "/?&=".contains($0)) }
             ),
-            let method = frame.head["method"].stringValue,
+            let method = frame.head.method,
             ["GET", "POST", "DELETE"].contains(method)
         else { throw VolumeError("the pod asks for what is no file of its repository") }
         return try Blocking.wait {
@@ -164,11 +163,11 @@ final class WorkerPod {
                 let answer: any APIAnswer = try await files.send(
                     APIRequest(method, target, contentType: "", body: frame.body))
                 return WorkerFrame(
-                    ["id": id, "status": .integer(Int64(answer.status))],
+                    KeelsonV1.WorkerMessage(id: id, status: answer.status),
                     body: try await answer.body())
             } catch {
                 return WorkerFrame(
-                    ["id": id, "status": .integer(Int64(error.code))], body: error.status.encoded)
+                    KeelsonV1.WorkerMessage(id: id, status: error.code), body: error.status.encoded)
             }
         }
     }

@@ -1,3 +1,4 @@
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
@@ -24,131 +25,160 @@ struct WorkerPodSpec: Sendable {
     let model: Pod
     var node: String?
     /// The `uid` and `gid` of the files, where those of the model will not do.
-    var owner: JSON?
+    var owner: KeelsonV1.FileOwner?
 
     static func mountPath(_ index: Int) -> String { "/volumes/\(index)" }
     static func prefix(_ role: Role) -> String { "keelson-\(role)-" }
 
-    static func metadata(_ role: Role, for claim: Resource) -> JSON {
-        var labels: JSON = ["sidecar.istio.io/inject": "false"]
-        (labels[label], labels[Resource.backupExclusion]) = (
-            .string("\(role)-\(claim.uid)"), "true"
-        )
-        return [
-            "generateName": .string(prefix(role)), "labels": labels,
-            "annotations": ["linkerd.io/inject": "disabled"],
-        ]
+    static func metadata(_ role: Role, for claim: Resource) -> MetaV1.ObjectMeta {
+        .with {
+            $0.generateName = prefix(role)
+            $0.labels = [
+                "sidecar.istio.io/inject": "false", label: "\(role)-\(claim.uid)",
+                Resource.backupExclusion: "true",
+            ]
+            $0.annotations = ["linkerd.io/inject": "disabled"]
+        }
     }
 
     /// A field of the security context of the container that mounts the claim, or else of its pod.
-    private func context(_ field: String) -> JSON? {
+    private var context: CoreV1.PodSecurityContext {
         let volumes: [String: String] = model.claimsByVolume
         let container: Container? = model.spec.containers.first {
-            ($0.json["volumeMounts"].arrayValue ?? []).contains {
-                volumes[$0["name"].stringValue ?? ""] == subject.name
-            }
+            $0.volumeMounts.contains { volumes[$0.name] == subject.name }
         }
-        return container?.json["securityContext"][field]
-            ?? model.json["spec"]["securityContext"][field]
+        var context: CoreV1.PodSecurityContext = model.spec.securityContext ?? .absent
+        guard let own = container?.securityContext else { return context }
+        context.runAsUser = own.runAsUser ?? context.runAsUser
+        context.runAsGroup = own.runAsGroup ?? context.runAsGroup
+        context.seLinuxOptions = own.seLinuxOptions ?? context.seLinuxOptions
+        return context
     }
 
     /// Nil if it is unknown, or root.
-    var user: JSON? { (owner["uid"] ?? context("runAsUser")).flatMap { $0 == 0 ? nil : $0 } }
+    var user: Int? { (owner?.uid ?? context.runAsUser).flatMap { $0 == 0 ? nil : $0 } }
 
     /// To be tried in turn, until admission takes one. Only root keeps all owners; the others pass Pod Security's
     /// `restricted`. A quota may demand amounts.
     var candidates: [JSON] {
-        let amounts: JSON = [
-            "requests": ["cpu": "20m", "memory": "64Mi"],
-            "limits": ["cpu": "1", "memory": "512Mi"],
-        ]
+        let amounts = ResourceRequirements.with {
+            $0.requests = ResourceAmounts(["cpu": "20m", "memory": "64Mi"])
+            $0.limits = ResourceAmounts(["cpu": "1", "memory": "512Mi"])
+        }
         return (owner == nil ? [true, false] : [false]).flatMap { isRoot in
-            [.emptyObject, amounts].map { pod(isRoot: isRoot, resources: $0) }
+            [ResourceRequirements(.emptyObject), amounts].map {
+                pod(isRoot: isRoot, resources: $0).json
+            }
         }
     }
 
-    private func pod(isRoot: Bool, resources: JSON) -> JSON {
-        var identity: JSON = [
-            "seccompProfile": ["type": "RuntimeDefault"], "runAsNonRoot": .bool(!isRoot),
-            "runAsUser": isRoot ? 0 : user ?? 65_532,
-        ]
-        identity["runAsGroup"] = isRoot ? 0 : owner["gid"] ?? context("runAsGroup") ?? user
-        identity["seLinuxOptions"] = context("seLinuxOptions")
-        identity["supplementalGroups"] = .array(
-            (context("supplementalGroups").arrayValue ?? [])
-                + [context("fsGroup")].compactMap(\.self))
-        // For a reader, the kubelet would change the modes of files that are in use.
-        if role == .restore, let group = context("fsGroup") ?? owner["gid"] {
-            (identity["fsGroup"], identity["fsGroupChangePolicy"]) = (group, "OnRootMismatch")
+    private func pod(isRoot: Bool, resources: ResourceRequirements) -> Pod {
+        var identity = CoreV1.PodSecurityContext.with {
+            $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
+            $0.runAsNonRoot = !isRoot
+            $0.runAsUser = isRoot ? 0 : user ?? 65_532
         }
-        let added: JSON =
+        identity.runAsGroup = isRoot ? 0 : owner?.gid ?? context.runAsGroup ?? user
+        identity.seLinuxOptions = context.seLinuxOptions
+        identity.supplementalGroups =
+            context.supplementalGroups + [context.fsGroup].compactMap(\.self)
+        // For a reader, the kubelet would change the modes of files that are in use.
+        if role == .restore, let group = context.fsGroup ?? owner?.gid {
+            identity.fsGroup = group
+            identity.fsGroupChangePolicy = "OnRootMismatch"
+        }
+        let added: [String] =
             !isRoot
             ? []
             : role == .backup
                 ? ["DAC_OVERRIDE"]
                 : ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "MKNOD", "SETFCAP"]
-        let mounts: [JSON] = claims.indices.map {
-            [
-                "name": .string("claim-\($0)"), "mountPath": .string(Self.mountPath($0)),
-                "readOnly": .bool(role == .backup),
-            ]
+        var mounts: [CoreV1.VolumeMount] = claims.indices.map { index in
+            CoreV1.VolumeMount.with {
+                $0.name = "claim-\(index)"
+                $0.mountPath = Self.mountPath(index)
+                $0.readOnly = role == .backup
+            }
         }
-        let volumes: [JSON] = claims.enumerated().map {
-            ["name": .string("claim-\($0)"), "persistentVolumeClaim": ["claimName": .string($1)]]
+        var volumes: [CoreV1.Volume] = claims.enumerated().map { index, claim in
+            CoreV1.Volume.with {
+                $0.name = "claim-\(index)"
+                $0.persistentVolumeClaim = .with { $0.claimName = claim }
+            }
         }
-        let container: JSON = [
-            "name": .string(Self.container), "image": .string(image.name),
-            "args": [.string(WorkerFrame.verb), "wait"], "resources": resources,
-            "securityContext": [
-                "allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true,
-                "capabilities": ["drop": ["ALL"], "add": added],
-            ],
-            "volumeMounts": .array(mounts + [["name": "scratch", "mountPath": "/tmp"]]),
-        ]
-        var spec: JSON = [
-            "restartPolicy": "Never", "automountServiceAccountToken": false,
-            "enableServiceLinks": false, "terminationGracePeriodSeconds": 1,
-            "securityContext": identity, "containers": [container],
-            "imagePullSecrets": image.pullSecrets,
-            "volumes": .array(volumes + [["name": "scratch", "emptyDir": .emptyObject]]),
-        ]
-        var metadata: JSON = Self.metadata(role, for: subject)
-        metadata["labels"][Self.workloadLabel] = .string(workload)
+        mounts.append(
+            .with {
+                $0.name = "scratch"
+                $0.mountPath = "/tmp"
+            })
+        volumes.append(
+            .with {
+                $0.name = "scratch"
+                $0.emptyDir = .init(.emptyObject)
+            })
+        let container = Container.with {
+            $0.name = Self.container
+            $0.image = image.name
+            $0.args = [WorkerFrame.verb, "wait"]
+            $0.resources = resources
+            $0.securityContext = .with {
+                $0.allowPrivilegeEscalation = false
+                $0.readOnlyRootFilesystem = true
+                $0.capabilities = .with {
+                    $0.drop = ["ALL"]
+                    $0.add = added
+                }
+            }
+            $0.volumeMounts = mounts
+        }
+        var spec = PodSpec.with {
+            $0.restartPolicy = "Never"
+            $0.automountServiceAccountToken = false
+            $0.enableServiceLinks = false
+            $0.terminationGracePeriodSeconds = 1
+            $0.securityContext = identity
+            $0.containers = [container]
+            $0.imagePullSecrets = image.pullSecrets
+            $0.volumes = volumes
+        }
         place(&spec)
-        return ["apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec]
+        return Pod.with {
+            $0.metadata = Self.metadata(role, for: subject)
+            $0.metadata.labels[Self.workloadLabel] = workload
+            $0.spec = spec
+        }
     }
 
     private var workload: String { model.controller?.uid ?? subject.uid }
 
     /// A volume that waits for its first consumer must land where the application can run, and apart from those of its other replicas.
-    private func place(_ spec: inout JSON) {
-        let own: JSON? = model.json["spec"]
-        (spec["tolerations"], spec["hostUsers"], spec["nodeName"]) = (
-            own["tolerations"], own["hostUsers"], node.map(JSON.string)
-        )
+    private func place(_ spec: inout PodSpec) {
+        let own: PodSpec = model.spec
+        spec[optional: \.tolerations] = own[optional: \.tolerations]
+        spec.hostUsers = own.hostUsers
+        spec[optional: \.nodeName] = node
         guard node == nil else { return }
-        (spec["nodeSelector"], spec["affinity"]) = (
-            own["nodeSelector"], own["affinity"]["nodeAffinity"].map { ["nodeAffinity": $0] }
-        )
+        spec.nodeSelector = own.nodeSelector
+        if let nodes = own.affinity?.nodeAffinity {
+            spec.affinity = .with { $0.nodeAffinity = nodes }
+        }
         guard role == .restore, PersistentVolumeClaim(subject.json).spec.volumeName.isEmpty else {
             return
         }
-        var selector: JSON = .emptyObject
-        selector["matchLabels"][Self.workloadLabel] = .string(workload)
-        let required: [JSON] =
-            own["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
-            .arrayValue ?? []
-        var keys: [String: JSON] = ["kubernetes.io/hostname": "ScheduleAnyway"]
-        for rule in (own["topologySpreadConstraints"].arrayValue ?? []) + required {
-            keys[rule["topologyKey"].stringValue ?? ""] =
-                rule["whenUnsatisfiable"] ?? "DoNotSchedule"
+        var keys: [String: String] = ["kubernetes.io/hostname": "ScheduleAnyway"]
+        for rule in own.topologySpreadConstraints {
+            keys[rule.topologyKey] = rule[optional: \.whenUnsatisfiable] ?? "DoNotSchedule"
         }
-        spec["topologySpreadConstraints"] = .array(
-            keys.map {
-                [
-                    "maxSkew": 1, "topologyKey": .string($0), "whenUnsatisfiable": $1,
-                    "labelSelector": selector,
-                ]
-            })
+        for rule in own.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution
+            ?? []
+        { keys[rule.topologyKey] = "DoNotSchedule" }
+        spec.topologySpreadConstraints = keys.map { key, action in
+            .with {
+                $0.maxSkew = 1
+                $0.topologyKey = key
+                $0.whenUnsatisfiable = action
+                $0.labelSelector = .with { $0.matchLabels[Self.workloadLabel] = workload }
+            }
+        }
     }
 }

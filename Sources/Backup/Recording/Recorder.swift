@@ -9,6 +9,7 @@ package import EtcdServer
 internal import Glibc
 internal import HostSystem
 package import Logging
+internal import Objects
 package import Primitives
 internal import ResourceModel
 internal import Storage
@@ -208,9 +209,10 @@ package final class Recorder: Sendable {
         try scope.check(against: discovery.resources)
         do throws(APIFailure) {
             scope.clusterUID =
-                try await ObjectClient(given.transport, manager: "").call(
-                    APIRequest("GET", "/api/v1/namespaces/kube-system"))[
-                    "metadata"]["uid"].stringValue ?? ""
+                try await Resource(
+                    ObjectClient(given.transport, manager: "").call(
+                        APIRequest("GET", "/api/v1/namespaces/kube-system"))
+                ).uid
         } catch {
             guard error.code == 403 else { throw error }
         }

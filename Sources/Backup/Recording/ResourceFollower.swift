@@ -2,6 +2,7 @@ internal import APIClient
 internal import BackupService
 internal import Backups
 internal import Logging
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -164,7 +165,7 @@ struct ResourceFollower {
     }
 
     private mutating func record(_ object: JSON, isDeleted: Bool) throws {
-        position.resourceVersion = object["metadata"]["resourceVersion"].stringValue ?? ""
+        position.resourceVersion = Resource(object).resourceVersion
         guard let change = reader.change(of: object, isDeleted: isDeleted) else { return }
         try watch.mirror.apply([change], of: name, reaching: position)
         watch.noteChange(of: name)

@@ -1,6 +1,7 @@
 package import Backups
+package import Messages
 package import Primitives
-package import ResourceModel
+internal import ResourceModel
 
 /// Restores through an API, with the user's permissions. Admission applies, and new objects get new UIDs.
 package final class APIDestination: RestoreDestination {
@@ -31,7 +32,7 @@ package final class APIDestination: RestoreDestination {
         try await APIRestoreRun(self, pass).run(report: report)
     }
 
-    package var volumes: [JSON] { filler?.volumes ?? [] }
+    package var volumes: [KeelsonV1.RestoredVolume] { filler?.volumes ?? [] }
 
     package func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
         throw BackupError(description: "the Kubernetes API has no volume backups")

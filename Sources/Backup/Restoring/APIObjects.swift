@@ -210,15 +210,15 @@ package final class APIObjects {
     func delete(_ name: ObjectName, _ object: JSON, propagation: String = "Background") async throws
     {
         guard let kind = try await kind(name.kind) else { return }
-        let options: JSON = [
-            "propagationPolicy": .string(propagation),
-            "preconditions": ["uid": .string(Resource(object).uid)],
-        ]
+        let options = MetaV1.DeleteOptions.with {
+            $0.propagationPolicy = propagation
+            $0.preconditions.uid = Resource(object).uid
+        }
         do {
             try await api.call(
                 APIRequest(
                     "DELETE", try kind.path(of: name), contentType: "application/json",
-                    body: options.encoded))
+                    body: options.json.encoded))
         } catch let failure as APIFailure where failure.code == 404 {}
     }
 }

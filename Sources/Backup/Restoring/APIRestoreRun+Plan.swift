@@ -211,18 +211,17 @@ extension APIRestoreRun {
         {
             return "changed on admission, by a webhook, a policy or a default"
         }
-        let before: [JSON] = destination.written[name]["metadata"]["managedFields"].arrayValue ?? []
-        let writers: [JSON] = (Resource(present).metadata["managedFields"].arrayValue ?? []).filter
-        {
-            $0["subresource"] != "status" && $0["manager"] != .string(Self.manager)
-                && !before.contains($0)
+        let before: [JSON] = Resource(destination.written[name] ?? .null).metadata.managedFields
+            .map(\.json)
+        let writers: [MetaV1.ManagedFieldsEntry] = Resource(present).metadata.managedFields.filter {
+            $0.subresource != "status" && $0.manager != Self.manager && !before.contains($0.json)
         }
-        if writers.contains(where: { $0["subresource"] == "scale" }) {
+        if writers.contains(where: { $0.subresource == "scale" }) {
             return "scaled since, as by an autoscaler"
         }
-        return writers.max { $0["time"].stringValue ?? "" < $1["time"].stringValue ?? "" }[
-            "manager"
-        ].stringValue.map { "changed since by " + $0 }
+        return writers.max { $0.time?.seconds ?? .min < $1.time?.seconds ?? .min }?[
+            optional: \.manager
+        ].map { "changed since by " + $0 }
     }
 
     private func planData(of write: inout Write, _ step: inout RestoreStep) async throws {
@@ -237,22 +236,22 @@ extension APIRestoreRun {
             else { return }
             throw BackupError(description: "it is held back until claim \(claim.name) has its data")
         }
-        var claim = try JSON(parsing: step.value)
+        var claim = try PersistentVolumeClaim(JSON(parsing: step.value))
         unfilled.insert(step.name)
         let marks: [String: String] = try await filler.plan(
             &write.record, saved: write.item.saved, present: write.present,
             isRetained: write.present == nil
-                && !PersistentVolumeClaim(claim).spec.volumeName.isEmpty,
+                && !claim.spec.volumeName.isEmpty,
             isWriting: pass == .write)
         if pass != .write || write.record.volume == nil { unfilled.remove(step.name) }
-        for (key, value) in marks { claim["metadata"]["annotations"][key] = .string(value) }
-        step.value = claim.encoded
+        for (key, value) in marks { claim.metadata.annotations[key] = value }
+        step.value = claim.json.encoded
     }
 
     /// Binds a claim to its retained volume.
     private func fitStorage(_ step: inout RestoreStep, _ saved: JSON) async throws {
         if step.name.kind == "persistentvolumes", step.action == .create,
-            let objection = destination.portability?.objection(toCreating: saved)
+            let objection = destination.portability?.objection(toCreating: PersistentVolume(saved))
         {
             (step.action, step.note) = (.skip, objection)
         }
@@ -266,9 +265,9 @@ extension APIRestoreRun {
                 step.action == .create ? "it gets an empty volume" : "it keeps its present volume"
         }
         guard step.action == .create else { return }
-        let volume: JSON?
+        let volume: PersistentVolume
         do {
-            volume = try await expected(name)
+            volume = try await PersistentVolume(expected(name) ?? .null)
         } catch let failure as APIFailure where failure.code == 403 {
             step.caveats.append("only an administrator binds a retained volume")
             return
@@ -276,16 +275,18 @@ extension APIRestoreRun {
         guard Portability.isRetained(volume, for: step.name),
             let kind = try await objects.kind(name.kind)
         else { return }
-        if pass == .write, created[name] == nil, volume["spec"]["claimRef"]["uid"] != nil {
+        if pass == .write, created[name] == nil, volume.spec.claimRef?[optional: \.uid] != nil {
             try await api.call(
                 Self.patch(
                     try kind.path(of: name),
                     ["spec": ["claimRef": ["uid": .null, "resourceVersion": .null]]]))
         }
-        var claim: JSON = try JSON(parsing: step.value)
-        claim["spec"]["volumeName"] = .string(name.name)
-        claim["spec"]["storageClassName"] = volume["spec"]["storageClassName"] ?? ""
-        (step.value, step.note) = (claim.encoded, "bound again to its retained volume \(name.name)")
+        var claim = try PersistentVolumeClaim(JSON(parsing: step.value))
+        claim.spec.volumeName = name.name
+        claim.spec.storageClassName = volume.spec.storageClassName
+        (step.value, step.note) = (
+            claim.json.encoded, "bound again to its retained volume \(name.name)"
+        )
     }
 
     private func dropLostSource(_ step: inout RestoreStep) async throws {

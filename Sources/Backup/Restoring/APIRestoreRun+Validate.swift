@@ -66,7 +66,7 @@ extension APIRestoreRun {
     }
 
     private func ownsClaims(_ pod: JSON) -> Bool {
-        (pod["spec"]["volumes"].arrayValue ?? []).contains { $0["ephemeral"] != nil }
+        Pod(pod).spec.volumes.contains { $0.ephemeral != nil }
     }
 
     /// Whether the real write would be refused too.

@@ -21,7 +21,7 @@ final class APIRestoreRun {
         var present: JSON?
         var request: APIRequest?
         var conflicts: Int = 0
-        var outgoingRevision: JSON?
+        var outgoingRevision: String?
         /// Sent after it, each only if the one before has succeeded.
         var patches: [(request: APIRequest, failure: String)] = []
     }
@@ -213,7 +213,10 @@ final class APIRestoreRun {
             guard
                 try await objects.poll(
                     item.name, for: .seconds(5),
-                    until: { $0["status"]["hard"] == $0["spec"]["hard"] })
+                    until: {
+                        let quota = CoreV1.ResourceQuota($0 ?? .null)
+                        return quota.status.hard == quota.spec.hard
+                    })
             else { break }
         }
         return done
@@ -268,16 +271,20 @@ final class APIRestoreRun {
         let name: ObjectName = write.item.name
         guard let revision = write.outgoingRevision, let kind = try await objects.kind(name.kind)
         else { return }
-        _ = try await objects.poll(name, for: .seconds(5)) { $0["status"]["updateRevision"] != nil }
+        _ = try await objects.poll(name, for: .seconds(5)) {
+            !StatefulSet($0 ?? .null).status.updateRevision.isEmpty
+        }
         for _ in 0..<5 {
             // A failure shows in the next line.
             _ = await api.send([
                 Self.patch(
-                    try kind.path(of: name) + "/status", ["status": ["currentRevision": revision]])
+                    try kind.path(of: name) + "/status",
+                    StatefulSet.patch { $0.status.currentRevision = revision })
             ])
             guard
                 try await objects.poll(
-                    name, for: .seconds(1), until: { $0["status"]["currentRevision"] != revision })
+                    name, for: .seconds(1),
+                    until: { StatefulSet($0 ?? .null).status.currentRevision != revision })
             else { return }
         }
         api.warn("\(name) was in a rollout, which its controller now takes for complete")

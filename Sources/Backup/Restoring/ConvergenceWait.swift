@@ -69,6 +69,6 @@ enum ConvergenceWait {
         return State(
             content: json.encoded.hashValue,
             isObserved: object.isTerminating || name.kind == "pods"
-                || observed >= object.integer("metadata.generation") ?? 0)
+                || observed >= object.generation)
     }
 }

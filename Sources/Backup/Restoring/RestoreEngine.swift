@@ -1,4 +1,5 @@
 package import Backups
+package import Messages
 package import Primitives
 package import ResourceModel
 
@@ -17,7 +18,7 @@ package protocol RestoreDestination: AnyObject {
     /// The present values; nil for an object that does not exist. One that may not be read has no entry.
     func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?]
     /// The claims whose data is on its way after the last pass, or would be, as `VolumeRestores.awaited`.
-    var volumes: [JSON] { get }
+    var volumes: [KeelsonV1.RestoredVolume] { get }
     /// Backs up a claim's volume, and waits for the result.
     /// - Returns: the time of the backup; nil if the volume has no data.
     func backUp(_ claim: ObjectName, isRestorePoint: Bool) async throws -> String?
@@ -25,10 +26,8 @@ package protocol RestoreDestination: AnyObject {
 
 extension ObjectName {
     /// From an item of `RestoreDestination.volumes`.
-    package init(claim: JSON) {
-        self.init(
-            kind: Self.claims, namespace: claim["namespace"].stringValue,
-            name: claim["name"].stringValue ?? "")
+    package init(claim: KeelsonV1.RestoredVolume) {
+        self.init(kind: Self.claims, namespace: claim.namespace, name: claim.name)
     }
 }
 
@@ -101,7 +100,7 @@ package struct RestoreEngine {
         try await settle(done)
         findings += try await ConvergenceWait.wait(for: done, in: destination)
         // The restored data is only in the backups of an earlier claim of that name.
-        for claim in destination.volumes where awaitsVolumes && claim["isRecreated"] == true {
+        for claim in destination.volumes where awaitsVolumes && claim.isRecreated {
             let name: ObjectName = ObjectName(claim: claim)
             do {
                 _ = try await destination.backUp(name, isRestorePoint: false)
@@ -121,7 +120,7 @@ package struct RestoreEngine {
 
     private func volumesSaved() async throws -> (RestorePoint, [Finding]) {
         var (point, findings): (RestorePoint, [Finding]) = (RestorePoint(), [])
-        let claims: [JSON] = destination.volumes.filter { $0["overwrites"] == true }
+        let claims: [KeelsonV1.RestoredVolume] = destination.volumes.filter { $0.overwrites }
         // Backups are chosen by the second, and these must not count as the ones to restore.
         if !claims.isEmpty { try await Task.sleep(for: .seconds(1)) }
         for name in claims.map(ObjectName.init(claim:)) {

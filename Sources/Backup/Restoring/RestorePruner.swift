@@ -50,7 +50,7 @@ package struct RestorePruner {
         live = try await objects.inventory(in: namespace) { $0.isNamespaced || namespace == nil }
         for name in candidates where live[name] == nil { live[name] = try await objects.find(name) }
         for (name, service) in live
-        where name.kind == "services" && service["spec"]["selector"] != nil {
+        where name.kind == "services" && !CoreV1.Service(service).spec.selector.isAbsent {
             // Before Kubernetes 1.33, nothing on them says that a controller makes them.
             live[ObjectName(kind: "endpoints", namespace: name.namespace, name: name.name)] = nil
         }

@@ -1,7 +1,9 @@
 package import APIClient
 internal import BackupPolicies
 internal import Backups
+internal import Messages
 package import ObjectHistory
+internal import Objects
 internal import Primitives
 package import ResourceModel
 package import StoreModel
@@ -29,16 +31,16 @@ package struct RestoreService: Sendable {
 
     package func respond(to call: RestoreCall) async throws(APIFailure) -> JSON {
         do {
-            return try await restore(call)
+            return try await restore(call).json
         } catch {
             throw APIFailure(ofBackups: error)
         }
     }
 
-    private func restore(_ call: RestoreCall) async throws -> JSON {
+    private func restore(_ call: RestoreCall) async throws -> KeelsonV1.RestoreResponse {
         let options: RestoreOptions = call.options
         var selection: RestoreSelection = RestoreSelection()
-        selection.filter = try RestoreFilter(options.filter)
+        selection.filter = try RestoreFilter(options.filter ?? .absent)
         var source: ObjectList = selection.filter.mapped(ObjectList(call.objects))
         (selection.namespace, selection.addedKinds) = (options.namespace, addedKinds)
         selection.moment = Moment.time(milliseconds: options.milliseconds).description
@@ -59,16 +61,13 @@ package struct RestoreService: Sendable {
             isDryRun: options.isDryRun)
         run.retries = { _ in true }
         if !call.isAdministrator { run.review = { try await admit(&$0, call) } }
-        var records: [JSON] = []
+        var records: [KeelsonV1.RestoredObject] = []
         let next: String? = try await run.run(after: options.after, until: .now + Self.timeMax) {
-            records.append($0.json)
+            records.append($0.message)
         }
-        var result: JSON = [
-            "isComplete": .bool(call.isAdministrator), "items": .array(records),
-            "volumes": .array(run.volumes.awaited), "hasFilters": true,
-        ]
-        result["next"] = next.map(JSON.string)
-        return result
+        return KeelsonV1.RestoreResponse(
+            isComplete: call.isAdministrator, items: records, volumes: run.volumes.awaited,
+            hasFilters: true, next: next)
     }
 
     /// Only an administrator brings cluster-scoped objects back. Without its CRD a custom resource
@@ -93,11 +92,13 @@ package struct RestoreService: Sendable {
     private static func claims(in source: ObjectList, _ selection: RestoreSelection) -> ObjectList {
         var found: [KeyValue] = []
         source.forEachObject(of: selection) { name, saved in
-            guard name.kind == claims, var claim = try? JSON(parsing: saved.value) else { return }
-            claim["metadata"]["ownerReferences"] = nil
+            guard name.kind == claims,
+                var claim = try? PersistentVolumeClaim(JSON(parsing: saved.value))
+            else { return }
+            claim[optional: \.metadata.ownerReferences] = nil
             // Any claim may name any volume, and this one never got it.
-            if claim["status"]["phase"] != "Bound" { claim["spec"]["volumeName"] = nil }
-            found.append(KeyValue(name, claim.encoded))
+            if claim.status.phase != "Bound" { claim.spec[optional: \.volumeName] = nil }
+            found.append(KeyValue(name, claim.json.encoded))
         }
         return ObjectList(found)
     }

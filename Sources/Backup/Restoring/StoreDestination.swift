@@ -1,6 +1,7 @@
 package import Backups
+package import Messages
 package import Primitives
-package import ResourceModel
+internal import ResourceModel
 package import StoreModel
 package import VolumeBackups
 
@@ -13,7 +14,7 @@ package final class StoreDestination: RestoreDestination {
     /// Those of the last pass.
     package var restores: VolumeRestores?
 
-    package var volumes: [JSON] { restores?.awaited ?? [] }
+    package var volumes: [KeelsonV1.RestoredVolume] { restores?.awaited ?? [] }
 
     package init(
         _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,

@@ -1,10 +1,11 @@
 package import Backups
+package import Messages
 package import ResourceModel
 
 /// Brings the data of claims that are restored through an API.
 package protocol VolumeFiller: AnyObject {
     /// As `RestoreDestination.volumes`.
-    var volumes: [JSON] { get }
+    var volumes: [KeelsonV1.RestoredVolume] { get }
 
     /// Chooses a claim's backup, and says so in its record.
     /// - Parameters:

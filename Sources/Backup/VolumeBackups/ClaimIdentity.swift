@@ -1,5 +1,6 @@
+package import Objects
 internal import Primitives
-package import ResourceModel
+internal import ResourceModel
 
 /// One claim for all time: another of the same name has another UID.
 package struct ClaimIdentity: Sendable, Hashable, CustomStringConvertible {
@@ -8,8 +9,13 @@ package struct ClaimIdentity: Sendable, Hashable, CustomStringConvertible {
     package let uid: String
 
     /// From a claim's metadata, or a volume's `claimRef`.
-    package init?(_ reference: JSON?) {
-        self.init(parts: ["namespace", "name", "uid"].map { reference[$0].stringValue ?? "" })
+    package init?(_ claim: PersistentVolumeClaim) {
+        self.init(parts: [claim.namespace, claim.name, claim.uid])
+    }
+
+    package init?(boundTo volume: PersistentVolume) {
+        guard let claim: CoreV1.ObjectReference = volume.spec.claimRef else { return nil }
+        self.init(parts: [claim.namespace, claim.name, claim.uid])
     }
 
     /// From `NAMESPACE/NAME/UID`.

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupPolicies
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import StoreModel
@@ -16,19 +17,19 @@ struct ClaimRoutes {
 
     init(_ service: VolumeService) { self.service = service }
 
-    func respond(to call: VolumeCall) async throws -> JSON {
+    func respond(to call: VolumeCall) async throws -> any JSONView {
         let path: [String] = Array(call.path.dropFirst())
         guard path.count <= 3, path.prefix(2).allSatisfy(NameRule.dns1123Subdomain.allows) else {
             throw APIFailure.badRequest("not the name of a namespace or a claim")
         }
         if call.method == "GET", path.count < 2 {
             try await call.authorize("list", Self.resource, path.first ?? "", "")
-            var result: JSON = ["items": .array(try await rows(in: path.first))]
-            result["policy"] = try await service.policy().map {
-                Self.summary($0, isDetailed: call.isAdministrator)
+            var result = KeelsonV1.ClaimList(items: try await rows(in: path.first))
+            if let policy = try await service.policy() {
+                result.policy = Self.summary(policy, isDetailed: call.isAdministrator)
             }
             if path.isEmpty, call.isAdministrator, service.recorder == nil {
-                result["unclaimed"] = .array(try await service.unclaimedDirectories())
+                result.unclaimed = try await service.unclaimedDirectories()
             }
             return result
         }
@@ -38,14 +39,14 @@ struct ClaimRoutes {
         let situation: VolumeBackupState = try await situation(path[0], path[1])
         switch (call.method, path.count == 3 ? path[2] : "") {
         case ("GET", ""):
-            var row: JSON = Self.row(situation)
+            var row: KeelsonV1.ClaimStatus = Self.row(situation)
             // Another node takes over a mounted volume.
-            row["isNodeReady"] =
+            row.isNodeReady =
                 situation.isMounted || service.recorder != nil
-                ? true : .bool(try await isReady(situation.node))
+                ? true : try await isReady(situation.node)
             return row
         case ("GET", "backups"):
-            return ["items": .array(try await backups(situation).map { .string($0.name) })]
+            return KeelsonV1.BackupList(items: try await backups(situation).map(\.name))
         case ("POST", "backup"): return try await backUp(situation, call)
         case ("POST", _) where service.recorder != nil:
             throw VolumeError("only a Keelson cluster can do that")
@@ -57,27 +58,28 @@ struct ClaimRoutes {
     }
 
     private func situation(_ namespace: String, _ name: String) async throws -> VolumeBackupState {
-        let claim: JSON = try await service.api.call(
-            APIRequest("GET", "/api/v1/namespaces/\(namespace)/\(Self.resource)/\(name)"))
-        guard let volume = claim["spec"]["volumeName"].stringValue, !volume.isEmpty else {
+        let claim = try await PersistentVolumeClaim(
+            service.api.call(
+                APIRequest("GET", "/api/v1/namespaces/\(namespace)/\(Self.resource)/\(name)")))
+        let volume: String = claim.spec.volumeName
+        guard !volume.isEmpty else {
             throw VolumeError("claim \(name) has no volume yet: it gets one with its first pod")
         }
         guard let situation = try await service.situation(ofVolume: volume),
-            situation.identity == ClaimIdentity(claim["metadata"])
+            situation.identity == ClaimIdentity(claim)
         else {
             throw VolumeError("claim \(name) is not bound to a local-path, CSI or NFS file system")
         }
         return situation
     }
 
-    private func rows(in namespace: String?) async throws -> [JSON] {
-        var (rows, excluded): ([JSON], [String: [String]]) = ([], [:])
+    private func rows(in namespace: String?) async throws -> [KeelsonV1.ClaimStatus] {
+        var (rows, excluded): ([KeelsonV1.ClaimStatus], [String: [String]]) = ([], [:])
         for (claim, bound) in try await service.situations(in: namespace) {
             guard var situation = bound else {
-                rows.append([
-                    "namespace": .string(claim.namespace), "name": .string(claim.name),
-                    "exemption": "no volume yet",
-                ])
+                rows.append(
+                    KeelsonV1.ClaimStatus(
+                        namespace: claim.namespace, name: claim.name, exemption: "no volume yet"))
                 continue
             }
             if situation.exemption == nil, excluded[claim.namespace] == nil {
@@ -91,51 +93,44 @@ struct ClaimRoutes {
     }
 
     /// For `keelson backup status`. The location, which problems name too, is not for tenants.
-    private static func summary(_ policy: BackupPolicy, isDetailed: Bool) -> JSON {
-        let status: JSON? = policy.object["status"]
+    private static func summary(_ policy: BackupPolicy, isDetailed: Bool) -> KeelsonV1.PolicySummary
+    {
+        let status: BackupV1alpha1.BackupPolicyStatus = policy.object.status
         let problems: [String] = policy.problems(nowMilliseconds: VolumeService.nowMilliseconds)
-        var summary: JSON = [
-            "isContinuous": .bool(policy.settings.isContinuous), "isRemote": .bool(policy.isRemote),
-            "keepsDeleted": .bool(policy.keepDeletedMilliseconds > 0),
-            "problems": .array(
-                isDetailed || problems.isEmpty
-                    ? problems.map(JSON.string) : ["backups have a problem: tell an administrator"]),
-        ]
+        var summary = KeelsonV1.PolicySummary(
+            isContinuous: policy.settings.isContinuous, isRemote: policy.isRemote,
+            keepsDeleted: policy.keepDeletedMilliseconds > 0,
+            problems: isDetailed || problems.isEmpty
+                ? problems : ["backups have a problem: tell an administrator"])
         guard !policy.isRehearsal else {
-            return ["problems": ["this cluster is a rehearsal, and takes no backups"]]
+            return KeelsonV1.PolicySummary(problems: [
+                "this cluster is a rehearsal, and takes no backups"
+            ])
         }
-        summary["lastSnapshotTime"] = status["lastSnapshotTime"]
-        if status["lastDrill"]["passed"] == true {
-            summary["provenTime"] = status["lastDrill"]["time"]
+        summary.lastSnapshotTime = status[optional: \.lastSnapshotTime]
+        if status.lastDrill.passed {
+            summary.provenTime = status.lastDrill.time
         }
-        if isDetailed { summary["location"] = .string(policy.location) }
+        if isDetailed { summary.location = policy.location }
         return summary
     }
 
-    static func row(_ situation: VolumeBackupState) -> JSON {
-        var row: JSON = .emptyObject
-        let node: String? = VolumeBackupState.node(of: situation.volume)
-        let texts: KeyValuePairs<String, String?> = [
-            "namespace": situation.identity.namespace, "name": situation.identity.name,
-            "node": node, "firstBackup": situation.annotation(VolumeBackupState.firstBackup),
-            "lastBackup": situation.isLeftBehind
+    static func row(_ situation: VolumeBackupState) -> KeelsonV1.ClaimStatus {
+        KeelsonV1.ClaimStatus(
+            namespace: situation.identity.namespace, name: situation.identity.name,
+            node: VolumeBackupState.node(of: situation.volume),
+            firstBackup: situation.annotation(VolumeBackupState.firstBackup),
+            lastBackup: situation.isLeftBehind
                 ? nil : situation.annotation(VolumeKeys.lastBackup),
-            "activity": situation.annotation(VolumeKeys.activity), "problem": situation.problem,
-            "exemption": situation.isSupported
+            activity: situation.annotation(VolumeKeys.activity), problem: situation.problem,
+            exemption: situation.isSupported
                 ? situation.exemption : "no local-path, CSI or NFS file system",
-            "method": situation.annotation(VolumeBackupState.method),
-            "lastDrill": situation.annotation(VolumeBackupState.lastDrill),
-            "request": situation.request?.id,
-            "action": situation.request?.action.rawValue,
-            "settled": situation.annotation(VolumeKeys.settledClaim),
-        ]
-        for (name, text) in texts { row[name] = text.map(JSON.string) }
-        row["bytes"] = situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) }
-            .map(JSON.integer)
-        row["outcome"] = situation.annotation(VolumeKeys.outcome).flatMap {
-            try? JSON(parsing: Array($0.utf8))
-        }
-        return row
+            method: situation.annotation(VolumeBackupState.method),
+            lastDrill: situation.annotation(VolumeBackupState.lastDrill),
+            request: situation.request?.id, action: situation.request?.action.rawValue,
+            settled: situation.annotation(VolumeKeys.settledClaim),
+            bytes: situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) },
+            outcome: situation.volume.lastOutcome)
     }
 
     private func backups(_ situation: VolumeBackupState) async throws -> [VolumeBackup] {
@@ -165,10 +160,10 @@ struct ClaimRoutes {
     }
 
     private func submit(_ request: VolumeRequest, _ situation: VolumeBackupState) async throws
-        -> JSON
+        -> KeelsonV1.ClaimResponse
     {
         if situation.isMounted {
-            let pods: [JSON] = try await service.pods(of: situation.identity)
+            let pods: [Pod] = try await service.pods(of: situation.identity)
             guard try await !service.nodes(mounting: pods).isEmpty else {
                 throw VolumeError("no node has its volume mounted: start a pod that uses the claim")
             }
@@ -185,10 +180,12 @@ struct ClaimRoutes {
         }
         try await request.save(for: situation.identity, in: service.store)
         try await service.annotate(situation, [VolumeKeys.request: request.id])
-        return ["request": .string(request.id)]
+        return KeelsonV1.ClaimResponse(request: request.id)
     }
 
-    private func backUp(_ situation: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
+    private func backUp(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
+        -> KeelsonV1.ClaimResponse
+    {
         guard try await !service.locations().own.isReadOnly else {
             throw VolumeError("a rehearsal takes no backups")
         }
@@ -200,7 +197,8 @@ struct ClaimRoutes {
         }
         var request: VolumeRequest = VolumeRequest(.backup)
         // The body is optional.
-        request.isRestorePoint = (try? call.json())["isRestorePoint"] == true
+        request.isRestorePoint =
+            (try? call.message(KeelsonV1.ClaimRequest.self))?.isRestorePoint == true
         guard let recorder = service.recorder else { return try await submit(request, situation) }
         guard situation.isSupported else { throw VolumeError("a block volume cannot be backed up") }
         guard !situation.isFilling || request.isRestorePoint else { throw VolumeError(Self.busy) }
@@ -209,12 +207,12 @@ struct ClaimRoutes {
         }
         if request.isRestorePoint { request.id += VolumeRequest.restorePointSuffix }
         try await service.annotate(situation, [VolumeKeys.request: request.id])
-        return ["request": .string(request.id)]
+        return KeelsonV1.ClaimResponse(request: request.id)
     }
 
     /// Replaces a volume's data with what an administrator has placed for its claim.
     private func restoreImport(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
-        -> JSON
+        -> KeelsonV1.ClaimResponse
     {
         try await call.authorize(
             "get", "secrets", "kube-system",
@@ -229,10 +227,12 @@ struct ClaimRoutes {
         return try await submit(request, situation)
     }
 
-    private func restore(_ situation: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
-        let options: JSON = try call.json()
+    private func restore(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
+        -> KeelsonV1.ClaimResponse
+    {
+        let options: KeelsonV1.ClaimRequest = try call.message()
         var request: VolumeRequest = VolumeRequest(.restore)
-        request.overwrites = options["overwrite"] == true
+        request.overwrites = options.overwrite
         if request.overwrites {
             try await call.authorize("delete", "pods", situation.identity.namespace, "")
         }
@@ -241,33 +241,36 @@ struct ClaimRoutes {
                 "a CSI or NFS volume is restored in place: --overwrite replaces its data")
         }
         let backup: VolumeBackup = try await backup(
-            situation, at: options["seconds"].integerValue ?? situation.lastRegularSeconds)
+            situation, at: options.seconds ?? situation.lastRegularSeconds)
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
         if let pending = situation.request, pending.action == .restore, pending.target != nil {
             (request.target, request.overwrites) = (pending.target, true)
         }
-        var result: JSON =
-            options["dryRun"] == true ? .emptyObject : try await submit(request, situation)
-        result["backup"] = .string(backup.name)
+        var result: KeelsonV1.ClaimResponse =
+            options.dryRun ? .init() : try await submit(request, situation)
+        result.backup = backup.name
         return result
     }
 
-    private func move(_ situation: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
+    private func move(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
+        -> KeelsonV1.ClaimResponse
+    {
         // Nodes may update their own volumes, but must not take or give away any.
         try await call.authorize("delete", "persistentvolumes", "", situation.name)
         guard !situation.isMounted else {
             throw VolumeError("a CSI or NFS volume is on no node: it follows its pods")
         }
         var request: VolumeRequest = VolumeRequest(.handOver)
-        let pods: [JSON] = try await service.replaceablePods(of: situation.identity)
-        let target: String = try await target(try call.json()["node"].stringValue, situation, pods)
+        let pods: [Pod] = try await service.replaceablePods(of: situation.identity)
+        let target: String = try await target(
+            try call.message(KeelsonV1.ClaimRequest.self).node, situation, pods)
         request.target = target
         _ = try await service.locations()
-        var result: JSON = ["request": .string(request.id), "node": .string(target)]
+        var result = KeelsonV1.ClaimResponse(request: request.id, node: target)
         // Not an error: a pod that is pinned to a lost node may be replaced only after the move.
-        let node: JSON = try await service.api.call(APIRequest("GET", "/api/v1/nodes/" + target))
-        result["warning"] = obstacle(to: pods, on: node).map(JSON.string)
+        let node = try await Node(service.api.call(APIRequest("GET", "/api/v1/nodes/" + target)))
+        result.warning = obstacle(to: pods, on: node)
         // A node on which the restore keeps failing has nothing to hand over.
         let isEmpty: Bool =
             situation.annotation(VolumeKeys.error)?.hasPrefix("restore") == true
@@ -279,24 +282,24 @@ struct ClaimRoutes {
             let backup: VolumeBackup = try await backup(
                 situation, at: (try? situation.source())?.seconds)
             request.seconds = backup.seconds
-            result["backup"] = .string(backup.name)
+            result.backup = backup.name
             try await service.reassign(situation, request, isForced: !isUp)
         }
         return result
     }
 
-    private func obstacle(to pods: [JSON], on node: JSON) -> String? {
+    private func obstacle(to pods: [Pod], on node: Node) -> String? {
         // Without a pod, one that tolerates nothing stands in.
-        for pod in pods.isEmpty ? [["spec": .emptyObject]] : pods {
-            guard let reason = service.obstacle(pod, node) else { continue }
-            return (pod["metadata"]["name"].stringValue.map { "pod " + $0 } ?? "a pod")
-                + " cannot run on node \(node["metadata"]["name"].stringValue ?? ""): \(reason)"
+        for pod in pods.isEmpty ? [Pod.with { $0.spec = PodSpec(.emptyObject) }] : pods {
+            guard let reason = service.obstacle(pod.json, node.json) else { continue }
+            return (pod.name.isEmpty ? "a pod" : "pod " + pod.name)
+                + " cannot run on node \(node.name): \(reason)"
         }
         return nil
     }
 
     /// Without a name, the node with the fewest volumes among those that can run the pods.
-    private func target(_ named: String?, _ situation: VolumeBackupState, _ pods: [JSON])
+    private func target(_ named: String?, _ situation: VolumeBackupState, _ pods: [Pod])
         async throws -> String
     {
         if let named {
@@ -313,8 +316,8 @@ struct ClaimRoutes {
         }
         var candidates: [(volumes: Int, name: String)] = []
         var refusal: String?
-        for node in try await service.list("/api/v1/nodes") {
-            let name: String = node["metadata"]["name"].stringValue ?? ""
+        for node: Node in try await service.list("/api/v1/nodes") {
+            let name: String = node.name
             guard name != situation.node, try await isReady(name) else { continue }
             if let reason = obstacle(to: pods, on: node) {
                 refusal = refusal ?? reason

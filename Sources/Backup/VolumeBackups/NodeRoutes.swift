@@ -1,5 +1,6 @@
 internal import BackupPolicies
 internal import ClusterRecords
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -27,11 +28,11 @@ struct NodeRoutes {
             let situation = try await service.situation(ofVolume: call.path[1])
         else { throw refusal }
         if situation.isMounted, call.method == "POST", call.path[2] == "order" {
-            return try await order(mounted: situation, call).encoded
+            return try await order(mounted: situation, call).json.encoded
         }
         guard call.isAdministrator || call.node == situation.node else { throw refusal }
         let file: [String] = Array(call.path.dropFirst(3))
-        let result: JSON
+        var result: (any JSONView)?
         switch (call.method, call.path[2]) {
         case (_, "own"):
             if call.method != "GET" { try checkEnabled(situation) }
@@ -50,17 +51,17 @@ struct NodeRoutes {
             }
             return try await (ancestor ?? locations.own).serve(file, of: source.claim, call)
         case ("POST", "order"):
-            result = try await order(situation, hasData: try call.json()["hasData"] == true)
+            result = try await order(
+                situation, hasData: try call.message(KeelsonV1.VolumeState.self).hasData)
         case ("POST", "open"): result = try await open(situation)
         case ("POST", "open-source"): result = try await openSource(situation)
-        case ("POST", "commit"): result = try await commit(situation, try call.json())
+        case ("POST", "commit"): result = try await commit(situation, try call.message())
         case ("POST", "activity"):
             try await service.annotate(
-                situation, [VolumeKeys.activity: try call.json()["text"].stringValue])
-            result = .emptyObject
+                situation,
+                [VolumeKeys.activity: try call.message(KeelsonV1.VolumeActivity.self).text])
         case ("POST", "release") where situation.isMounted:
-            let pods: [JSON] = try await service.vacate(situation)
-            result = ["pods": .array(pods.compactMap { $0["metadata"]["uid"] })]
+            result = KeelsonV1.VolumeRelease(pods: try await service.vacate(situation).map(\.uid))
         case ("POST", "release"): result = try await release(situation)
         case ("POST", "pruned"):
             try await VolumeArchive.with(try await service.locations().own) {
@@ -70,13 +71,11 @@ struct NodeRoutes {
             }
             let now: String = Timestamp.text(seconds: situation.nowSeconds)
             try await service.annotate(situation, [Self.lastPrune: now])
-            result = .emptyObject
         case ("POST", "report"):
-            try await report(situation, try call.json())
-            result = .emptyObject
+            try await report(situation, try call.message())
         default: throw APIFailure.pageNotFound
         }
-        return result.encoded
+        return (result?.json ?? .emptyObject).encoded
     }
 
     private func checkEnabled(_ situation: VolumeBackupState) throws {
@@ -86,26 +85,30 @@ struct NodeRoutes {
     }
 
     /// Every node that has the volume mounted asks, and one gets the work.
-    private func order(mounted given: VolumeBackupState, _ call: VolumeCall) async throws -> JSON {
+    private func order(mounted given: VolumeBackupState, _ call: VolumeCall) async throws
+        -> KeelsonV1.VolumeTask
+    {
         var situation: VolumeBackupState = given
-        let body: JSON = try call.json()
-        let pods: [JSON] = try await service.pods(of: situation.identity)
+        let body: KeelsonV1.VolumeState = try call.message()
+        let pods: [Pod] = try await service.pods(of: situation.identity)
         // A server's own node is an administrator.
-        guard let node = call.node ?? body["node"].stringValue,
+        guard let node = call.node ?? body.node,
             try await service.elect(node, for: &situation, pods: pods)
         else {
             var idle: VolumeTask = VolumeTask()
             if situation.request != nil || situation.isRestorePending { idle.checkSeconds = 2 }
-            return idle.json
+            return idle.message
         }
         // An empty volume that is in use is not waiting for its data.
         let awaitsData: Bool =
-            situation.isRestorePending && body["hasData"] != true
+            situation.isRestorePending && !body.hasData
             && !pods.contains(where: VolumeService.hasStarted)
         return try await order(situation, hasData: !awaitsData)
     }
 
-    private func order(_ given: VolumeBackupState, hasData: Bool) async throws -> JSON {
+    private func order(_ given: VolumeBackupState, hasData: Bool) async throws
+        -> KeelsonV1.VolumeTask
+    {
         var situation: VolumeBackupState = given
         if given.request == nil, given.order(hasData: hasData).action == .backup {
             situation.isExcludedByPod = try await service.pods(in: given.identity.namespace)
@@ -118,7 +121,8 @@ struct NodeRoutes {
                 ? "the volume has data on node \(situation.node), which is left as it is: "
                     + "--overwrite replaces it"
                 : "\(VolumeKeys.noDirectory) on node \(situation.node)"
-            try await end(request.id, situation, ["error": .string(text)], [VolumeKeys.hold: nil])
+            try await end(
+                request.id, situation, KeelsonV1.VolumeOutcome(error: text), [VolumeKeys.hold: nil])
         }
         if hasData, order.action != .restore {
             var changes: [String: String?] = situation.settlement
@@ -133,10 +137,10 @@ struct NodeRoutes {
             }
             if !changes.isEmpty { try await service.annotate(situation, changes) }
         }
-        return order.json
+        return order.message
     }
 
-    private func open(_ situation: VolumeBackupState) async throws -> JSON {
+    private func open(_ situation: VolumeBackupState) async throws -> KeelsonV1.Repository {
         try checkEnabled(situation)
         let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
@@ -155,23 +159,18 @@ struct NodeRoutes {
                 try archive.storage.size(of: "\(claim.repository)/snapshots/\($0.snapshot)") ?? 0
                     > 0
             }
-            return [
-                "password": .string(
-                    try archive.preparedPassword(
-                        of: claim, cluster: cluster, namespaceUID: situation.namespaceUID)),
-                "isInitialized": .bool(try archive.isInitialized(claim)),
-                "backup": .string(needsIndex ? "" : last?.name ?? ""),
-                "needsIndex": .bool(needsIndex),
-            ]
+            return KeelsonV1.Repository(
+                password: try archive.preparedPassword(
+                    of: claim, cluster: cluster, namespaceUID: situation.namespaceUID),
+                isInitialized: try archive.isInitialized(claim),
+                backup: needsIndex ? "" : last?.name ?? "", needsIndex: needsIndex)
         }
     }
 
-    private func openSource(_ situation: VolumeBackupState) async throws -> JSON {
+    private func openSource(_ situation: VolumeBackupState) async throws -> KeelsonV1.Repository {
         if let saved = try await service.pendingImport(situation) {
-            return [
-                "password": .string(saved.repository.password),
-                "backup": .string(saved.backup.name),
-            ]
+            return KeelsonV1.Repository(
+                password: saved.repository.password, backup: saved.backup.name)
         }
         guard let source = try situation.source() else {
             throw VolumeError("the restore is no longer wanted")
@@ -181,9 +180,8 @@ struct NodeRoutes {
             ? "To start empty, remove the claim's annotations backup.keelson.dev/restore-*"
             : "To start empty, run on node \(situation.node), in the data directory: "
                 + "mkdir -p -m 777 node/volumes/\(situation.name)"
-        let none: JSON = [
-            "advice": .string("its directory is missing, and it has no backup. " + empty)
-        ]
+        let none = KeelsonV1.Repository(
+            advice: "its directory is missing, and it has no backup. " + empty)
         guard let policy = situation.policy else { return none }
         let (claim, seconds): (ClaimIdentity, Int64?) = (source.claim, source.seconds)
         let (locations, found): (VolumeLocations, (VolumeBackup, VolumeLocation)?)
@@ -215,13 +213,15 @@ struct NodeRoutes {
         if !locations.ancestors.isEmpty {
             try await service.annotate(situation, [Self.sourceDirectory: location.directory])
         }
-        return ["password": .string(password), "backup": .string(backup.name)]
+        return KeelsonV1.Repository(password: password, backup: backup.name)
     }
 
-    private func commit(_ situation: VolumeBackupState, _ body: JSON) async throws -> JSON {
+    private func commit(_ situation: VolumeBackupState, _ body: KeelsonV1.CommitRequest)
+        async throws -> KeelsonV1.CommitResponse
+    {
         try checkEnabled(situation)
         guard situation.allowsBackup else { throw VolumeError(ClaimRoutes.busy) }
-        guard var backup = VolumeBackup(name: body["backup"].stringValue ?? "") else {
+        guard var backup = VolumeBackup(name: body.backup) else {
             throw APIFailure.badRequest("expected the name of a backup")
         }
         // A recorder knows when it took a snapshot.
@@ -231,7 +231,7 @@ struct NodeRoutes {
         let own: VolumeLocation = try await service.locations().own
         let prunes: Bool = try await VolumeArchive.with(own) { [backup] in
             try $0.commit(
-                backup, of: situation.identity, isRepaired: body["isRepaired"] == true,
+                backup, of: situation.identity, isRepaired: body.isRepaired,
                 mayExpire: situation.request?.isRestorePoint != true,
                 mayPrune: isDue && situation.request == nil)
         }
@@ -239,7 +239,7 @@ struct NodeRoutes {
         var changes: [String: String?] = [
             VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
             VolumeBackupState.restoredAt: nil, VolumeBackupState.place: place,
-            VolumeBackupState.method: BackupMethod(rawValue: body["method"].stringValue ?? "")?
+            VolumeBackupState.method: BackupMethod(rawValue: body.method)?
                 .rawValue,
             VolumeBackupState.claimUID: situation.identity.uid,
             VolumeBackupState.restorePointsSince: situation.request?.isRestorePoint == true
@@ -249,38 +249,38 @@ struct NodeRoutes {
             changes[VolumeBackupState.firstBackup] = backup.time
         }
         try await service.annotate(situation, changes)
-        return ["prunes": .bool(prunes)]
+        return KeelsonV1.CommitResponse(prunes: prunes)
     }
 
     /// Deletes the volume's pods, which only a user's request allows.
-    private func release(_ situation: VolumeBackupState) async throws -> JSON {
+    private func release(_ situation: VolumeBackupState) async throws -> KeelsonV1.VolumeRelease {
         guard let request = situation.request, request.overwrites || request.action == .handOver
         else { throw VolumeError("the volume has data, which no request allows to replace") }
         _ = try await service.replaceablePods(of: situation.identity)
         try await service.annotate(situation, [VolumeKeys.hold: "true"])
-        let pods: [JSON] = try await service.replaceablePods(of: situation.identity)
+        let pods: [Pod] = try await service.replaceablePods(of: situation.identity)
         try await service.delete(pods, isForced: false)
-        return ["pods": .array(pods.compactMap { $0["metadata"]["uid"] })]
+        return KeelsonV1.VolumeRelease(pods: pods.map(\.uid))
     }
 
-    private func report(_ situation: VolumeBackupState, _ report: JSON) async throws {
-        let error: String? = report["error"].stringValue
+    private func report(_ situation: VolumeBackupState, _ report: KeelsonV1.VolumeReport)
+        async throws
+    {
+        let error: String? = report.error
         var changes: [String: String?] = [VolumeKeys.activity: nil, VolumeKeys.error: error]
-        var outcome: JSON = .emptyObject
-        outcome["message"] = report["message"]
-        outcome["error"] = report["error"]
-        if error == nil, report["action"] == "restore" {
+        var outcome = KeelsonV1.VolumeOutcome(message: report.message, error: error)
+        if error == nil, report.action == "restore" {
             try await service.removeImport(for: situation.identity)
             changes.merge(situation.settlement) { $1 }
             changes[VolumeBackupState.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
             if situation.isMounted { changes[VolumeKeys.hold] = .some(nil) }
         }
-        guard let request = situation.request, request.id == report["request"].stringValue,
-            request.action.rawValue == report["action"].stringValue
+        guard let request = situation.request, request.id == report.request,
+            request.action.rawValue == report.action
         else {
-            if report["action"] == "restore", situation.request == nil {
-                outcome["id"] = situation.claimMark.map(JSON.string)
-                changes[VolumeKeys.outcome] = outcome.encodedText
+            if report.action == "restore", situation.request == nil {
+                outcome.id = situation.claimMark
+                changes[VolumeKeys.outcome] = outcome.json.encodedText
             }
             return try await service.annotate(situation, changes)
         }
@@ -289,10 +289,10 @@ struct NodeRoutes {
         }
         // Without its data the volume is of no use, so the node keeps trying.
         if error != nil, request.action == .restore,
-            report["hasData"] != true || request.target != nil
+            !report.hasData || request.target != nil
         {
-            outcome["id"] = .string(request.id)
-            changes[VolumeKeys.outcome] = outcome.encodedText
+            outcome.id = request.id
+            changes[VolumeKeys.outcome] = outcome.json.encodedText
             return try await service.annotate(situation, changes)
         }
         if error == nil, request.target != nil {
@@ -308,11 +308,12 @@ struct NodeRoutes {
 
     /// The request goes first: a restore that is repeated after the hold has ended would lose writes.
     private func end(
-        _ id: String, _ situation: VolumeBackupState, _ outcome: JSON, _ changes: [String: String?]
+        _ id: String, _ situation: VolumeBackupState, _ outcome: KeelsonV1.VolumeOutcome,
+        _ changes: [String: String?]
     ) async throws {
-        var (outcome, changes): (JSON, [String: String?]) = (outcome, changes)
-        outcome["id"] = .string(id)
-        changes[VolumeKeys.outcome] = outcome.encodedText
+        var (outcome, changes): (KeelsonV1.VolumeOutcome, [String: String?]) = (outcome, changes)
+        outcome.id = id
+        changes[VolumeKeys.outcome] = outcome.json.encodedText
         if service.recorder == nil {
             try await VolumeRequest.remove(id, of: situation.identity, in: service.store)
         }

@@ -1,8 +1,10 @@
 package import BackupArchive
 internal import BackupPolicies
 package import Backups
+package import Messages
+internal import Objects
 internal import Primitives
-package import ResourceModel
+internal import ResourceModel
 internal import StoreModel
 package import VolumeProtocol
 
@@ -20,7 +22,7 @@ package struct SavedVolumes: Sendable {
 
     package init(beside objects: any SavedObjects, in location: String, keys: BackupKeys) throws {
         var settings = try ResolvedBackupPolicy(
-            BackupPolicy(["spec": ["location": .string(location)]]), secret: nil)
+            BackupPolicy(location: location), secret: nil)
         settings.keys = keys
         let record: KeyValue? = objects.page(
             KeyRange(key: Bytes(ClusterLineage.key.utf8)), limit: 1, keysOnly: false
@@ -37,19 +39,19 @@ package struct SavedVolumes: Sendable {
     }
 
     /// The claims of a recording, with what their volumes said of their backups.
-    package static func rows(of objects: any SavedObjects) throws -> [JSON] {
+    package static func rows(of objects: any SavedObjects) throws -> [KeelsonV1.ClaimStatus] {
         try objects.page(.prefix(VolumeService.key(ofVolume: "")), limit: 1 << 20, keysOnly: false)
             .compactMap {
-                let volume = try JSON(parsing: $0.value)
-                guard let claim = ClaimIdentity(volume["spec"]["claimRef"]),
+                let volume = try PersistentVolume(JSON(parsing: $0.value))
+                guard let claim = ClaimIdentity(boundTo: volume),
                     objects.entry(
                         ObjectName(
                             kind: ObjectName.claims, namespace: claim.namespace, name: claim.name))
                         != nil
                 else { return nil }
-                var row: JSON = ClaimRoutes.row(
+                var row: KeelsonV1.ClaimStatus = ClaimRoutes.row(
                     VolumeBackupState(volume: volume, identity: claim, nowSeconds: 0))
-                row["exemption"] = nil
+                row.exemption = nil
                 return row
             }
     }

@@ -2,6 +2,7 @@ internal import BackupArchive
 internal import BackupPolicies
 internal import Backups
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -50,11 +51,12 @@ struct VolumeArchive {
 
     /// The password of a claim's repository, for a restore. Earlier releases recorded no namespace.
     func access(to claim: ClaimIdentity) throws -> (password: String, namespaceUID: String?) {
-        let json: JSON? = try document("claims/" + claim.repository)?.json
-        guard let password = json["password"].stringValue else {
+        let record = StoredV1.RepositoryRecord(
+            try document("claims/" + claim.repository)?.json ?? .null)
+        guard let password = record.password else {
             throw VolumeError("\(location.directory)/claims/\(claim.repository) is missing")
         }
-        return (password, json["namespaceUID"].stringValue)
+        return (password, record.namespaceUID)
     }
 
     /// The password for a backup: made at the first, and encrypted again after a change of the key.
@@ -66,14 +68,13 @@ struct VolumeArchive {
             return try access(to: claim).password
         }
         let password: String =
-            found?.json["password"].stringValue
+            StoredV1.RepositoryRecord(found?.json ?? .null).password
             ?? Base64.encode((0..<33).map { _ in UInt8.random(in: 0...255) })
-        let wanted: JSON = [
-            "claim": .string(claim.description), "cluster": .string(cluster),
-            "namespaceUID": .string(namespaceUID), "password": .string(password),
-        ]
-        if found?.json != wanted || found?.isCurrent != true {
-            try save(wanted, as: "claims/" + claim.repository)
+        let wanted = StoredV1.RepositoryRecord(
+            claim: claim.description, cluster: cluster, namespaceUID: namespaceUID,
+            password: password)
+        if found?.json != wanted.json || found?.isCurrent != true {
+            try save(wanted.json, as: "claims/" + claim.repository)
         }
         return password
     }
@@ -175,12 +176,15 @@ struct VolumeArchive {
             nowSeconds - settings.policy.keepDeletedMilliseconds / 1_000)
         for name in names {
             // One that has another key may be another cluster's.
-            guard var json = (try? document("claims/" + name))?.json,
-                json["cluster"].stringValue == cluster
+            guard
+                var record = (try? document("claims/" + name)).map({
+                    StoredV1.RepositoryRecord($0.json)
+                }),
+                record.cluster == cluster
             else { continue }
-            guard let gone = json["goneSeconds"].integerValue else {
-                json["goneSeconds"] = .integer(nowSeconds)
-                try save(json, as: "claims/" + name)
+            guard let gone = record.goneSeconds else {
+                record.goneSeconds = nowSeconds
+                try save(record.json, as: "claims/" + name)
                 continue
             }
             guard gone < horizon else { continue }

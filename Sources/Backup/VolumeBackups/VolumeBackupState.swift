@@ -1,4 +1,5 @@
 internal import BackupPolicies
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeProtocol
@@ -35,11 +36,11 @@ struct VolumeBackupState: Sendable {
     private static let firstBackupSeconds: Int64 = 300
     private static let overdueSeconds: Int64 = 900
 
-    var volume: JSON
+    var volume: PersistentVolume
     var identity: ClaimIdentity
     /// Nil if it is gone.
-    var claim: JSON?
-    var namespace: JSON?
+    var claim: PersistentVolumeClaim?
+    var namespace: CoreV1.Namespace?
     var policy: BackupPolicy?
     var request: VolumeRequest?
     var nowSeconds: Int64
@@ -48,34 +49,32 @@ struct VolumeBackupState: Sendable {
     var isExcludedByPod: Bool = false
 
     /// The node of a volume that is a directory of Keelson's; nil for other storage.
-    static func node(of volume: JSON?) -> String? {
-        let name: String = volume["metadata"]["name"].stringValue ?? ""
-        guard volume["spec"]["local"]["path"].stringValue == LocalStorage.path(ofVolume: name)
-        else {
+    static func node(of volume: PersistentVolume) -> String? {
+        guard volume.spec.local?.path == LocalStorage.path(ofVolume: volume.name) else {
             return nil
         }
-        let terms: JSON? = volume["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"]
-        return terms[0]["matchExpressions"][0]["values"][0].stringValue
+        return volume.spec.nodeAffinity?.required?.nodeSelectorTerms.first?.matchExpressions.first?
+            .values.first
     }
 
-    var name: String { volume["metadata"]["name"].stringValue ?? "" }
-    var isMounted: Bool { VolumeKeys.isMounted(volume) }
+    var name: String { volume.name }
+    var isMounted: Bool { VolumeKeys.isMounted(volume.json) }
     var isSupported: Bool {
         recorder == nil
             ? isMounted || Self.node(of: volume) != nil
-            : PersistentVolume(volume).spec.volumeMode != "Block"
+            : volume.spec.volumeMode != "Block"
     }
     var isFilling: Bool {
-        recorder != nil && VolumeKeys.annotation(VolumeKeys.filling, of: claim) != nil
+        recorder != nil && claim?.annotation(VolumeKeys.filling) != nil
     }
     /// A restore that follows an aborted one saves whatever the volume has by then.
     var allowsBackup: Bool { !isFilling || request?.isRestorePoint == true }
     private var reader: String { recorder == nil ? "node \(node)" : "the recorder" }
     var node: String { (isMounted ? annotation(Self.backupNode) : Self.node(of: volume)) ?? "" }
-    var namespaceUID: String { namespace["metadata"]["uid"].stringValue ?? "" }
+    var namespaceUID: String { namespace?.uid ?? "" }
     var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
 
-    func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
+    func annotation(_ key: String) -> String? { volume.annotation(key) }
 
     /// The moment that "the last backup" means; nil for now. A restore point has the data that a user
     /// wanted replaced, so a repeated restore must not choose it.
@@ -83,9 +82,7 @@ struct VolumeBackupState: Sendable {
         annotation(Self.restorePointsSince).flatMap(Timestamp.seconds).map { $0 - 1 }
     }
 
-    private var createdSeconds: Int64 {
-        Timestamp.seconds(volume["metadata"]["creationTimestamp"].stringValue ?? "") ?? 0
-    }
+    private var createdSeconds: Int64 { volume.creation.seconds }
 
     /// Why it is not backed up on schedule; nil if it is.
     var exemption: String? {
@@ -94,19 +91,21 @@ struct VolumeBackupState: Sendable {
         if isFilling { return "it is being restored" }
         if recorder?.includes(identity.namespace) == false { return "its claim is not recorded" }
         if choice == "false" { return "opted out" }
-        guard VolumeKeys.annotation(VolumeKeys.enabled, of: claim) != "true" else { return nil }
-        if [claim, namespace, volume].contains(where: { Resource($0 ?? .null).isExcludedFromBackup }
+        guard claim?.annotation(VolumeKeys.enabled) != "true" else { return nil }
+        if [claim?.json, namespace?.json, volume.json].contains(where: {
+            Resource($0 ?? .null).isExcludedFromBackup
+        }
         ) {
             return "excluded by the label " + Resource.backupExclusion
         }
         if isExcludedByPod { return "excluded by its pod's backup-volumes-excludes" }
-        return recorder != nil && Resource(claim ?? .null).controller?.kind?.kind == "Pod"
+        return recorder != nil && claim?.controller?.kind?.kind == "Pod"
             ? "it goes with its pod" : nil
     }
 
     private var choice: String? {
-        VolumeKeys.annotation(VolumeKeys.enabled, of: claim)
-            ?? VolumeKeys.annotation(VolumeKeys.enabled, of: namespace)
+        claim?.annotation(VolumeKeys.enabled)
+            ?? namespace?.annotation(VolumeKeys.enabled)
     }
 
     /// Whether its backups are in a location that the policy no longer names, or are those of an earlier claim.
@@ -175,10 +174,10 @@ struct VolumeBackupState: Sendable {
     /// volume notes the ones that it has seen: a disk that is not mounted a year later must not be
     /// replaced by that day's backup.
     private var clusterMark: String? {
-        VolumeKeys.annotation(BackupPolicy.restoredToAnnotation, of: policy?.object)
+        policy?.object.annotation(BackupPolicy.restoredToAnnotation)
     }
 
-    var claimMark: String? { VolumeKeys.mark(of: claim) }
+    var claimMark: String? { VolumeKeys.mark(of: claim?.json) }
 
     /// Mounted storage is outside the cluster, and has outlived it.
     private var isClusterRestored: Bool {
@@ -222,7 +221,7 @@ struct VolumeBackupState: Sendable {
                 claim: identity, seconds: policy?.restoredToMilliseconds.map { $0 / 1_000 })
         }
         let text: String =
-            VolumeKeys.annotation(VolumeKeys.restoreSource, of: claim) ?? identity.description
+            claim?.annotation(VolumeKeys.restoreSource) ?? identity.description
         guard let source = ClaimIdentity(parsing: text) else {
             throw VolumeError("invalid \(VolumeKeys.restoreSource): expected NAMESPACE/NAME/UID")
         }
@@ -231,7 +230,7 @@ struct VolumeBackupState: Sendable {
                 "\(VolumeKeys.restoreSource) names another namespace, whose data only keelson "
                     + "restore --to-namespace copies")
         }
-        guard let time = VolumeKeys.annotation(VolumeKeys.restoreTime, of: claim) else {
+        guard let time = claim?.annotation(VolumeKeys.restoreTime) else {
             let limit: Int64? = policy?.isRehearsal == true ? policy?.restoredToMilliseconds : nil
             return Source(claim: source, seconds: limit.map { $0 / 1_000 })
         }
@@ -247,8 +246,7 @@ struct VolumeBackupState: Sendable {
     func mayRestore(_ backup: VolumeBackup, of source: Source, namespaceUID: String?) -> Bool {
         guard request?.action != .restore, source.claim != identity else { return true }
         if let namespaceUID { return namespaceUID == self.namespaceUID }
-        let created: String = namespace["metadata"]["creationTimestamp"].stringValue ?? ""
-        return backup.seconds > Timestamp.seconds(created) ?? .max
+        return backup.seconds > namespace?.metadata.creationTimestamp?.seconds ?? .max
     }
 
     func order(hasData: Bool) -> VolumeTask {
@@ -270,5 +268,12 @@ struct VolumeBackupState: Sendable {
             order.checkSeconds = max(1, min(order.checkSeconds, due - nowSeconds))
         }
         return order
+    }
+}
+
+extension PersistentVolume {
+    /// How the last request ended. A damaged annotation reads as absent.
+    var lastOutcome: KeelsonV1.VolumeOutcome {
+        .init(annotation(VolumeKeys.outcome).flatMap { try? JSON(parsing: $0) } ?? .null)
     }
 }

@@ -1,6 +1,8 @@
 package import BackupArchive
 internal import BackupPolicies
 package import Backups
+internal import Messages
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Storage
@@ -66,12 +68,14 @@ package struct VolumeCheck {
         var reader: BackupReader = BackupReader(
             image, range: .prefix(VolumeService.key(ofVolume: "")))
         while let next = reader.next() {
-            guard let policy, let volume = try? JSON(parsing: next.value),
-                let claim = ClaimIdentity(volume["spec"]["claimRef"])
+            guard let policy, let volume = try? PersistentVolume(JSON(parsing: next.value)),
+                let claim = ClaimIdentity(boundTo: volume)
             else { continue }
             let situation: VolumeBackupState = VolumeBackupState(
-                volume: volume, identity: claim, claim: object(claim.key),
-                namespace: object("/registry/core/namespaces/" + claim.namespace), policy: policy,
+                volume: volume, identity: claim,
+                claim: object(claim.key).map(PersistentVolumeClaim.init),
+                namespace: object("/registry/core/namespaces/" + claim.namespace).map(
+                    CoreV1.Namespace.init), policy: policy,
                 nowSeconds: 0)
             guard situation.exemption == nil,
                 situation.annotation(VolumeBackupState.place)
@@ -147,7 +151,7 @@ package struct VolumeCheck {
     }
 
     private func archive(_ directory: String) throws -> VolumeArchive {
-        let policy: BackupPolicy = BackupPolicy(["spec": ["location": .string(location)]])
+        let policy = BackupPolicy(location: location)
         var settings: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
         settings.keys = keys
         let place: VolumeLocation = VolumeLocation(settings: settings, directory: directory)
@@ -168,8 +172,7 @@ package struct VolumeCheck {
             let inventory: VolumeInventory? = try archive.inventory(of: root)
             // Without its record, the problem is reported without a name.
             let record: JSON? = inventory?.record ?? (try? archive.document("claims/" + root))?.json
-            let claim: ClaimIdentity? = record["claim"].stringValue.flatMap(
-                ClaimIdentity.init(parsing:))
+            let claim = ClaimIdentity(parsing: StoredV1.RepositoryRecord(record ?? .null).claim)
             let owner: String = claim.map { "claim \($0.namespace)/\($0.name)" } ?? "a claim"
             let directory: String = archive.location.directory
             for (name, fault) in try faults(

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupPolicies
+internal import Messages
 internal import Objects
 internal import Primitives
 package import ResourceModel
@@ -23,51 +24,56 @@ package enum VolumeImport {
         let (place, owner): (VolumeLocation, Resource) = (
             saved.repository.location, Resource(namespace)
         )
-        let source: JSON = [
-            "location": .string(place.settings.policy.location),
-            "directory": .string(place.directory),
-            "claim": .string(saved.repository.claim.description),
-            "backup": .string(saved.backup.name), "password": .string(saved.repository.password),
-        ]
-        var data: JSON = .emptyObject
+        let source = StoredV1.ImportSource(
+            location: place.settings.policy.location, directory: place.directory,
+            claim: saved.repository.claim.description, backup: saved.backup.name,
+            password: saved.repository.password)
+        var data: StringMap = [:]
         for (name, text) in try BackupSecret.values(for: place.settings.policy.location) {
-            data[name] = .string(Base64.encode(text.utf8))
+            data[name] = Base64.encode(text.utf8)
         }
-        data[key] = .string(Base64.encode(source.encoded))
-        var metadata: JSON = [
-            "namespace": "kube-system", "name": .string(name(for: owner.name, claim)),
-            "ownerReferences": [
-                [
-                    "apiVersion": "v1", "kind": "Namespace", "name": .string(owner.name),
-                    "uid": .string(owner.uid),
-                ]
-            ],
-        ]
-        metadata["labels"][Resource.backupExclusion] = "true"
-        return ["apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data]
+        data[key] = Base64.encode(source.json.encoded)
+        var metadata = MetaV1.ObjectMeta.with {
+            $0.namespace = "kube-system"
+            $0.name = name(for: owner.name, claim)
+            $0.ownerReferences = [
+                .with {
+                    $0.apiVersion = "v1"
+                    $0.kind = "Namespace"
+                    $0.name = owner.name
+                    $0.uid = owner.uid
+                }
+            ]
+        }
+        metadata.labels[Resource.backupExclusion] = "true"
+        return CoreV1.Secret.with {
+            $0.metadata = metadata
+            $0.data = data
+        }.json
     }
 }
 
 extension VolumeService {
     func imported(for claim: ClaimIdentity) async throws -> SavedVolume? {
         let name: String = VolumeImport.name(for: claim.namespace, claim.name)
-        guard var secret = try await object("secrets", name, in: "kube-system") else { return nil }
-        let source = try JSON(
-            parsing: secret["data"][VolumeImport.key].stringValue.flatMap(Base64.decode) ?? [])
-        secret["data"][VolumeImport.key] = nil
-        guard let origin = ClaimIdentity(parsing: source["claim"].stringValue ?? ""),
-            let backup = VolumeBackup(name: source["backup"].stringValue ?? "")
+        guard
+            var secret = try await object("secrets", name, in: "kube-system").map(
+                CoreV1.Secret.init)
+        else { return nil }
+        let source = try StoredV1.ImportSource(
+            JSON(parsing: secret.data[VolumeImport.key].flatMap(Base64.decode) ?? []))
+        secret.data[VolumeImport.key] = nil
+        guard let origin = ClaimIdentity(parsing: source.claim),
+            let backup = VolumeBackup(name: source.backup)
         else { throw VolumeError("the Secret kube-system/\(name) is damaged") }
-        let policy = BackupPolicy([
-            "spec": ["location": source["location"] ?? "", "secretName": .string(name)]
-        ])
+        let policy = BackupPolicy(location: source.location, secretName: name)
         let location = VolumeLocation(
-            settings: try ResolvedBackupPolicy(policy, secret: secret),
-            directory: source["directory"].stringValue ?? "", isReadOnly: true)
+            settings: try ResolvedBackupPolicy(policy, secret: secret.json),
+            directory: source.directory, isReadOnly: true)
         return SavedVolume(
             backup: backup,
             repository: StoredRepository(
-                claim: origin, password: source["password"].stringValue ?? "", location: location))
+                claim: origin, password: source.password, location: location))
     }
 
     /// The import, if it is what the pending restore names.

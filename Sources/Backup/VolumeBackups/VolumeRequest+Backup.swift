@@ -1,4 +1,5 @@
 internal import BackupPolicies
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -18,7 +19,7 @@ extension VolumeRequest {
         async throws -> String?
     {
         guard let claim = try await store.document(key).value,
-            let identity = ClaimIdentity(claim["metadata"])
+            let identity = ClaimIdentity(PersistentVolumeClaim(claim))
         else {
             throw VolumeError("the claim is gone: restore it without --overwrite-volumes first")
         }
@@ -40,17 +41,18 @@ extension VolumeRequest {
         while changedAt.duration(to: .now) < (activity == nil ? startTimeout : progressTimeout) {
             try await Task.sleep(for: .milliseconds(250))
             let volume: JSON? = try await store.document(place).value
-            let outcome: JSON? = try VolumeKeys.annotation(VolumeKeys.outcome, of: volume).map {
-                try JSON(parsing: Bytes($0.utf8))
-            }
-            if outcome["id"].stringValue == request.id {
-                guard let error = outcome["error"].stringValue else {
+            let outcome = KeelsonV1.VolumeOutcome(
+                try VolumeKeys.annotation(VolumeKeys.outcome, of: volume).map {
+                    try JSON(parsing: $0)
+                } ?? .null)
+            if outcome.id == request.id {
+                guard let error = outcome.error else {
                     return VolumeKeys.annotation(VolumeKeys.lastBackup, of: volume)
                 }
                 guard error.hasPrefix(VolumeKeys.noDirectory) else { throw VolumeError(error) }
                 return nil
             }
-            if let node = VolumeBackupState.node(of: volume),
+            if let node = VolumeBackupState.node(of: PersistentVolume(volume ?? .null)),
                 try await !VolumeService.isReady(node, in: store)
             {
                 break

@@ -1,5 +1,6 @@
 internal import BackupPolicies
 internal import ClusterRecords
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 package import StoreModel
@@ -39,13 +40,9 @@ package struct VolumeRequest: Sendable, Equatable {
     }
 
     /// A recorder keeps a request, which is always for a backup, as its ID on the volume until that has its outcome.
-    init?(announcedOn volume: JSON) {
+    init?(announcedOn volume: PersistentVolume) {
         // A damaged outcome ends no request.
-        let outcome: JSON? = VolumeKeys.annotation(VolumeKeys.outcome, of: volume).flatMap {
-            try? JSON(parsing: $0)
-        }
-        guard let id = VolumeKeys.annotation(VolumeKeys.request, of: volume),
-            outcome["id"].stringValue != id
+        guard let id = volume.annotation(VolumeKeys.request), volume.lastOutcome.id != id
         else { return nil }
         (self.id, action, isRestorePoint) = (id, .backup, id.hasSuffix(Self.restorePointSuffix))
     }

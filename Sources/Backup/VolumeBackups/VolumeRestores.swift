@@ -1,7 +1,9 @@
 internal import BackupPolicies
 package import Backups
+package import Messages
+internal import Objects
 internal import Primitives
-package import ResourceModel
+internal import ResourceModel
 package import StoreModel
 internal import VolumeProtocol
 
@@ -53,14 +55,15 @@ package struct VolumeRestores {
             returned.insert(step.name.name)
         }
         guard let source = origin.flatMap(ClaimIdentity.init(parsing:)), step.action != .skip,
-            step.action != .tie, var claim = try? JSON(parsing: step.value),
-            let identity = ClaimIdentity(claim["metadata"])
+            step.action != .tie, var claim = try? PersistentVolumeClaim(JSON(parsing: step.value)),
+            let identity = ClaimIdentity(claim)
         else { return nil }
         let own: String = "pvc-" + identity.uid
-        let name: String = claim["spec"]["volumeName"].stringValue ?? own
+        let name: String = claim.spec[optional: \.volumeName] ?? own
         let volume: StoredDocument = try await store.document(VolumeService.key(ofVolume: name))
-        let node: String? = VolumeBackupState.node(of: volume.value)
-        let isLeaving: Bool = volume.value["metadata"]["deletionTimestamp"] != nil
+        let live = PersistentVolume(volume.value ?? .null)
+        let node: String? = VolumeBackupState.node(of: live)
+        let isLeaving: Bool = live.isTerminating
         let exists: Bool = volume.value != nil && !isLeaving && !returned.contains(name)
         let label: String = "volume \(identity.namespace)/\(identity.name): "
         // Storage outside the nodes has its data as long as its volume exists.
@@ -72,10 +75,10 @@ package struct VolumeRestores {
                 + Self.text(backup)
         }
         if !overwrites, let kept = try await kept(name, leaving: isLeaving ? node : nil) {
-            Self.annotate(&claim, "volume.kubernetes.io/selected-node", kept.node)
-            (step.value, step.note) = (claim.encoded, nil)
+            claim.metadata.annotations["volume.kubernetes.io/selected-node"] = kept.node
+            (step.value, step.note) = (claim.json.encoded, nil)
             pending.append(
-                Pending(claim: identity, request: nil, mark: VolumeKeys.mark(of: claim)))
+                Pending(claim: identity, request: nil, mark: VolumeKeys.mark(of: claim.json)))
             let text: String =
                 label + "as of its deletion\(kept.details), kept on node \(kept.node)"
             guard try await !VolumeService.isReady(kept.node, in: store) else { return text }
@@ -89,8 +92,8 @@ package struct VolumeRestores {
             guard let backup = try await backup(of: source) else {
                 if source.namespace != identity.namespace, step.action == .create {
                     // With the annotation its pods would wait for ever.
-                    claim["metadata"]["annotations"][VolumeKeys.restoreSource] = nil
-                    step.value = claim.encoded
+                    claim.metadata.annotations[VolumeKeys.restoreSource] = nil
+                    step.value = claim.json.encoded
                     step.note =
                         "the original has no backup at or before that time, so the copy is empty: "
                         + "see keelson volume backup"
@@ -108,7 +111,7 @@ package struct VolumeRestores {
         guard overwrites || source.namespace != identity.namespace, !isDryRun else {
             pending.append(
                 Pending(
-                    claim: identity, request: nil, mark: VolumeKeys.mark(of: claim),
+                    claim: identity, request: nil, mark: VolumeKeys.mark(of: claim.json),
                     overwrites: overwrites && exists))
             return label + text
         }
@@ -124,8 +127,9 @@ package struct VolumeRestores {
     }
 
     static func annotate(_ object: inout JSON, _ key: String, _ value: String) {
-        object["metadata"]["annotations"] = object["metadata"]["annotations"] ?? .emptyObject
-        object["metadata"]["annotations"][key] = .string(value)
+        var annotated = Resource(object)
+        annotated.metadata.annotations[key] = value
+        object = annotated.json
     }
 
     private static func text(_ backup: VolumeBackup) -> String {
@@ -135,13 +139,16 @@ package struct VolumeRestores {
 
     /// From the cluster's locations, which is where its nodes will read.
     private func backup(of claim: ClaimIdentity) async throws -> VolumeBackup? {
-        guard var policy = try await store.document(BackupPolicy.key).value else { return nil }
+        guard
+            var policy = try await store.document(BackupPolicy.key).value.map(
+                BackupV1alpha1.BackupPolicy.init)
+        else { return nil }
         // A Secret that is encrypted at rest cannot be read from here, but the environment may
         // have credentials, and a listing needs no key.
-        policy["spec"]["secretName"] = nil
+        policy.spec[optional: \.secretName] = nil
         let settings: ResolvedBackupPolicy =
             try await (try? ResolvedBackupPolicy.read(from: store))
-            ?? ResolvedBackupPolicy(BackupPolicy(policy), secret: nil)
+            ?? ResolvedBackupPolicy(BackupPolicy(policy.json), secret: nil)
         do {
             return try await VolumeLocations.read(settings, store)
                 .backup(of: claim, atOrBefore: seconds)?.backup
@@ -158,9 +165,9 @@ package struct VolumeRestores {
         if let leaving, try await store.document("/registry/core/nodes/" + leaving).value != nil {
             return (leaving, "")
         }
-        let nodes: [JSON] = try await store.range(
+        let nodes: [Node] = try await store.range(
             RangeRequest(.prefix("/registry/core/nodes/")), isSerializable: false
-        ).answer.keyValues.compactMap { try? JSON(parsing: $0.value) }
+        ).answer.keyValues.compactMap { try? Node(JSON(parsing: $0.value)) }
         var lists: [String: JSON] = [:]
         for record in try await store.range(
             RangeRequest(.prefix(VolumeKeys.keptPrefix)), isSerializable: false
@@ -169,26 +176,26 @@ package struct VolumeRestores {
             lists[String(decoding: name, as: UTF8.self)] = try? JSON(parsing: record.value)
         }
         for node in nodes {
-            let name: String = node["metadata"]["name"].stringValue ?? ""
-            let text: String = VolumeKeys.annotation(VolumeKeys.kept, of: node) ?? "{}"
-            guard let entry = (lists[name] ?? (try? JSON(parsing: Bytes(text.utf8))))[volume]
+            let name: String = node.name
+            let text: String = node.annotation(VolumeKeys.kept) ?? "{}"
+            guard
+                let entry = (lists[name] ?? (try? JSON(parsing: Bytes(text.utf8))))[volume].map(
+                    KeelsonV1.RetainedVolume.init)
             else { continue }
-            let size: String = VolumeKeys.size(entry["bytes"].integerValue ?? 0)
+            let size: String = VolumeKeys.size(entry.bytes)
             let age: String = HumanDuration.age(
-                entry["time"].stringValue, nowSeconds: VolumeService.nowMilliseconds / 1_000)
+                entry.time, nowSeconds: VolumeService.nowMilliseconds / 1_000)
             return (name, " \(age) ago (\(size))")
         }
         return nil
     }
 
     /// The claims whose data is on its way, each with the `id` that its outcome will have.
-    package var awaited: [JSON] {
+    package var awaited: [KeelsonV1.RestoredVolume] {
         pending.map {
-            [
-                "namespace": .string($0.claim.namespace), "name": .string($0.claim.name),
-                "id": .string($0.request ?? $0.mark ?? ""), "overwrites": .bool($0.overwrites),
-                "isRecreated": .bool($0.isRecreated),
-            ]
+            KeelsonV1.RestoredVolume(
+                namespace: $0.claim.namespace, name: $0.claim.name, id: $0.request ?? $0.mark ?? "",
+                overwrites: $0.overwrites, isRecreated: $0.isRecreated)
         }
     }
 
@@ -226,17 +233,15 @@ package struct VolumeRestores {
 
     private func state(of item: Pending) async throws -> (String, isOver: Bool, isError: Bool) {
         let claim: JSON? = try await store.document(item.claim.key).value
-        guard let name = claim["spec"]["volumeName"].stringValue,
+        guard let name = PersistentVolumeClaim(claim ?? .null).spec[optional: \.volumeName],
             let volume = try await store.document(VolumeService.key(ofVolume: name)).value
         else { return ("", false, false) }
         func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
-        let outcome: JSON? = annotation(VolumeKeys.outcome).flatMap {
-            try? JSON(parsing: Bytes($0.utf8))
-        }
+        let outcome: KeelsonV1.VolumeOutcome = PersistentVolume(volume).lastOutcome
         // An outcome without a request has the claim's annotations as its ID.
-        if outcome["id"].stringValue == item.request ?? VolumeKeys.mark(of: claim) {
-            let error: String? = outcome["error"].stringValue
-            return (error ?? outcome["message"].stringValue ?? "", true, error != nil)
+        if outcome.id == item.request ?? VolumeKeys.mark(of: claim) {
+            let error: String? = outcome.error
+            return (error ?? outcome.message ?? "", true, error != nil)
         }
         let isSettled: Bool =
             item.request == nil

@@ -1,6 +1,7 @@
 package import BackupArchive
 internal import BackupPolicies
 package import EtcdServer
+package import Messages
 package import Objects
 package import ResourceModel
 package import VolumeProtocol
@@ -36,7 +37,7 @@ package struct DueClaim: Sendable {
     init(_ situation: VolumeBackupState) {
         (identity, request) = (situation.identity, situation.request?.id)
         (claim, volume) = (
-            PersistentVolumeClaim(situation.claim ?? .null), PersistentVolume(situation.volume)
+            situation.claim ?? .absent, situation.volume
         )
         let last: Int64 =
             situation.annotation(VolumeBackupState.lastDrill).flatMap(Timestamp.seconds) ?? 0
@@ -56,7 +57,7 @@ extension VolumeService {
         }
         let all: [VolumeBackupState] = try await situations(in: nil).compactMap(\.1).filter {
             $0.isSupported && $0.allowsBackup
-                && ($0.request != nil || !Resource($0.claim ?? .null).isTerminating)
+                && ($0.request != nil || $0.claim?.isTerminating != true)
         }
         for situation in all where !isDue(situation) {
             wait = min(wait, (situation.dueSeconds ?? .max) - situation.nowSeconds)
@@ -98,9 +99,11 @@ extension VolumeService {
     }
 
     /// - Parameter opened: the response to `open`.
-    package func repository(of due: DueClaim, _ opened: JSON) async throws -> StoredRepository {
+    package func repository(of due: DueClaim, _ opened: KeelsonV1.Repository) async throws
+        -> StoredRepository
+    {
         StoredRepository(
-            claim: due.identity, password: opened["password"].stringValue ?? "",
+            claim: due.identity, password: opened.password,
             location: try await locations().own, isWritable: true)
     }
 

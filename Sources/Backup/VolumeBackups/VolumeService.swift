@@ -3,6 +3,7 @@ internal import BackupPolicies
 internal import Backups
 internal import HostSystem
 package import Logging
+internal import Messages
 internal import Objects
 package import Primitives
 package import ResourceModel
@@ -73,11 +74,12 @@ package struct VolumeService: Sendable {
             switch call.path.first {
             case "node" where call.path.count >= 3:
                 return try await NodeRoutes(self).respond(to: call)
-            case "claims": return try await ClaimRoutes(self).respond(to: call).encoded
+            case "claims": return try await ClaimRoutes(self).respond(to: call).json.encoded
             case "settings" where call.node != nil || call.isAdministrator:
                 let policy: BackupPolicy = try await policy() ?? BackupPolicy(.emptyObject)
-                let seconds: JSON = .integer(policy.keepDeletedMilliseconds / 1_000)
-                return (["keepDeletedSeconds": seconds, "takesImports": true] as JSON).encoded
+                return KeelsonV1.VolumeSettings(
+                    keepDeletedSeconds: policy.keepDeletedMilliseconds / 1_000, takesImports: true
+                ).json.encoded
             case "kept" where call.method == "PUT" && call.path.count == 2:
                 try await noteKept(on: call.path[1], call)
                 return JSON.emptyObject.encoded
@@ -132,10 +134,10 @@ package struct VolumeService: Sendable {
     private func sweep() async throws {
         let claims: Set<ClaimIdentity> = Set(
             try await list("/api/v1/persistentvolumeclaims").compactMap {
-                ClaimIdentity($0["metadata"])
+                ClaimIdentity($0)
             })
         let held: [ClaimIdentity] = try await list("/api/v1/persistentvolumes").compactMap {
-            ClaimIdentity($0["spec"]["claimRef"])
+            ClaimIdentity(boundTo: $0)
         }
         let now: Int64 = Self.nowMilliseconds / 1_000
         let live: Set<String> = Set(claims.union(held).map(\.repository))
@@ -181,8 +183,7 @@ package struct VolumeService: Sendable {
     }
 
     func clusterID() async throws -> String {
-        try await object("namespaces", "kube-system")["metadata"]["uid"]
-            .stringValue ?? ""
+        try await Resource(object("namespaces", "kube-system") ?? .null).uid
     }
 
     static func isReady(_ node: String, in store: any KeyValueClient) async throws -> Bool {
@@ -194,10 +195,10 @@ package struct VolumeService: Sendable {
 
     /// Nil unless the volume is a directory of a node or is mounted, and has had a claim.
     func situation(ofVolume name: String) async throws -> VolumeBackupState? {
-        guard let volume = try await object("persistentvolumes", name),
+        guard let volume = try await object("persistentvolumes", name).map(PersistentVolume.init),
             recorder != nil || VolumeBackupState.node(of: volume) != nil
-                || VolumeKeys.isMounted(volume),
-            let identity = ClaimIdentity(volume["spec"]["claimRef"])
+                || VolumeKeys.isMounted(volume.json),
+            let identity = ClaimIdentity(boundTo: volume)
         else { return nil }
         async let claim: JSON? = object(
             "persistentvolumeclaims", identity.name, in: identity.namespace)
@@ -206,29 +207,32 @@ package struct VolumeService: Sendable {
         async let policy: BackupPolicy? = policy()
         return try await VolumeBackupState(
             volume: volume, identity: identity,
-            claim: claim.flatMap { ClaimIdentity($0["metadata"]) == identity ? $0 : nil },
-            namespace: namespace, policy: policy,
+            claim: claim.map(PersistentVolumeClaim.init).flatMap {
+                ClaimIdentity($0) == identity ? $0 : nil
+            },
+            namespace: namespace.map(CoreV1.Namespace.init), policy: policy,
             request: recorder == nil ? VolumeRequest(request) : VolumeRequest(announcedOn: volume),
             nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder)
     }
 
     /// Each claim, with its situation if it is bound.
     func situations(in namespace: String?) async throws -> [(ClaimIdentity, VolumeBackupState?)] {
-        func byName(_ objects: [JSON]) -> [String: JSON] {
-            Dictionary(objects.map { (Resource($0).name, $0) }) { $1 }
+        func byName<Object: ObjectView>(_ objects: [Object]) -> [String: Object] {
+            Dictionary(objects.map { ($0.name, $0) }) { $1 }
         }
-        let claims: [JSON] = try await list(
+        let claims: [PersistentVolumeClaim] = try await list(
             "/api/v1/" + (namespace.map { "namespaces/\($0)/" } ?? "") + "persistentvolumeclaims")
         guard !claims.isEmpty else { return [] }
-        let volumes: [String: JSON] = byName(try await list("/api/v1/persistentvolumes"))
-        let namespaces: [String: JSON] = byName(try await list("/api/v1/namespaces"))
+        let volumes: [String: PersistentVolume] = byName(
+            try await list("/api/v1/persistentvolumes"))
+        let namespaces: [String: CoreV1.Namespace] = byName(try await list("/api/v1/namespaces"))
         let policy: BackupPolicy? = try await policy()
         return claims.compactMap { claim in
-            guard let identity = ClaimIdentity(claim["metadata"]),
-                recorder == nil || WorkerMark.backedUpClaim(of: Resource(claim)) == nil
+            guard let identity = ClaimIdentity(claim),
+                recorder == nil || WorkerMark.backedUpClaim(of: Resource(claim.json)) == nil
             else { return nil }
-            guard let volume = volumes[PersistentVolumeClaim(claim).spec.volumeName],
-                ClaimIdentity(volume["spec"]["claimRef"]) == identity
+            guard let volume = volumes[claim.spec.volumeName],
+                ClaimIdentity(boundTo: volume) == identity
             else { return (identity, nil) }
             return (
                 identity,
@@ -241,8 +245,8 @@ package struct VolumeService: Sendable {
         }
     }
 
-    func list(_ path: String) async throws -> [JSON] {
-        try await api.call(APIRequest("GET", path))["items"].arrayValue ?? []
+    func list<Object: ObjectView>(_ path: String) async throws -> [Object] {
+        try await (api.call(APIRequest("GET", path))["items"].arrayValue ?? []).map(Object.init)
     }
 
     func annotate(_ path: String, _ annotations: [String: String?]) async throws {
@@ -257,9 +261,8 @@ package struct VolumeService: Sendable {
     }
 
     /// The pods that use a claim and have not ended.
-    func pods(of claim: ClaimIdentity) async throws -> [JSON] {
+    func pods(of claim: ClaimIdentity) async throws -> [Pod] {
         try await pods(in: claim.namespace).filter { $0.claimsByVolume.values.contains(claim.name) }
-            .map(\.json)
     }
 
     func pods(in namespace: String) async throws -> [Pod] {
@@ -269,28 +272,28 @@ package struct VolumeService: Sendable {
     }
 
     /// - Throws: if one has no controller, so that deleting it would lose it.
-    func replaceablePods(of claim: ClaimIdentity) async throws -> [JSON] {
-        let pods: [JSON] = try await pods(of: claim)
-        for pod in pods where pod["metadata"]["deletionTimestamp"] == nil {
-            guard Pod(pod).controller == nil else { continue }
+    func replaceablePods(of claim: ClaimIdentity) async throws -> [Pod] {
+        let pods: [Pod] = try await pods(of: claim)
+        for pod in pods where !pod.isTerminating {
+            guard pod.controller == nil else { continue }
             throw VolumeError(
-                "pod \(pod["metadata"]["name"].stringValue ?? "") uses the claim, and no controller "
+                "pod \(pod.name) uses the claim, and no controller "
                     + "would recreate it: delete it first")
         }
         return pods
     }
 
-    func delete(_ pods: [JSON], isForced: Bool) async throws {
-        for metadata in pods.map({ $0["metadata"] }) {
-            var options: JSON = ["preconditions": ["uid": metadata["uid"] ?? ""]]
-            if isForced { options["gracePeriodSeconds"] = 0 }
-            let path: String =
-                "/api/v1/namespaces/\(metadata["namespace"].stringValue ?? "")/pods/"
-                + (metadata["name"].stringValue ?? "")
+    func delete(_ pods: [Pod], isForced: Bool) async throws {
+        for pod in pods {
+            var options = MetaV1.DeleteOptions(.emptyObject)
+            options.preconditions = .with { $0.uid = pod.uid }
+            if isForced { options.gracePeriodSeconds = 0 }
+            let path: String = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
             do throws(APIFailure) {
                 _ = try await api.call(
                     APIRequest(
-                        "DELETE", path, contentType: "application/json", body: options.encoded))
+                        "DELETE", path, contentType: "application/json", body: options.json.encoded)
+                )
             } catch {
                 guard [404, 409].contains(error.code) else { throw error }
             }
@@ -311,26 +314,24 @@ package struct VolumeService: Sendable {
                 Self.key(ofVolume: situation.name))
             var record: StoredDocument = try await store.document(
                 VolumeRequest.key(situation.identity))
-            guard var json = volume.value, VolumeBackupState.node(of: json) == situation.node else {
+            guard var moved = volume.value.map(PersistentVolume.init),
+                VolumeBackupState.node(of: moved) == situation.node
+            else {
                 throw VolumeError("the volume has changed meanwhile")
             }
-            let earlier: [String] = (VolumeKeys.annotation(VolumeKeys.movedFrom, of: json) ?? "")
+            let earlier: [String] = (moved.annotation(VolumeKeys.movedFrom) ?? "")
                 .split(separator: ",").map(String.init)
             let left: Set<String> = Set(earlier + [situation.node]).subtracting([target])
-            let isNode: JSON = [
-                "key": "kubernetes.io/hostname", "operator": "In", "values": [.string(target)],
-            ]
-            json["spec"]["nodeAffinity"] = [
-                "required": ["nodeSelectorTerms": [["matchExpressions": [isNode]]]]
-            ]
-            var annotations: JSON = json["metadata"]["annotations"] ?? .emptyObject
-            annotations[VolumeKeys.movedFrom] = .string(left.sorted().joined(separator: ","))
+            moved.spec.nodeAffinity = CoreV1.VolumeNodeAffinity(node: target)
+            var annotations: StringMap = moved.metadata.annotations
+            annotations[VolumeKeys.movedFrom] = left.sorted().joined(separator: ",")
             annotations[VolumeKeys.hold] = "true"
-            annotations[VolumeKeys.request] = .string(request.id)
-            annotations[VolumeKeys.activity] = .string("waiting for node \(target)")
+            annotations[VolumeKeys.request] = request.id
+            annotations[VolumeKeys.activity] = "waiting for node \(target)"
             annotations[VolumeKeys.error] = nil
-            json["metadata"]["annotations"] = annotations
-            (volume.value, record.value) = (json, request.json)
+            moved.metadata.annotations = annotations
+            volume.value = moved.json
+            record.value = request.json
             if try await store.save([volume, record]) { break }
         }
         try await annotate(situation.identity.path, ["volume.kubernetes.io/selected-node": target])
@@ -339,8 +340,8 @@ package struct VolumeService: Sendable {
 
     /// Deletes the pods that are bound to a node which no longer has their volume.
     func deleteStrayPods(of claim: ClaimIdentity, node: String, isForced: Bool) async throws {
-        let pods: [JSON] = try await replaceablePods(of: claim).filter {
-            ![node, "", nil].contains($0["spec"]["nodeName"].stringValue)
+        let pods: [Pod] = try await replaceablePods(of: claim).filter {
+            ![node, nil].contains($0.nodeName)
         }
         try await delete(pods, isForced: isForced)
     }

@@ -1,3 +1,4 @@
+internal import Messages
 package import Objects
 internal import ResourceModel
 
@@ -18,8 +19,10 @@ package enum WorkerMark {
     /// Whether a PersistentVolume or a VolumeSnapshotContent was provisioned for a backup's clone or snapshot.
     /// One that existed before, and was only bound to it, lacks its UID in the name.
     package static func isProvisioned(_ storage: Resource, for object: Resource) -> Bool {
-        let spec: JSON? = storage.json["spec"]
+        let holder: String =
+            PersistentVolume(storage.json).spec.claimRef?.uid
+            ?? ExternalKinds.VolumeSnapshotContent(storage.json).spec.volumeSnapshotRef.uid
         return backedUpClaim(of: object) != nil && storage.name.hasSuffix(object.uid)
-            && (spec["claimRef"] ?? spec["volumeSnapshotRef"])["uid"].stringValue == object.uid
+            && holder == object.uid
     }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// A namespace for a team, with the objects that keep the team inside it.
@@ -31,39 +32,45 @@ package struct TenantDraft: Sendable {
         guard !people.isEmpty, !people.contains("") else {
             throw DraftFailure("name the tenant's users with --user, --group or --serviceaccount")
         }
-        var namespace: JSON = Draft.object("v1", "Namespace", name)
-        namespace["metadata"]["labels"] = ["pod-security.kubernetes.io/enforce": "restricted"]
-        let limits: JSON = [
-            "type": "Container", "defaultRequest": ["cpu": "100m", "memory": "128Mi"],
-            "default": ["memory": "1Gi"],
-        ]
+        let namespace: JSON = CoreV1.Namespace.named(name) {
+            $0.metadata.labels = ["pod-security.kubernetes.io/enforce": "restricted"]
+        }
+        let limits = CoreV1.LimitRangeItem.with {
+            $0.type = "Container"
+            $0.defaultRequest = ResourceAmounts(["cpu": "100m", "memory": "128Mi"])
+            $0.default = ResourceAmounts(["memory": "1Gi"])
+        }
         let inside: [JSON] = [
-            object("v1", "ResourceQuota", ["hard": try hardLimits()]),
-            object("v1", "LimitRange", ["limits": [limits]]),
-            object("networking.k8s.io/v1", "NetworkPolicy", Self.policy),
+            // The quantities stay as the user has spelt them.
+            Draft.object("v1", "ResourceQuota", Self.objectName).with([
+                "spec": ["hard": try hardLimits()]
+            ]),
+            CoreV1.LimitRange.named(Self.objectName) { $0.spec.limits = [limits] },
+            NetworkingV1.NetworkPolicy.named(Self.objectName) { $0.spec = Self.policy },
             try Draft.roleBinding(
                 Self.objectName, isForCluster: false, role: ("ClusterRole", role), subjects),
         ]
         return [namespace]
             + inside.map { object in
-                var placed: JSON = object
-                placed["metadata"]["namespace"] = .string(name)
-                return placed
+                var placed = Resource(object)
+                placed.metadata.namespace = name
+                return placed.json
             }
     }
 
     /// How a NetworkPolicy names what comes through an Ingress (docs/reference/NETWORKING.md).
-    private static let ingress: JSON = [
-        "namespaceSelector": ["matchLabels": ["kubernetes.io/metadata.name": "kube-system"]],
-        "podSelector": ["matchLabels": ["app.kubernetes.io/name": "keelson-ingress"]],
-    ]
-    private static let policy: JSON = [
-        "podSelector": .emptyObject, "policyTypes": ["Ingress"],
-        "ingress": [["from": [["podSelector": .emptyObject], ingress]]],
-    ]
-
-    private func object(_ apiVersion: String, _ kind: String, _ spec: JSON) -> JSON {
-        Draft.object(apiVersion, kind, Self.objectName).with(["spec": spec])
+    private static let ingress = NetworkingV1.NetworkPolicyPeer.with {
+        $0.namespaceSelector = .with {
+            $0.matchLabels = ["kubernetes.io/metadata.name": "kube-system"]
+        }
+        $0.podSelector = .with { $0.matchLabels = ["app.kubernetes.io/name": "keelson-ingress"] }
+    }
+    private static let policy = NetworkingV1.NetworkPolicySpec.with {
+        $0.podSelector = .init(.emptyObject)
+        $0.policyTypes = ["Ingress"]
+        $0.ingress = [
+            .with { $0.from = [.with { $0.podSelector = .init(.emptyObject) }, ingress] }
+        ]
     }
 
     private func hardLimits() throws(DraftFailure) -> JSON {

@@ -41,9 +41,9 @@ struct CallCommand: ClusterCommand {
                 "ModelDeployment", String(name.trimmingPrefix("modeldeployment/")), session),
             session)
         served.apiKey = apiKey ?? served.apiKey
-        let deployment: JSON = try session.get(served.place)
+        let deployment = try ModelsV1alpha1.ModelDeployment(session.get(served.place))
         let (model, format): (String, String) = try ServedModel.identify(deployment, session)
-        var example = ExampleRequest(of: deployment)
+        var example = ExampleRequest(of: deployment.json)
         if example == nil, data == nil, prompt == nil, path == nil {
             example = try served.serverExample()?.request
         }
@@ -52,7 +52,7 @@ struct CallCommand: ClusterCommand {
         }
         let speaksOpenAI: Bool =
             prompt != nil
-            || deployment["spec"]["openAI"] != nil && example == nil
+            || !deployment.spec.openAI.isAbsent && example == nil
                 && !format.hasSuffix("embeddings")
         let target: String =
             path
@@ -126,11 +126,12 @@ struct RuntimesCommand: ParsableCommand {
         let all: [JSON] = BuiltInRuntimes.all(runsImages: !process)
         guard let name else {
             let rows: [[String]] = all.map { runtime in
-                let spec: JSON? = runtime["spec"]
+                let spec: ModelsV1alpha1.ServingRuntimeSpec = ModelsV1alpha1.ServingRuntime(runtime)
+                    .spec
                 let packages: [String] = BuiltInRuntimes.packages(of: runtime)
                 return [
-                    runtime.objectName, spec["supportedModelFormats"][0]["name"].stringValue ?? "",
-                    spec["containers"][0]["image"].stringValue
+                    runtime.objectName, spec.supportedModelFormats.first?.name ?? "",
+                    spec.containers.first?[optional: \.image]
                         ?? (packages.isEmpty ? "<none>" : packages.joined(separator: " ")),
                 ]
             }

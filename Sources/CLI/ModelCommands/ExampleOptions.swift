@@ -128,35 +128,35 @@ struct ExampleOptions: ParsableArguments {
 
     /// `spec.example`. Expected answers belong to one version; its rows reach the next in the baseline.
     /// - Parameter served: nil if the serving version is not to be asked.
-    func spec(from text: String?, over present: JSON?, isSameModel: Bool, _ served: ServedModel?)
-        throws -> JSON?
-    {
-        var spec: JSON = (isSameModel ? present["spec"]["example"] : nil) ?? .emptyObject
-        var given: JSON = .emptyObject
-        (given["data"], given["expectedColumn"]) = (
-            text.map(JSON.string), expected.map(JSON.string)
-        )
-        let hasFailed: Bool = present["status"]["modelStatus"]["transitionStatus"] != "UpToDate"
+    func spec(
+        from text: String?, over present: ModelsV1alpha1.ModelDeployment, isSameModel: Bool,
+        _ served: ServedModel?
+    ) throws -> ModelsV1alpha1.ModelExample {
+        var spec: ModelsV1alpha1.ModelExample = isSameModel ? present.spec.example : .absent
+        var given: ModelsV1alpha1.ModelExample = .absent
+        given[optional: \.data] = text
+        given[optional: \.expectedColumn] = expected
+        let hasFailed: Bool = present.status.modelStatus.transitionStatus != "UpToDate"
         let isKept: Bool =
             isSameModel && !hasFailed
             && (text == nil
-                || spec["data"] == given["data"]
-                    && spec["expectedColumn"] == given["expectedColumn"])
-        guard !isKept else { return spec == .emptyObject ? nil : spec }
+                || spec[optional: \.data]?.exact == text?.exact
+                    && spec[optional: \.expectedColumn] == expected)
+        guard !isKept else { return spec.json == .emptyObject ? .absent : spec }
         spec = given
-        if limit != nil, present["status"]["latestReadyRevision"] == nil {
+        if limit != nil, present.status.latestReadyRevision.isEmpty {
             Standard.complain("Warning: --max-changed has no effect, because no version serves yet")
         }
-        if !noCheck, let served, present["status"]["latestReadyRevision"] != nil {
+        if !noCheck, let served, !present.status.latestReadyRevision.isEmpty {
             do {
-                let baseline: String = try served.baseline(for: given, of: present ?? .null)
+                let baseline: String = try served.baseline(for: given, of: present)
                 guard try limit == nil || JSON(parsing: baseline)["generated"] == nil else {
                     throw CommandFailure(
                         "it has only generated rows, which do not show how real answers change. "
                             + "Give real rows with --example FILE")
                 }
-                spec["baseline"] = .string(baseline)
-                spec["maxChangedPercent"] = limit.map(JSON.integer)
+                spec.baseline = baseline
+                spec.maxChangedPercent = limit.map { Int($0) }
             } catch let failure as CommandFailure {
                 let problem: String = "cannot compare it with the serving version: \(failure)"
                 guard limit == nil else {
@@ -166,6 +166,6 @@ struct ExampleOptions: ParsableArguments {
                 Standard.complain("Warning: " + problem)
             }
         }
-        return spec == .emptyObject ? nil : spec
+        return spec
     }
 }

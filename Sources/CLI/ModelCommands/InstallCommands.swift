@@ -118,12 +118,13 @@ struct InstallModelsCommand: ClusterCommand {
     ) throws {
         var probe: ClusterClient.Request = ClusterClient.Request(
             "POST", "/apis/models.keelson.dev/v1alpha1/namespaces/\(namespace)/models")
-        let model: JSON = [
-            "apiVersion": "models.keelson.dev/v1alpha1", "kind": "Model",
-            "metadata": ["generateName": "probe-"],
-            "spec": ["format": ["name": "probe"], "version": "1", "uri": "data:,probe"],
-        ]
-        (probe.query, probe.body) = ([("dryRun", "All")], model.encoded)
+        let model = ModelsV1alpha1.Model.with {
+            $0.metadata.generateName = "probe-"
+            $0.spec.format.name = "probe"
+            $0.spec.version = "1"
+            $0.spec.uri = "data:,probe"
+        }
+        (probe.query, probe.body) = ([("dryRun", "All")], model.json.encoded)
         func problem() throws -> String? {
             do {
                 if case .waiting(let text) = Readiness.progress(try session.get(controller)) {
@@ -170,11 +171,10 @@ struct UninstallModelsCommand: ClusterCommand {
         for model in try session.modelObjects(of: .model)
         where model.finalizers.contains(ModelAPI.protectionFinalizer) {
             let place: ObjectPlace = try session.place(of: model.json)
-            let others: [JSON] = model.finalizers.filter { $0 != ModelAPI.protectionFinalizer }.map(
-                JSON.string)
+            let others: [String] = model.finalizers.filter { $0 != ModelAPI.protectionFinalizer }
             try session.delete(place)
             _ = try session.patch(
-                place, ["metadata": ["finalizers": .array(others)]], type: .merge,
+                place, Resource.patch { $0.metadata.finalizers = others }, type: .merge,
                 manager: "keelson-uninstall")
         }
         try session.remove(installation.objects, isSaid: true)

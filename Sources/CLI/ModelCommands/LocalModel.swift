@@ -4,6 +4,7 @@ internal import Glibc
 internal import HTTPClient
 internal import HostSystem
 internal import Manifests
+internal import Messages
 internal import ModelKinds
 internal import ModelSources
 internal import Primitives
@@ -190,7 +191,7 @@ struct LocalModel {
             }
             let isPatient: Bool = lastGain.duration(to: .now) < .seconds(300)
             do {
-                offset = try session.client.json(request)["offset"].integerValue
+                offset = try KeelsonV1.UploadState(session.client.json(request)).offset
             } catch {
                 let code: Int? = (error as? APIFailure)?.code
                 guard isPatient, hasSent, error is HTTPFailure || [409, 429, 503].contains(code)

@@ -4,6 +4,7 @@ internal import CommandSupport
 internal import Glibc
 internal import HostSystem
 internal import KServe
+internal import ModelKinds
 internal import ModelPlanning
 internal import Planning
 internal import ResourceModel
@@ -36,40 +37,35 @@ struct PrefetchCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let waitTimeout: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
         let deadline: ContinuousClock.Instant = .now + waitTimeout
-        var place: ObjectPlace = try session.place(of: [
-            "apiVersion": "models.keelson.dev/v1alpha1", "kind": "Model",
-            "metadata": ["name": .string(String(name.trimmingPrefix("model/")))],
-        ])
+        var place: ObjectPlace = try session.place(
+            of: ModelsV1alpha1.Model.named(String(name.trimmingPrefix("model/"))))
         place.namespace = session.namespace
-        var prefetch: JSON = .emptyObject
+        var prefetch = ModelsV1alpha1.ModelPrefetch(.emptyObject)
         for pair in nodeSelector.split(separator: ",") {
             let parts: [Substring] = pair.split(separator: "=", omittingEmptySubsequences: false)
             guard parts.count == 2 else {
                 throw CommandFailure(
                     "invalid --node-selector \(GoText.quoted(nodeSelector)): expected KEY=VALUE")
             }
-            prefetch["nodeSelector"][String(parts[0])] = .string(String(parts[1]))
+            prefetch.nodeSelector[String(parts[0])] = String(parts[1])
         }
         _ = try session.patch(
-            place, [["op": "add", "path": "/spec/prefetch", "value": prefetch]], type: .json,
+            place, [["op": "add", "path": "/spec/prefetch", "value": prefetch.json]], type: .json,
             manager: "keelson-prefetch")
         guard waitTimeout > .zero else {
             return Standard.say("model/\(place.name) is being prefetched")
         }
         var said: String = ""
         while ContinuousClock.now < deadline {
-            let model: Resource = Resource(try session.get(place))
-            if model.integer("status.observedGeneration") == Int(model.generation),
-                let status = model.json["status"]["prefetch"]
-            {
-                let (done, wanted): (Int, Int) = (
-                    status["nodes"].arrayValue?.count ?? 0,
-                    model.integer("status.prefetch.desiredNodes") ?? 0
-                )
+            let model = try ModelsV1alpha1.Model(session.get(place))
+            let status: ModelsV1alpha1.ModelPrefetchStatus = model.status.prefetch
+            if model.status.observedGeneration == model.generation, !status.isAbsent {
+                let done: Int = status.nodes.count
+                let wanted: Int = status.desiredNodes ?? 0
                 guard wanted > 0 else {
                     throw CommandFailure("no node that is ready has these labels")
                 }
-                if let problem = status["message"].stringValue {
+                if let problem = status[optional: \.message] {
                     throw CommandFailure(problem + "; it is retried until spec.prefetch is removed")
                 }
                 let line: String = "model/\(place.name) is on \(done) of \(wanted) nodes"

@@ -14,48 +14,50 @@ extension ServeCommand {
         of local: LocalModel, _ name: String, _ format: String, after last: Int64,
         _ session: Session,
         _ line: LiveLine?
-    ) throws -> (model: JSON, isNew: Bool) {
+    ) throws -> (model: ModelsV1alpha1.Model, isNew: Bool) {
         let digest: String = try local.digest(line)
         line?.show("")
-        let all: [JSON] = try session.list(
+        let all: [ModelsV1alpha1.Model] = try session.list(
             try ModelObjects.place("Model", name, session).kind, namespace: session.namespace
-        ).items
-        let versions: [JSON] = all.filter {
-            $0["spec"]["modelName"].stringValue ?? $0.objectName == name
+        ).items.map(ModelsV1alpha1.Model.init)
+        let versions: [ModelsV1alpha1.Model] = all.filter {
+            $0.modelName == name
         }
         if let same = versions.last(where: {
-            ModelUpload($0)?.sha256 == digest && $0["spec"]["format"]["name"].stringValue == format
-                && !Resource($0).isTerminating
+            ModelUpload($0.json)?.sha256 == digest && $0.spec.format.name == format
+                && !$0.isTerminating
         }) {
             return (same, false)
         }
         var number: Int64 =
-            versions.compactMap { $0["spec"]["version"].stringValue.flatMap { Int32($0) } }
+            versions.compactMap { Int32($0.spec.version) }
             .map(Int64.init).max() ?? 0
         number = max(number, last)
-        repeat { number += 1 } while all.contains { $0.objectName == "\(name)-\(number)" }
-        var spec: JSON = [
-            "modelName": .string(name), "version": .string(String(number)),
-            "format": ["name": .string(format)],
-            "uri": .string("\(ModelUpload.scheme)://\(name)-\(number)/\(local.fileName)"),
-            "sha256": .string(digest), "sizeBytes": .integer(local.sizeBytes),
-        ]
-        if local.names != nil { spec["unpack"] = true }
-        let metadata: JSON = ["name": .string("\(name)-\(number)")]
+        repeat { number += 1 } while all.contains { $0.name == "\(name)-\(number)" }
+        var spec = ModelsV1alpha1.ModelSpec.with {
+            $0.modelName = name
+            $0.version = String(number)
+            $0.format.name = format
+            $0.uri = "\(ModelUpload.scheme)://\(name)-\(number)/\(local.fileName)"
+            $0.sha256 = digest
+            $0.sizeBytes = Int(local.sizeBytes)
+        }
+        if local.names != nil { spec.unpack = true }
         return (
-            ["apiVersion": Self.apiVersion, "kind": "Model", "metadata": metadata, "spec": spec],
-            true
+            ModelsV1alpha1.Model(
+                ModelsV1alpha1.Model.named("\(name)-\(number)") { $0.spec = spec }), true
         )
     }
 
     func store(
-        _ model: JSON, isNew: Bool, _ local: LocalModel, _ session: Session, _ line: LiveLine
+        _ model: ModelsV1alpha1.Model, isNew: Bool, _ local: LocalModel, _ session: Session,
+        _ line: LiveLine
     ) throws {
-        let place: ObjectPlace = try ModelObjects.place("Model", model.objectName, session)
-        var object: JSON = change.dryRun == .client ? Self.manifest(of: model) : model
+        let place: ObjectPlace = try ModelObjects.place("Model", model.name, session)
+        var object: JSON = change.dryRun == .client ? Self.manifest(of: model.json) : model.json
         if isNew, change.dryRun != .client {
             object = try Creation.create(
-                model, place, manager: change.manager("serve"), validation: .strict,
+                model.json, place, manager: change.manager("serve"), validation: .strict,
                 dryRun: change.dryRun, session)
         }
         var verb: String = isNew ? "created" : "unchanged"
@@ -68,7 +70,7 @@ extension ServeCommand {
                 : try upload(local, toPodOf: Resource(object), place, route, session, line)
             if hasSent {
                 verb =
-                    "uploaded (\(object["spec"]["format"]["name"].stringValue ?? ""), \(VolumeKeys.size(local.sizeBytes)))"
+                    "uploaded (\(ModelsV1alpha1.Model(object).spec.format.name), \(VolumeKeys.size(local.sizeBytes)))"
             }
         }
         try change.say(verb, place, object, session)
@@ -101,7 +103,7 @@ extension ServeCommand {
         let hasSent: Bool = try local.upload(to: path, session, line)
         guard
             try Waiting(session, timeout: .seconds(300)).follow(
-                place, until: { $0["status"]["upload"] != nil })
+                place, until: { !ModelsV1alpha1.Model($0 ?? .null).status.upload.isEmpty })
         else { throw CommandFailure.timedOut(place) }
         return hasSent
     }

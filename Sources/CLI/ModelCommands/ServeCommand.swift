@@ -65,33 +65,41 @@ struct ServeCommand: ClusterCommand {
             throw CommandFailure("--secret applies only to a URI")
         }
         let place: ObjectPlace = try ModelObjects.place("ModelDeployment", name, session)
-        let present: JSON? = try session.find(place)
+        let present = try ModelsV1alpha1.ModelDeployment(session.find(place) ?? .null)
         let usesPythonServer: Bool = try prepare(
             &found, name, over: present, waits: waitTimeout > .zero, session)
         let check: JSON? =
             usesPythonServer
             ? nil : try examples.check(from: exampleText, format: found.format, model: name)
         let line: LiveLine = LiveLine(isSaidOnPipes: false)
-        let version: (model: JSON, isNew: Bool)? = try found.local.map {
+        let version: (model: ModelsV1alpha1.Model, isNew: Bool)? = try found.local.map {
             try self.version(
                 of: $0, name, found.format, after: Self.lastVersion(of: present), session,
                 change.output == nil ? line : nil)
         }
-        var wanted: JSON = ["uri": .string(source), "format": ["name": .string(found.format)]]
-        wanted["secretName"] = secret.map(JSON.string)
-        if !include.isEmpty { wanted["include"] = .array(include.apart.map(JSON.string)) }
+        var wanted = ModelsV1alpha1.ModelDeploymentModel.with {
+            $0.uri = source
+            $0.format.name = found.format
+        }
+        wanted[optional: \.secretName] = secret
+        if !include.isEmpty { wanted.include = include.apart }
         if let version {
-            wanted = ["name": .string(name), "version": version.model["spec"]["version"] ?? ""]
+            wanted = ModelsV1alpha1.ModelDeploymentModel.with {
+                $0.name = name
+                $0.version = version.model.spec.version
+            }
         }
         let served = ServedModel(place, session)
-        let isSameModel: Bool = ["name", "version", "uri", "include"].allSatisfy {
-            wanted[$0] == present["spec"]["model"][$0]
-        }
-        let example: JSON? =
+        let current: ModelsV1alpha1.ModelDeploymentModel = present.spec.model
+        let isSameModel: Bool =
+            (wanted.name, wanted.version, wanted.uri, wanted.include) == (
+                current.name, current.version, current.uri, current.include
+            )
+        let example: ModelsV1alpha1.ModelExample =
             usesPythonServer
             ? try examples.spec(from: exampleText, over: present, isSameModel: isSameModel, served)
-            : nil
-        let draft: (JSON?) throws -> JSON = { [found] in
+            : .absent
+        let draft: (ModelsV1alpha1.ModelDeployment) throws -> JSON = { [found] in
             try deployment(
                 name, wanted, found.format, example: example, check: check, over: $0, session)
         }
@@ -102,13 +110,15 @@ struct ServeCommand: ClusterCommand {
         }
         let written: JSON = try write(draft, place, change.dryRun, session)
         let verb: String =
-            present == nil
-            ? "created" : present["spec"] == written["spec"] ? "unchanged" : "configured"
+            present.isAbsent
+            ? "created"
+            : present.spec.json == ModelsV1alpha1.ModelDeployment(written).spec.json
+                ? "unchanged" : "configured"
         try change.say(verb, place, written, session)
         guard change.dryRun == .none, waitTimeout > .zero else { return }
         try served.awaitVerdict(within: waitTimeout, isSaid: change.output == nil)
-        let given: ExampleRequest? = check.map {
-            ExampleRequest(path: $0["path"].stringValue ?? "", body: $0["body"].stringValue ?? "")
+        let given: ExampleRequest? = check.map(ModelsV1alpha1.ModelCheck.init).map {
+            ExampleRequest(path: $0.path, body: $0.body)
         }
         try served.introduce(
             trying: [given, ExampleRequest(of: written)].compactMap { $0 }
@@ -122,17 +132,19 @@ struct ServeCommand: ClusterCommand {
     /// Refuses what cannot run, and adds the files that a single one needs.
     /// - Returns: whether the Python server will serve it.
     private func prepare(
-        _ found: inout ServeSource, _ name: String, over present: JSON?, waits: Bool,
+        _ found: inout ServeSource, _ name: String, over present: ModelsV1alpha1.ModelDeployment,
+        waits: Bool,
         _ session: Session
     ) throws -> Bool {
         func preflight(_ format: String) throws -> ServePreflight {
             try ServePreflight(
-                try deployment(name, .emptyObject, format, over: present, session), format: format,
+                try deployment(name, .absent, format, over: present, session), format: format,
                 session)
         }
         // An encoder stays with vLLM, or a stored runtime, where that is what the user has or asks for.
         if format == nil, found.format == "embeddings" {
-            let before: String? = try present.map { try ServedModel.identify($0, session).format }
+            let before: String? =
+                present.isAbsent ? nil : try ServedModel.identify(present, session).format
             let other: ServePreflight = try preflight("huggingface")
             if before == "huggingface"
                 || before != "embeddings"
@@ -175,12 +187,10 @@ struct ServeCommand: ClusterCommand {
         return true
     }
 
-    private static func lastVersion(of deployment: JSON?) -> Int64 {
-        [
-            deployment["metadata"]["annotations"][versionAnnotation],
-            deployment["spec"]["model"]["version"],
-        ]
-        .compactMap { $0.stringValue.flatMap { Int32($0) } }.map(Int64.init).max() ?? 0
+    private static func lastVersion(of deployment: ModelsV1alpha1.ModelDeployment) -> Int64 {
+        [deployment.annotation(versionAnnotation) ?? "", deployment.spec.model.version].compactMap {
+            Int32($0)
+        }.map(Int64.init).max() ?? 0
     }
 
     static func manifest(of object: JSON) -> JSON {
@@ -192,13 +202,14 @@ struct ServeCommand: ClusterCommand {
     }
 
     private func write(
-        _ draft: (JSON?) throws -> JSON, _ place: ObjectPlace, _ dryRun: DryRun, _ session: Session
+        _ draft: (ModelsV1alpha1.ModelDeployment) throws -> JSON, _ place: ObjectPlace,
+        _ dryRun: DryRun, _ session: Session
     )
         throws -> JSON
     {
         for _ in 0..<20 {
             let present: JSON? = try session.find(place)
-            let object: JSON = try draft(present)
+            let object: JSON = try draft(ModelsV1alpha1.ModelDeployment(present ?? .null))
             guard dryRun != .client else { return Self.manifest(of: object) }
             guard present != nil else {
                 return try Creation.create(
@@ -221,79 +232,78 @@ struct ServeCommand: ClusterCommand {
 
     /// What no flag names stays as it is.
     private func deployment(
-        _ name: String, _ model: JSON, _ format: String, example: JSON? = nil, check: JSON? = nil,
-        over present: JSON?, _ session: Session
+        _ name: String, _ model: ModelsV1alpha1.ModelDeploymentModel, _ format: String,
+        example: ModelsV1alpha1.ModelExample = .absent, check: JSON? = nil,
+        over present: ModelsV1alpha1.ModelDeployment, _ session: Session
     )
         throws -> JSON
     {
-        var object: JSON =
-            present ?? [
-                "apiVersion": Self.apiVersion, "kind": "ModelDeployment",
-                "metadata": ["name": .string(name)],
-            ]
-        var spec: JSON = object["spec"] ?? .emptyObject
-        let before: (model: String, format: String)? = try present.map {
-            try ServedModel.identify($0, session)
-        }
-        var source: JSON = model
-        for field in ["mountPath", "credentials"] { source[field] = spec["model"][field] }
-        (spec["model"], spec["example"]) = (source, example)
-        let last: Int64 = max(Self.lastVersion(of: present), Self.lastVersion(of: ["spec": spec]))
+        var object: ModelsV1alpha1.ModelDeployment =
+            present.isAbsent ? .with { $0.metadata.name = name } : present
+        let before: (model: String, format: String)? =
+            present.isAbsent ? nil : try ServedModel.identify(present, session)
+        object.spec.model = model
+        var spec: ModelsV1alpha1.ModelDeploymentSpec = object.spec
+        spec.model[optional: \.mountPath] = present.spec.model[optional: \.mountPath]
+        spec.model[optional: \.credentials] = present.spec.model[optional: \.credentials]
+        spec.example = example
+        let last: Int64 = max(Self.lastVersion(of: present), Self.lastVersion(of: object))
         if last > 0 {
-            object["metadata"]["annotations"][Self.versionAnnotation] = .string(String(last))
+            object.metadata.annotations[Self.versionAnnotation] = String(last)
         }
         if before?.format != format {
-            (spec["runtime"], spec["args"]) = (nil, nil)
-            spec["openAI"] =
-                ExampleRequest.speaksOpenAI(format) ? spec["openAI"] ?? .emptyObject : nil
+            spec[optional: \.runtime] = nil
+            spec[optional: \.args] = nil
+            if spec.openAI.isAbsent { spec.openAI = .init(.emptyObject) }
+            if !ExampleRequest.speaksOpenAI(format) { spec.openAI = .absent }
         }
-        if let runtime { spec["runtime"] = .string(runtime) }
-        if let replicas { spec["replicas"] = .integer(replicas) }
-        if !arguments.isEmpty { spec["args"] = .array(arguments.map(JSON.string)) }
+        if let runtime { spec.runtime = runtime }
+        if let replicas { spec.replicas = Int(replicas) }
+        if !arguments.isEmpty { spec.args = arguments }
+        // The quantities stay as the user has spelt them, so that the server reports a bad one.
         for field in ["requests", "limits"] {
-            if let memory { spec["resources"][field]["memory"] = .string(memory) }
+            if let memory { spec.resources.json[field]["memory"] = .string(memory) }
             guard let gpus = gpuRequest else { continue }
-            for old in spec["resources"][field].objectValue?.members ?? []
+            for old in spec.resources.json[field].objectValue?.members ?? []
             where old.name.hasPrefix(GPURequest.prefix) {
-                spec["resources"][field][old.name] = nil
+                spec.resources.json[field][old.name] = nil
             }
-            spec["resources"][field][gpus.resource] = .string(String(gpus.count))
+            spec.resources.json[field][gpus.resource] = .string(String(gpus.count))
         }
         let isSame: Bool = ModelDeploymentPlanner.revisionFields.allSatisfy {
-            spec[$0] == present["spec"][$0]
+            spec.json[$0] == present.spec.json[$0]
         }
-        if !isSame { spec["rollback"] = nil }
-        if isSame, present["status"]["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad" {
-            spec["restartedAt"] = .string(Timestamp.text(seconds: Standard.nowSeconds))
+        if !isSame { spec.rollback = .absent }
+        if isSame, present.status.modelStatus.transitionStatus == "BlockedByFailedLoad" {
+            spec.restartedAt = Timestamp.text(seconds: Standard.nowSeconds)
         }
-        let checks: JSON? = spec["rollout"]["checks"]
-        let written: String? = present["metadata"]["annotations"][ModelAPI.exampleChecksAnnotation]
-            .stringValue
+        let checks: [JSON]? = spec.rollout[optional: \.checks]?.map(\.json)
+        let written: String? = present.annotation(ModelAPI.exampleChecksAnnotation)
         // An annotation that is no JSON matches no checks.
-        if checks == nil || checks == written.flatMap({ try? JSON(parsing: $0) }) {
+        if checks == nil || checks == written.flatMap({ try? JSON(parsing: $0).arrayValue }) {
             let applies: Bool =
                 !examples.noCheck && before?.format == format && before?.model == name
-                && spec["rollout"]["strategy"] != "Recreate"
-            let all: [JSON] = [applies ? ExampleRequest(of: present)?.json : nil, check].compactMap
-            { $0 }
+                && spec.rollout.strategy != "Recreate"
+            let all: [JSON] = [applies ? ExampleRequest(of: present.json)?.json : nil, check]
+                .compactMap { $0 }
             let isSettled: Bool =
                 isSame && check == nil && !examples.noCheck
-                && present["status"]["modelStatus"]["transitionStatus"] == "UpToDate"
-            let wanted: JSON? = isSettled ? checks : all.isEmpty ? nil : .array(all)
+                && present.status.modelStatus.transitionStatus == "UpToDate"
+            let wanted: [JSON]? = isSettled ? checks : all.isEmpty ? nil : all
             if wanted != checks {
-                spec["rollout"]["checks"] = wanted
-                object["metadata"]["annotations"][ModelAPI.exampleChecksAnnotation] = wanted.map {
-                    .string($0.encodedText)
+                spec.rollout[optional: \.checks] = wanted?.map { .init($0) }
+                object.metadata.annotations[ModelAPI.exampleChecksAnnotation] = wanted.map {
+                    JSON.array($0).encodedText
                 }
             }
-        } else if let check, checks.arrayValue?.contains(check) != true {
-            spec["rollout"]["checks"] = .array((checks.arrayValue ?? []) + [check])
+        } else if let check, checks?.contains(check) != true {
+            spec.rollout.checks.append(.init(check))
         }
         // Only a new revision is checked.
-        if isSame, let check, checks.arrayValue?.contains(check) != true {
-            spec["restartedAt"] = .string(Timestamp.text(seconds: Standard.nowSeconds))
+        if isSame, let check, checks?.contains(check) != true {
+            spec.restartedAt = Timestamp.text(seconds: Standard.nowSeconds)
         }
-        object["spec"] = spec
-        return object
+        object.spec = spec
+        return object.json
     }
 }

@@ -28,21 +28,25 @@ struct ServePreflight {
         var observed = Observed()
         _ = observed[.servingRuntime].replace(with: own ?? [], resourceVersion: 0)
         _ = observed[.clusterServingRuntime].replace(with: shared ?? [], resourceVersion: 0)
-        var draft: JSON = deployment
-        draft["metadata"]["namespace"] = .string(session.namespace)
-        draft["spec"]["model"] = ["uri": "data:,", "format": ["name": .string(format)]]
-        draft["spec"]["example"] = nil
+        var draft = ModelsV1alpha1.ModelDeployment(deployment)
+        draft.metadata.namespace = session.namespace
+        draft.spec.model = ModelsV1alpha1.ModelDeploymentModel.with {
+            $0.uri = "data:,"
+            $0.format.name = format
+        }
+        draft.spec.example = .absent
         let found: (pod: JSON?, isBuiltIn: Bool, problem: String?) = ModelDeploymentPlanner.preview(
-            draft, in: observed)
-        let server: JSON? = found.pod["containers"][0]
-        (usesPythonServer, isBuiltIn) = (PythonServer.isUsed(by: server), found.isBuiltIn)
+            draft.json, in: observed)
+        let server: Container = PodSpec(found.pod ?? .null).containers.first ?? .absent
+        usesPythonServer = PythonServer.isUsed(by: server.json)
+        isBuiltIn = found.isBuiltIn
         guard own != nil, shared != nil else {
             problem = nil
             return
         }
         problem =
             try found.problem
-            ?? Self.shortage(of: server["resources"], on: try list("nodes") ?? [], format)
+            ?? Self.shortage(of: server.resources.json, on: try list("nodes") ?? [], format)
     }
 
     private static func shortage(of resources: JSON?, on nodes: [JSON], _ format: String) -> String?
@@ -57,7 +61,7 @@ struct ServePreflight {
         {
             guard let wanted = amount(request.value) else { continue }
             left.removeAll {
-                amount($0["status"]["capacity"][request.name]).map { $0 < wanted } == true
+                Node($0).status.capacity[request.name]?.billionths ?? 0 < wanted.billionths
             }
             guard left.isEmpty else { continue }
             let remedy: String =

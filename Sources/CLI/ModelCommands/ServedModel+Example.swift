@@ -35,15 +35,18 @@ extension ServedModel {
     }
 
     /// The stable revision's answers to an example's rows, or to its own.
-    func baseline(for example: JSON, of deployment: JSON) throws -> String {
-        guard Conditions(of: deployment).isTrue("Ready") else {
+    func baseline(
+        for example: ModelsV1alpha1.ModelExample, of deployment: ModelsV1alpha1.ModelDeployment
+    ) throws -> String {
+        guard Conditions(deployment).isTrue("Ready") else {
             throw CommandFailure("it is not ready")
         }
         let unknown = CommandFailure("it runs on another server")
         do {
             let body: Bytes = try ask(
-                PythonServer.baselinePath, body: example.encoded,
-                revision: deployment["status"]["latestReadyRevision"].stringValue)
+                PythonServer.baselinePath,
+                body: (example.isAbsent ? .emptyObject : example.json).encoded,
+                revision: deployment.status[optional: \.latestReadyRevision])
             guard (try? JSON(parsing: body))["answers"] != nil else { throw unknown }
             return String(decoding: body, as: UTF8.self)
         } catch let failure as APIFailure {
@@ -63,19 +66,19 @@ extension ServedModel {
     func introduce(trying given: [ExampleRequest], asksServer: Bool, isChecked: Bool, isSaid: Bool)
         throws
     {
-        let object: JSON = try session.get(place)
+        let object = try ModelsV1alpha1.ModelDeployment(session.get(place))
         let (model, format): (String, String) = try Self.identify(object, session)
-        let known: ExampleRequest? = ExampleRequest(of: object)
+        let known: ExampleRequest? = ExampleRequest(of: object.json)
         var (example, problem): (ExampleRequest?, String?) = (nil, nil)
         // A canary's example is that of the stable version, and a sleeping model stays asleep.
         let isOwn: Bool =
-            object["status"]["rollout"] == nil
-            && object["status"]["readyReplicas"].integerValue ?? 0 > 0
+            object.status.rollout.isAbsent
+            && object.status.readyReplicas > 0
         var published: (request: ExampleRequest?, notes: [String])?
-        if asksServer, object["status"]["readyReplicas"].integerValue ?? 0 > 0 {
+        if asksServer, object.status.readyReplicas > 0 {
             // A refusal is reported below, where the request gets the same.
             published = try? serverExample(
-                of: object["status"]["latestCreatedRevision"].stringValue)
+                of: object.status[optional: \.latestCreatedRevision])
         }
         if isOwn {
             do {
@@ -97,16 +100,16 @@ extension ServedModel {
                 $0.body.utf8.count <= ExampleRequest.bodyBytesMax || published == nil ? $0 : nil
             }
             if kept != known {
-                let note: JSON = kept.map { .string($0.json.encodedText) } ?? .null
                 _ = try session.patch(
-                    place, ["metadata": ["annotations": [ExampleRequest.annotation: note]]],
+                    place,
+                    Resource.annotationPatch([ExampleRequest.annotation: kept?.json.encodedText]),
                     type: .merge,
                     manager: "kubectl-serve")
             }
         } else if let request = published?.request {
             do {
                 _ = try firstAnswered(
-                    of: [request], revision: object["status"]["latestCreatedRevision"].stringValue)
+                    of: [request], revision: object.status[optional: \.latestCreatedRevision])
             } catch let failure as APIFailure {
                 guard Self.gatewayRefusals.contains(failure.code) else {
                     throw testFailure(failure, object, isGuess: false)
@@ -127,7 +130,7 @@ extension ServedModel {
         }
         let shown: ExampleRequest? = isOwn ? example : known
         let url: String =
-            (object["status"]["url"].stringValue ?? "")
+            object.status.url
             + (shown?.path ?? ExampleRequest.path(format: format, model: model))
         var command: String = "keelson model call \(place.name)"
         if session.namespaceIsGiven { command += " -n \(place.namespace)" }
@@ -155,8 +158,9 @@ extension ServedModel {
         (400..<500).contains(failure.code) || failure.code == 501
     }
 
-    private func testFailure(_ failure: APIFailure, _ object: JSON, isGuess: Bool) -> CommandFailure
-    {
+    private func testFailure(
+        _ failure: APIFailure, _ object: ModelsV1alpha1.ModelDeployment, isGuess: Bool
+    ) -> CommandFailure {
         let target: String = "modeldeployment/\(place.name) -n \(place.namespace)"
         var lines: [String] = [
             "modeldeployment \(GoText.quoted(place.name)) runs, but its test request got status \(failure.code): "
@@ -166,7 +170,7 @@ extension ServedModel {
             lines.append("If the model needs another request, give it with --example FILE.")
         }
         lines.append(
-            Resource(object).generation > 1
+            object.generation > 1
                 ? "To go back, run: keelson rollout undo " + target
                 : "To remove it, run: keelson delete " + target)
         return CommandFailure(lines.joined(separator: "\n"))

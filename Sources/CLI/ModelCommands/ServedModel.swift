@@ -21,17 +21,20 @@ struct ServedModel {
     init(_ place: ObjectPlace, _ session: Session) { (self.place, self.session) = (place, session) }
 
     /// The name by which its server knows the model, and its format.
-    static func identify(_ deployment: JSON, _ session: Session) throws -> (
-        model: String, format: String
-    ) {
-        let source: JSON? = deployment["spec"]["model"]
-        guard let name = source["name"].stringValue else {
-            return (deployment.objectName, source["format"]["name"].stringValue ?? "")
+    static func identify(_ deployment: ModelsV1alpha1.ModelDeployment, _ session: Session) throws
+        -> (
+            model: String, format: String
+        )
+    {
+        let source: ModelsV1alpha1.ModelDeploymentModel = deployment.spec.model
+        guard let name = source[optional: \.name] else {
+            return (deployment.name, source.format.name)
         }
-        let versions: [JSON] = try ModelObjects.versions(of: name, in: session.namespace, session)
-        let chosen: JSON? =
-            versions.first { $0["spec"]["version"] == source["version"] } ?? versions.last
-        return (name, chosen["spec"]["format"]["name"].stringValue ?? "")
+        let versions: [ModelsV1alpha1.Model] = try ModelObjects.versions(
+            of: name, in: session.namespace, session)
+        let chosen: ModelsV1alpha1.Model? =
+            versions.first { $0.spec.version == source.version } ?? versions.last
+        return (name, chosen?.spec.format.name ?? "")
     }
 
     /// Sends a request through the API server and its node's gateway.
@@ -65,25 +68,25 @@ struct ServedModel {
         let deadline: ContinuousClock.Instant = .now + waitTimeout
         var failingSince: ContinuousClock.Instant?
         while ContinuousClock.now < deadline {
-            var seen: JSON = .null
+            var seen: ModelsV1alpha1.ModelDeployment = .absent
             // Time alone can decide, so the watch ends every few seconds.
             _ = try Waiting(session, timeout: min(.seconds(3), waitTimeout)).follow(place) {
                 object in
                 guard let object else { throw CommandFailure("\(place.printed) has been deleted") }
-                seen = object
+                seen.json = object
                 guard case .waiting(let text) = ModelRollouts.progress(object) else { return true }
-                if Self.failure(of: object)["exitCode"] != nil { return true }
+                if Self.failure(of: seen).exitCode != nil { return true }
                 line?.show(PlainText.line(text))
                 return false
             }
-            let failure: JSON? = Self.failure(of: seen)
-            failingSince = failure == nil ? nil : failingSince ?? .now
+            let failure: ModelsV1alpha1.FailureInfo = Self.failure(of: seen)
+            failingSince = failure.isAbsent ? nil : failingSince ?? .now
             let lasted: Duration = failingSince?.duration(to: .now) ?? .zero
-            let isInvalid: Bool = seen["status"]["modelStatus"]["transitionStatus"] == "InvalidSpec"
-            switch ModelRollouts.progress(seen) {
+            let isInvalid: Bool = seen.status.modelStatus.transitionStatus == "InvalidSpec"
+            switch ModelRollouts.progress(seen.json) {
             case .done(let text):
-                let mismatch: LibraryMismatch? = LibraryMismatch(of: seen)
-                if let mismatch, mismatch.predictsWrongly, seen["status"]["rollout"] == nil {
+                let mismatch: LibraryMismatch? = LibraryMismatch(of: seen.json)
+                if let mismatch, mismatch.predictsWrongly, seen.status.rollout.isAbsent {
                     throw CommandFailure(mismatch.message)
                 }
                 line?.end(text)
@@ -95,8 +98,8 @@ struct ServedModel {
             case .failed where isInvalid && lasted < .seconds(2): Standard.pause(.milliseconds(200))
             case .failed(let text): throw verdict(text, seen)
             default:
-                guard failure["exitCode"] != nil || lasted > Self.graceTime else { continue }
-                throw try giveUp(seen, failure["message"].stringValue ?? "")
+                guard failure.exitCode != nil || lasted > Self.graceTime else { continue }
+                throw try giveUp(seen, failure.message)
             }
         }
         throw CommandFailure(
@@ -105,51 +108,58 @@ struct ServedModel {
     }
 
     /// Nil unless the status is about the present spec.
-    private static func failure(of object: JSON) -> JSON? {
-        object["status"]["observedGeneration"] == object["metadata"]["generation"]
-            ? object["status"]["modelStatus"]["lastFailureInfo"] : nil
+    private static func failure(of object: ModelsV1alpha1.ModelDeployment)
+        -> ModelsV1alpha1.FailureInfo
+    {
+        object.status.observedGeneration == object.metadata.generation
+            ? object.status.modelStatus.lastFailureInfo : .absent
     }
 
     /// The controller would retry a revision that does not start until its deadline.
-    private func giveUp(_ object: JSON, _ cause: String) throws -> CommandFailure {
-        guard object["status"]["latestReadyRevision"] != nil,
-            let id = object["status"]["rollout"]["id"]
+    private func giveUp(_ object: ModelsV1alpha1.ModelDeployment, _ cause: String) throws
+        -> CommandFailure
+    {
+        guard !object.status.latestReadyRevision.isEmpty,
+            let id = object.status.rollout[optional: \.id]
         else {
             return verdict(
                 "modeldeployment \(GoText.quoted(place.name)) does not start: \(cause)", object)
         }
         _ = try session.patch(
-            place, ["metadata": ["annotations": [ModelDeploymentPlanner.abortAnnotation: id]]],
+            place, Resource.annotationPatch([ModelDeploymentPlanner.abortAnnotation: id]),
             type: .merge,
             manager: "kubectl-serve")
         let hasEnded: Bool = try Waiting(session, timeout: .seconds(60)).follow(place) {
-            $0["status"]["rollout"]["phase"] == "RolledBack" || $0["status"]["rollout"]["id"] != id
+            let rollout: ModelsV1alpha1.ModelRolloutStatus = ModelsV1alpha1.ModelDeployment(
+                $0 ?? .null
+            ).status.rollout
+            return rollout.phase == "RolledBack" || rollout.id != id
         }
         let outcome: String = hasEnded ? "was rolled back" : "is being rolled back"
         return verdict("modeldeployment \(GoText.quoted(place.name)) \(outcome): \(cause)", object)
     }
 
-    private func verdict(_ text: String, _ object: JSON) -> CommandFailure {
+    private func verdict(_ text: String, _ object: ModelsV1alpha1.ModelDeployment) -> CommandFailure
+    {
         var lines: [String] = text.split(separator: "\n").map(String.init)
-        let (stable, failure): (JSON?, JSON?) = (
-            object["status"]["latestReadyRevision"], Self.failure(of: object)
-        )
-        if let mismatch = LibraryMismatch(of: object) {
+        let stable: String? = object.status[optional: \.latestReadyRevision]
+        let failure: ModelsV1alpha1.FailureInfo = Self.failure(of: object)
+        if let mismatch = LibraryMismatch(of: object.json) {
             lines.append("Warning: " + mismatch.message)
         }
-        if failure["exitCode"] == 137 {
+        if failure.exitCode == 137 {
             lines.append("If it ran out of memory, give it more with --memory.")
         }
-        if failure["message"].stringValue?.hasPrefix("check ") == true,
-            object["spec"]["rollout"]["checks"][0] == ExampleRequest(of: object)?.json
+        if failure.message.hasPrefix("check "),
+            object.spec.rollout.checks.first?.json == ExampleRequest(of: object.json)?.json
         {
             lines.append(
                 "The previous version answers that request. If the inputs are meant to change, add --no-check."
             )
         }
-        if let name = stable.stringValue, stable != object["status"]["latestCreatedRevision"] {
+        if let name = stable, stable != object.status.latestCreatedRevision {
             lines.append("Revision \(name) keeps serving.")
-        } else if stable == nil, object["status"]["rollout"]["phase"] == "RolledBack" {
+        } else if stable == nil, object.status.rollout.phase == "RolledBack" {
             lines.append("To remove it, run: keelson delete modeldeployment \(place.name)")
         } else if stable == nil {
             lines.append(

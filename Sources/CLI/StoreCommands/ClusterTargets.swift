@@ -2,6 +2,7 @@ internal import ClusterConnection
 internal import EtcdAPI
 internal import EtcdClient
 internal import HTTPClient
+internal import Messages
 internal import NIOCore
 internal import Primitives
 internal import ResourceModel
@@ -91,8 +92,8 @@ private struct ServerDirectory {
         pool = HTTPConnectionPool(local.identity)
         let list: JSON = try await pool.json(
             "GET", local.server + "/keelson/v1/servers", timeout: settings.callTimeout)
-        for server in list["items"].arrayValue ?? [] {
-            if let id = server["member"].stringValue { urls[id] = server["url"].stringValue }
+        for server in KeelsonV1.ServerList(list).items {
+            if let id = server.member { urls[id] = server.url }
         }
     }
 }
@@ -104,9 +105,10 @@ private struct ServerRelay: CallRelay {
     func call(_ method: String, _ request: Bytes, timeout: TimeAmount) async throws(GRPCStatus)
         -> Bytes
     {
-        let body: JSON = ["method": .string(method), "request": .string(Base64.encode(request))]
-        let result: JSON = try await pool.json("POST", url, body, timeout: timeout)
-        guard let response = result["response"].stringValue.flatMap(Base64.decode) else {
+        let body = KeelsonV1.MemberRequest(method: method, request: Base64.encode(request))
+        let result = try await KeelsonV1.MemberResponse(
+            pool.json("POST", url, body.json, timeout: timeout))
+        guard let response = result.response.flatMap(Base64.decode) else {
             throw GRPCStatus(.internal, "malformed response")
         }
         return response

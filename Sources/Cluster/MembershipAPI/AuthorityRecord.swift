@@ -1,5 +1,6 @@
 internal import Certificates
 internal import ClusterRecords
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 
@@ -65,13 +66,15 @@ struct AuthorityRecord: Sendable {
 
     /// With new CAs.
     /// - Parameter peers: the `certificate` and `key` of the members' CA, if Keelson manages it.
-    func rotated(peers: JSON? = nil, now: Int64) throws(CertificateError) -> AuthorityRecord {
+    func rotated(peers: KeelsonV1.KeyPair? = nil, now: Int64) throws(CertificateError)
+        -> AuthorityRecord
+    {
         let (successor, link) = try Self.succeed(authority, as: "keelson-ca", now: now)
         var next: AuthorityRecord = AuthorityRecord(successor)
         next.retired = [authority.identity.certificate] + retired.prefix(Self.retiredMax - 1)
         next.chain = [link] + chain.prefix(Self.retiredMax - 1)
         next.isRotating = true
-        if let pem = peers["certificate"].stringValue, let key = peers["key"].stringValue {
+        if let pem = peers?.certificate, let key = peers?.key {
             let (successor, link) = try Self.succeed(
                 CertificateAuthority(CertificateAuthority.Identity(certificate: pem, key: key)),
                 as: "keelson-peer-ca", now: now)

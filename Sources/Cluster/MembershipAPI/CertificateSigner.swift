@@ -3,6 +3,7 @@ internal import APIServer
 internal import Authorization
 internal import Certificates
 internal import Logging
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -11,6 +12,8 @@ internal import Synchronization
 /// Signs approved CertificateSigningRequests of the built-in signers with the cluster CA, and
 /// deletes old requests. Every server does so; the resourceVersion lets one of them win.
 struct CertificateSigner: Sendable {
+    private typealias Request = CertificatesV1.CertificateSigningRequest
+
     private static let kind: GroupVersionKind = GroupVersionKind(
         group: "certificates.k8s.io", version: "v1", kind: "CertificateSigningRequest")
     private static let keys: RegistryKeys = RegistryKeys(
@@ -48,11 +51,11 @@ struct CertificateSigner: Sendable {
 
     /// - Returns: false if it has to be repeated.
     private func reconcile() async -> Bool {
-        var requests: [JSON] = []
+        var requests: [Request] = []
         // A store that does not respond is reported elsewhere, and a damaged object has no request.
         let listed: Revision? = try? await store.forEachObject(Self.keys) { entry in
-            guard var object = try? JSON(parsing: entry.value) else { return }
-            object["metadata"]["resourceVersion"] = .string("\(entry.modRevision)")
+            guard var object = try? Request(JSON(parsing: entry.value)) else { return }
+            object.metadata.resourceVersion = "\(entry.modRevision)"
             requests.append(object)
         }
         guard listed != nil, let transport = cluster.changing.withLock({ $0.transport }) else {
@@ -73,51 +76,53 @@ struct CertificateSigner: Sendable {
         return isDone
     }
 
-    private func reconcile(_ request: JSON, _ client: ObjectClient) async throws(APIFailure) {
+    private func reconcile(_ request: Request, _ client: ObjectClient) async throws(APIFailure) {
         var address: ObjectClient.Address = ObjectClient.Address(
-            Self.kind, name: request["metadata"]["name"].stringValue ?? "")
-        let conditions: [JSON] = request["status"]["conditions"].arrayValue ?? []
-        let types: [JSON?] = conditions.map { $0["type"] }
+            Self.kind, name: request.name)
+        let conditions: [CertificatesV1.CertificateSigningRequestCondition] = request.status
+            .conditions
+        let types: [String] = conditions.map(\.type)
         let isSettled: Bool =
             types.contains("Denied") || types.contains("Failed")
-            || request["status"]["certificate"].stringValue?.isEmpty == false
+            || !request.status.certificate.isEmpty
         let now: Int64 = surroundings.now()
         guard !isSettled, types.contains("Approved"),
-            let signer = BuiltInSigner(rawValue: request["spec"]["signerName"].stringValue ?? "")
+            let signer = BuiltInSigner(rawValue: request.spec.signerName)
         else {
-            let times: [JSON?] =
-                conditions.map { $0["lastUpdateTime"] } + [request["metadata"]["creationTimestamp"]]
-            let changed: Int64 =
-                times.compactMap { $0.stringValue.flatMap(Timestamp.seconds) }.max() ?? now
+            let times: [WallTime?] =
+                conditions.map { $0.lastUpdateTime } + [request.metadata.creationTimestamp]
+            let changed: Int64 = times.compactMap { $0?.seconds }.max() ?? now
             if now - changed > (isSettled ? Self.settledSeconds : Self.pendingSeconds),
-                request["metadata"]["deletionTimestamp"] == nil
+                !request.isTerminating
             {
-                try await client.delete(address, uid: request["metadata"]["uid"].stringValue ?? "")
+                try await client.delete(address, uid: request.uid)
             }
             return
         }
-        var next: JSON = request
+        var next: Request = request
         let authority: CertificateAuthority = await cluster.certificates.cluster
         do {
             let pem: String = try Self.certificate(for: request, signer, authority, now: now)
-            next["status"]["certificate"] = .string(Base64.encode(pem.utf8))
+            next.status.certificate = Base64.encode(pem.utf8)
         } catch {
-            let failure: JSON = [
-                "type": "Failed", "status": "True", "reason": "SignerValidationFailure",
-                "message": .string(error.description),
-                "lastUpdateTime": .string(Timestamp.text(seconds: now)),
-            ]
-            next["status"]["conditions"] = .array(conditions + [failure])
+            let failure = CertificatesV1.CertificateSigningRequestCondition.with {
+                $0.type = "Failed"
+                $0.status = "True"
+                $0.reason = "SignerValidationFailure"
+                $0.message = error.description
+                $0.lastUpdateTime = WallTime(seconds: now)
+            }
+            next.status.conditions = conditions + [failure]
         }
         address.subresource = "status"
-        _ = try await client.update(next, at: address)
+        _ = try await client.update(next.json, at: address)
     }
 
     private static func certificate(
-        for object: JSON, _ signer: BuiltInSigner, _ authority: CertificateAuthority, now: Int64
+        for object: Request, _ signer: BuiltInSigner, _ authority: CertificateAuthority, now: Int64
     ) throws(CertificateError) -> String {
-        let request: SigningRequest = try SigningRequestAdmission.signingRequest(of: object)
-        let usages: [String] = (object["spec"]["usages"].arrayValue ?? []).compactMap(\.stringValue)
+        let request: SigningRequest = try SigningRequestAdmission.signingRequest(of: object.json)
+        let usages: [String] = object.spec.usages
         if let objection = signer.objection(
             user: request.subject.commonName, groups: request.subject.organizations, usages: usages,
             hostNames: request.hostNames, otherNames: request.otherNames)
@@ -126,7 +131,7 @@ struct CertificateSigner: Sendable {
         }
         let year: Int64 = CertificateAuthority.leafSeconds
         let end: Int64 = min(
-            now + min(year, object["spec"]["expirationSeconds"].integerValue ?? year),
+            now + min(year, object.spec.expirationSeconds.map { Int64($0.count) } ?? year),
             CertificateAuthority.expiry(of: authority.identity.certificate))
         guard end > now else { throw .unusable("the cluster CA has expired") }
         let names: [String: String] = [

@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import Messages
 internal import NIOCore
 internal import ResourceModel
 internal import ServiceModel
@@ -25,15 +26,14 @@ extension ClusterService {
     }
 
     /// Notes what an agent says of its own addresses.
-    func noteCheckIn(of node: String, _ body: JSON, _ cluster: ClusterState) {
-        func lines(_ name: String, atMost count: Int) -> [String] {
-            (body[name].arrayValue ?? []).prefix(count)
-                .map { String(decoding: ($0.stringValue ?? "").utf8.prefix(800), as: UTF8.self) }
+    func noteCheckIn(of node: String, _ body: KeelsonV1.CheckIn, _ cluster: ClusterState) {
+        func lines(_ texts: [String], atMost count: Int) -> [String] {
+            texts.prefix(count).map { String(decoding: $0.utf8.prefix(800), as: UTF8.self) }
         }
         var checkIn: ClusterState.CheckIn = ClusterState.CheckIn(
             nanoseconds: surroundings.monotonic(),
-            staleAddresses: lines("staleAddresses", atMost: 4),
-            componentProblems: lines("componentProblems", atMost: 25))
+            staleAddresses: lines(body.staleAddresses, atMost: 4),
+            componentProblems: lines(body.componentProblems, atMost: 25))
         cluster.changing.withLock { state in
             checkIn.recorded = state.checkIns[node]?.recorded
             state.checkIns[node] = checkIn

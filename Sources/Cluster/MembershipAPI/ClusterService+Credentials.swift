@@ -4,6 +4,7 @@ internal import ClusterRecords
 internal import HostSystem
 internal import Joining
 internal import Logging
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 
@@ -37,8 +38,8 @@ extension ClusterService {
     }
 
     /// Records what an agent says of its certificates.
-    func noteCredentials(of node: String, _ given: JSON?) async throws(APIFailure) {
-        guard let record = CredentialsRecord(json: given), record.authorities.utf8.count <= 64
+    func noteCredentials(of node: String, _ given: KeelsonV1.Credentials) async throws(APIFailure) {
+        guard let record = CredentialsRecord(json: given.json), record.authorities.utf8.count <= 64
         else { return }
         if try await store.records(.credentials).get(node, isLocal: true) != record {
             try await store.records(.credentials).set(node, record)
@@ -46,8 +47,10 @@ extension ClusterService {
     }
 
     /// Whether an agent with these credentials needs the present CAs, and a certificate of theirs.
-    func areOutdated(_ given: JSON?, _ cluster: ClusterState) async throws(APIFailure) -> Bool {
-        guard let digest = given["authorities"].stringValue else { return false }
+    func areOutdated(_ given: KeelsonV1.Credentials, _ cluster: ClusterState)
+        async throws(APIFailure) -> Bool
+    {
+        guard let digest = given.authorities else { return false }
         guard digest != JoinToken.hash(await cluster.certificates.clientAuthorities) else {
             return false
         }
@@ -57,11 +60,15 @@ extension ClusterService {
     }
 
     /// `GET /keelson/v1/certificates`.
-    func certificateReport(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
-        func item(_ name: String, _ expiry: Int64?, node: String = "", note: String = "") -> JSON {
-            var item: JSON = ["name": .string(name), "node": .string(node), "note": .string(note)]
-            item["expires"] = expiry.map {
-                .string(Timestamp.text(seconds: min(max(0, $0), 1 << 37)))
+    func certificateReport(_ cluster: ClusterState) async throws(APIFailure)
+        -> KeelsonV1.CertificateList
+    {
+        func item(_ name: String, _ expiry: Int64?, node: String = "", note: String = "")
+            -> KeelsonV1.Certificate
+        {
+            var item = KeelsonV1.Certificate(name: name, node: node, note: note)
+            item.expires = expiry.map {
+                Timestamp.text(seconds: min(max(0, $0), 1 << 37))
             }
             return item
         }
@@ -69,7 +76,7 @@ extension ClusterService {
         let outdated: [String] = try await outdatedAgents(try await storedAuthority().record)
         try await refreshCredentials(cluster)
         let record: AuthorityRecord = await cluster.certificates.record
-        var shared: [JSON] = [
+        var shared: [KeelsonV1.Certificate] = [
             item("ca", CertificateAuthority.expiry(of: record.authority.identity.certificate))
         ]
         if record.isRotating, let old = record.retired.first {
@@ -82,7 +89,8 @@ extension ClusterService {
         }
         if let proxy = try await store.object(Bytes(RecordKey.frontProxyAuthority.utf8)) {
             // What cannot be read shows as expired.
-            let pem: String = (try? JSON(parsing: proxy.bytes))["certificate"].stringValue ?? ""
+            let pem: String =
+                (try? KeelsonV1.KeyPair(JSON(parsing: proxy.bytes)))?.certificate ?? ""
             shared.append(item("front-proxy-ca", CertificateAuthority.expiry(of: pem)))
         }
         let reports: [String: CredentialsRecord] = try await agentReports()
@@ -97,16 +105,18 @@ extension ClusterService {
             }
         }
         let node: String = facts.nodeName ?? cluster.hooks.memberName ?? cluster.way.address
-        let own: [JSON] = await cluster.certificates.expiries.map {
+        let own: [KeelsonV1.Certificate] = await cluster.certificates.expiries.map {
             item($0.name, $0.seconds, node: node)
         }
-        return ["cluster": .array(shared), "server": .array(own)]
+        return KeelsonV1.CertificateList(cluster: shared, server: own)
     }
 
     /// `POST /keelson/v1/certificates/NAME`.
-    func rotate(_ name: String, _ body: JSON, _ cluster: ClusterState) async throws(APIFailure) {
+    func rotate(_ name: String, _ body: KeelsonV1.RotationRequest, _ cluster: ClusterState)
+        async throws(APIFailure)
+    {
         let rotation = Rotation(
-            of: name, finishes: body["finish"] == true, isForced: body["force"] == true)
+            of: name, finishes: body.finish, isForced: body.force)
         let finishes: Bool = rotation.finishes
         switch name {
         case "ca":

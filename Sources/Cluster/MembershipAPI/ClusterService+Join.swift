@@ -5,6 +5,7 @@ internal import ClusterRecords
 internal import HostSystem
 internal import Joining
 internal import Logging
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -38,8 +39,8 @@ extension ClusterService {
         if !(await cluster.certificates.isPublished) { try await cluster.settle(store) }
         let result: JSON =
             role == .agent
-            ? try await admitAgent(name, request, token: token, cluster)
-            : try await admitServer(name, request, cluster)
+            ? try await admitAgent(name, request, token: token, cluster).json
+            : try await admitServer(name, request, cluster).json
         log.info("a machine joined", metadata: ["name": "\(name)", "role": "\(role.rawValue)"])
         return result
     }
@@ -47,31 +48,28 @@ extension ClusterService {
     /// An agent says where it serves logs and exec, and learns of the servers.
     func checkIn(
         _ request: HTTPRequest, _ user: UserInfo, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
+    ) async throws(APIFailure) -> KeelsonV1.CheckInResponse {
         guard let node = user.node, let registration = user.registration else {
             throw .unauthorized
         }
-        let given: JSON = try decoder.body(of: request).json
+        let given = KeelsonV1.CheckIn(try decoder.body(of: request).json)
         // Agents of earlier releases make no claim.
-        if let claim = NodeClaim(json: given["claim"]),
+        if let claim = NodeClaim(json: given.claim.json),
             let record = try await refusal(of: claim, to: node, registration: registration, cluster)
         {
-            return [
-                "holder": [
-                    "address": .string(record.holder.address), "answers": .integer(record.answers),
-                ]
-            ]
+            return KeelsonV1.CheckInResponse(
+                holder: .init(address: record.holder.address, answers: record.answers))
         }
         noteCheckIn(of: node, given, cluster)
         let needsTunnel: Bool = try await record(given, of: node, request, cluster)
-        let isOutdated: Bool = try await areOutdated(given["credentials"], cluster)
-        var result: JSON = try await agentFacts(
+        let isOutdated: Bool = try await areOutdated(given.credentials, cluster)
+        var result: KeelsonV1.CheckInResponse = try await agentFacts(
             node,
-            registration: given["renew"] == true && !PlantedBug.letsAgentCertificateExpire.isActive
+            registration: given.renew && !PlantedBug.letsAgentCertificateExpire.isActive
                 || isOutdated ? registration : nil, cluster)
-        if needsTunnel { result["tunnel"] = true }
-        if given["certifyAddress"] == true, let address = given["address"].stringValue {
-            result["serving"] = try await servingCertificate(
+        if needsTunnel { result.tunnel = true }
+        if given.certifyAddress, let address = given.address {
+            result.serving = try await servingCertificate(
                 for: node, at: address, request, cluster)
         }
         return result
@@ -80,7 +78,7 @@ extension ClusterService {
     /// Most check-ins repeat the last one, and are compared with the store only once a minute.
     /// - Returns: whether the agent is behind NAT or a firewall.
     private func record(
-        _ given: JSON, of node: String, _ request: HTTPRequest, _ cluster: ClusterState
+        _ given: KeelsonV1.CheckIn, of node: String, _ request: HTTPRequest, _ cluster: ClusterState
     ) async throws(APIFailure) -> Bool {
         let digest: Int = request.body.hashValue
         let now: Int64 = surroundings.monotonic()
@@ -92,10 +90,10 @@ extension ClusterService {
         try await noteReturn(of: node)
         var needsTunnel: Bool = false
         // The token becomes a header of the requests that servers relay.
-        if var endpoint = NodeEndpoint(json: given),
+        if var endpoint = NodeEndpoint(json: given.json),
             endpoint.token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
         {
-            if given["canTunnel"] == true {
+            if given.canTunnel {
                 needsTunnel =
                     endpoint.target.host == request.sourceAddress
                     ? await !endpoint.target.isReachable : true
@@ -104,7 +102,7 @@ extension ClusterService {
             try await endpoint.publish(for: node, store)
         }
         // A full store must not fail the check-in. The next one writes it.
-        guard (try? await noteCredentials(of: node, given["credentials"])) != nil else {
+        guard (try? await noteCredentials(of: node, given.credentials)) != nil else {
             return needsTunnel
         }
         cluster.changing.withLock { $0.checkIns[node]?.recorded = (digest, now, needsTunnel) }
@@ -150,7 +148,7 @@ extension ClusterService {
 
     private func admitAgent(
         _ name: String, _ request: HTTPRequest, token: TokenRecord, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
+    ) async throws(APIFailure) -> KeelsonV1.CheckInResponse {
         guard let secret = request.header(JoinToken.nodeSecretHeader), secret.utf8.count >= 32
         else { throw .badRequest("an agent must send \(JoinToken.nodeSecretHeader)") }
         let registration: String = String(JoinToken.hash(secret).prefix(32))
@@ -181,27 +179,24 @@ extension ClusterService {
     /// - Parameter registration: asks for a new client certificate.
     private func agentFacts(
         _ node: String, registration: String?, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
+    ) async throws(APIFailure) -> KeelsonV1.CheckInResponse {
         let network: ClusterNetwork = settledNetwork.network
-        var result: JSON = [
-            "servers": .array(try await servers(cluster).map { .string($0.url) }),
-            "network": [
-                "mode": .string(network.mode.rawValue), "pods": .string("\(network.pods)"),
-                "services": .string("\(network.services)"),
-                "nodePrefixBits": .integer(Int64(network.nodePrefixBits)),
-            ],
-        ]
+        var result = KeelsonV1.CheckInResponse(
+            servers: try await servers(cluster).map { $0.url },
+            network: .init(
+                mode: network.mode.rawValue, pods: "\(network.pods)",
+                services: "\(network.services)", nodePrefixBits: network.nodePrefixBits))
         guard let registration else { return result }
         let record: AuthorityRecord = await cluster.certificates.record
-        result["authorities"] = .string(record.trusted)
+        result.authorities = record.trusted
         do throws(CertificateError) {
             let identity: CertificateAuthority.Identity = try record.authority.issue(
                 to: CertificateSubject(
                     commonName: NodeRules.userPrefix + node,
                     organizations: [NodeRules.group, UserInfo.registrationPrefix + registration]),
                 for: .client, now: surroundings.now())
-            result["certificate"] = .string(identity.certificate)
-            result["key"] = .string(identity.key)
+            result.certificate = identity.certificate
+            result.key = identity.key
         } catch {
             throw .internalError("cannot issue a client certificate: \(error)")
         }
@@ -210,7 +205,7 @@ extension ClusterService {
 
     private func admitServer(
         _ name: String, _ request: HTTPRequest, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
+    ) async throws(APIFailure) -> KeelsonV1.ServerJoinResponse {
         guard let administration = cluster.hooks.administration else {
             throw .badRequest(Self.externalStoreAdvice)
         }
@@ -247,21 +242,20 @@ extension ClusterService {
         try await publishServer(cluster)
         if admission == .addLearner { try await administration.addLearner(peerURLs: urls) }
         let authority: CertificateAuthority = await cluster.certificates.cluster
-        var result: JSON = [
-            "authorityKey": .string(authority.identity.key),
-            "servers": .array(try await servers(cluster).map { .string($0.url) }),
-        ]
-        result["restoreTime"] = try await restoreTime().map(JSON.integer)
-        result["peerAuthority"] = administration.peerAuthority
-        var peers: [JSON] = []
+        var result = KeelsonV1.ServerJoinResponse(
+            authorityKey: authority.identity.key, servers: try await servers(cluster).map { $0.url }
+        )
+        result.restoreTime = try await restoreTime()
+        result.peerAuthority = administration.peerAuthority
+        var peers: [String] = []
         for member in try await administration.members() {
             if member.peerURLs.sorted() == urls {
-                result["member"] = .string(member.hexID)
+                result.member = member.hexID
             } else if !member.isLearner {
-                peers += member.peerURLs.map(JSON.string)
+                peers += member.peerURLs
             }
         }
-        result["peers"] = .array(peers)
+        result.peers = peers
         return result
     }
 }

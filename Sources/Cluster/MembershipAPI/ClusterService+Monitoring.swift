@@ -3,6 +3,8 @@ internal import APIServer
 internal import Certificates
 internal import HostSystem
 internal import Logging
+internal import Messages
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -83,22 +85,22 @@ extension ClusterService {
     }
 
     /// `GET /keelson/v1/status`.
-    func report(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
+    func report(_ cluster: ClusterState) async throws(APIFailure) -> KeelsonV1.ServerStatus {
         let status: MemberStatus? = try await cluster.hooks.administration?.status()
-        let found: [JSON] = await (problems(cluster, status) + blockedPortProblems(cluster, status))
+        let found: [KeelsonV1.Problem] = await
+            (problems(cluster, status) + blockedPortProblems(cluster, status))
             .map {
-                ["reason": .string($0.reason.rawValue), "message": .string($0.message)]
+                KeelsonV1.Problem(reason: $0.reason.rawValue, message: $0.message)
             }
-        var result: JSON = ["problems": .array(found)]
-        result["rehearsal"] = cluster.hooks.rehearsal.map {
-            ["allowsEgress": .bool($0.allowsEgress)]
+        var result = KeelsonV1.ServerStatus(problems: found)
+        result.rehearsal = cluster.hooks.rehearsal.map {
+            KeelsonV1.Rehearsal(allowsEgress: $0.allowsEgress)
         }
         guard let status else { return result }
-        result["member"] = [
-            "id": .string(status.hexID), "isLeader": .bool(status.leader == status.id),
-            "term": .integer(Int64(clamping: status.term)), "sizeBytes": .integer(status.sizeBytes),
-            "appliedIndex": .integer(Int64(clamping: status.appliedIndex)),
-        ]
+        result.member = KeelsonV1.MemberStatus(
+            id: status.hexID, isLeader: status.leader == status.id,
+            term: Int64(clamping: status.term), sizeBytes: status.sizeBytes,
+            appliedIndex: Int64(clamping: status.appliedIndex))
         return result
     }
 
@@ -229,18 +231,25 @@ extension ClusterService {
     private func record(_ problem: ClusterProblem, _ cluster: ClusterState) async -> Bool {
         guard let transport = cluster.changing.withLock({ $0.transport }) else { return false }
         let name: String = facts.nodeName ?? "keelson"
-        let now: JSON = .string(Timestamp.text(seconds: surroundings.now()))
-        let event: JSON = [
-            "apiVersion": "v1", "kind": "Event",
-            "metadata": ["generateName": "keelson-", "namespace": "default"],
-            "involvedObject": ["apiVersion": "v1", "kind": "Node", "name": .string(name)],
-            "type": "Warning", "reason": .string(problem.reason.rawValue),
-            "message": .string(problem.message), "count": 1, "firstTimestamp": now,
-            "lastTimestamp": now, "source": ["component": "keelson-server", "host": .string(name)],
-        ]
+        let now = WallTime(seconds: surroundings.now())
+        let event = CoreV1.Event.with {
+            $0.metadata.generateName = "keelson-"
+            $0.metadata.namespace = "default"
+            $0.involvedObject.apiVersion = "v1"
+            $0.involvedObject.kind = "Node"
+            $0.involvedObject.name = name
+            $0.type = "Warning"
+            $0.reason = problem.reason.rawValue
+            $0.message = problem.message
+            $0.count = 1
+            $0.firstTimestamp = now
+            $0.lastTimestamp = now
+            $0.source.component = "keelson-server"
+            $0.source.host = name
+        }
         let address: ObjectClient.Address = ObjectClient.Address(
             GroupVersionKind(group: "", version: "v1", kind: "Event"), namespace: "default")
         let client: ObjectClient = ObjectClient(transport, manager: "keelson-server")
-        return (try? await client.create(event, at: address)) != nil
+        return (try? await client.create(event.json, at: address)) != nil
     }
 }

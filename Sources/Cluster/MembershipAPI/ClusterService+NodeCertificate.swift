@@ -1,5 +1,6 @@
 internal import APIServer
 internal import Certificates
+internal import Messages
 internal import ResourceModel
 internal import ServiceModel
 
@@ -9,7 +10,7 @@ extension ClusterService {
     /// address that it connects from, and never for one under which the API is known.
     func servingCertificate(
         for node: String, at address: String, _ request: HTTPRequest, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON? {
+    ) async throws(APIFailure) -> KeelsonV1.KeyPair? {
         let host: String = String(address.prefix { $0 != ":" })
         guard host == request.sourceAddress, let ip = IPv4Address(host), !ip.isLoopback,
             !settledNetwork.network.services.contains(ip),
@@ -23,7 +24,7 @@ extension ClusterService {
                 .issue(
                     to: CertificateSubject(commonName: "system:node:" + node),
                     for: .server(names: [], addresses: [ip.octets]), now: surroundings.now())
-            return ["certificate": .string(identity.certificate), "key": .string(identity.key)]
+            return KeelsonV1.KeyPair(certificate: identity.certificate, key: identity.key)
         } catch {
             throw .internalError("cannot issue a serving certificate: \(error)")
         }

@@ -1,5 +1,6 @@
 internal import ClusterRecords
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 
@@ -13,11 +14,11 @@ extension ClusterService {
     }
 
     /// `GET /keelson/v1/restore`, from which a server learns that its store is of the old cluster.
-    func restoreReport(_ cluster: ClusterState) async throws(APIFailure) -> JSON {
+    func restoreReport(_ cluster: ClusterState) async throws(APIFailure) -> KeelsonV1.LastRestore {
         guard let time = try await restoreTime(), let administration = cluster.hooks.administration
-        else { return .emptyObject }
-        let members: [JSON] = try await administration.members().map { .string($0.hexID) }
-        return ["time": .integer(time), "members": .array(members)]
+        else { return KeelsonV1.LastRestore() }
+        return KeelsonV1.LastRestore(
+            time: time, members: try await administration.members().map(\.hexID))
     }
 
     func noteReturn(of name: String) async throws(APIFailure) {

@@ -4,6 +4,8 @@ internal import Certificates
 internal import ClusterRecords
 internal import Joining
 internal import Logging
+internal import Messages
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -37,47 +39,44 @@ struct ClusterService: Sendable {
         switch route {
         case "GET ca": return .text(await cluster.certificates.cluster.identity.certificate)
         case "GET time":
-            let time: JSON = ["time": .string(Timestamp.text(seconds: surroundings.now()))]
-            return Answer(body: time.encoded)
+            let time = KeelsonV1.ServerTime(time: Timestamp.text(seconds: surroundings.now()))
+            return Answer(body: time.json.encoded)
         case "POST join": return Answer(body: try await join(request, cluster).encoded)
         case "POST node" where user.registration != nil:
-            return Answer(body: try await checkIn(request, user, cluster).encoded)
+            return Answer(body: try await checkIn(request, user, cluster).json.encoded)
         default:
             try await authorizer.require(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
         }
-        let result: JSON
+        var result: (any JSONView)?
         switch route {
         case "GET status": result = try await report(cluster)
-        case "GET servers": result = ["items": .array(try await servers(cluster).map(\.json))]
+        case "GET servers":
+            result = KeelsonV1.ServerList(items: try await servers(cluster).map(\.message))
         case "GET restore": result = try await restoreReport(cluster)
         case "GET certificates": result = try await certificateReport(cluster)
         case "POST certificates/":
-            try await rotate(path[1], try decoder.body(of: request).json, cluster)
-            result = .emptyObject
+            try await rotate(path[1], .init(decoder.body(of: request).json), cluster)
         case "POST admit/":
             try await admitWaiting(path[1], cluster)
-            result = .emptyObject
-        case "GET tokens": result = ["items": .array(try await liveTokens())]
+        case "GET tokens": result = KeelsonV1.TokenList(items: try await liveTokens())
         case "POST tokens":
-            result = try await createToken(try decoder.body(of: request).json, cluster)
+            result = try await createToken(.init(decoder.body(of: request).json), cluster)
         case "DELETE tokens/":
             guard try await store.records(.tokens).get(path[1]) != nil else {
                 throw .notFound(GroupName("token", group: ""), path[1])
             }
             try await store.records(.tokens).delete(path[1])
-            result = .emptyObject
         case "POST promote/":
             try await promote(path[1], cluster)
-            result = .emptyObject
         case "POST member/":
-            result = try await relay(try decoder.body(of: request).json, path[1], cluster)
+            result = try await relay(.init(decoder.body(of: request).json), path[1], cluster)
         case "DELETE nodes/":
             result = try await removeMachine(
                 path[1], isDryRun: request.query["dryRun"] != nil, cluster)
         default: throw .pageNotFound
         }
-        return Answer(body: result.encoded)
+        return Answer(body: (result?.json ?? .emptyObject).encoded)
     }
 
     /// The `url`, `node` and `member` of each server, this one first.
@@ -118,12 +117,12 @@ struct ClusterService: Sendable {
     }
 
     private func createToken(
-        _ body: JSON, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
-        guard let role = JoinRole(rawValue: body["role"].stringValue ?? "") else {
+        _ body: KeelsonV1.TokenRequest, _ cluster: ClusterState
+    ) async throws(APIFailure) -> KeelsonV1.TokenResponse {
+        guard let role = JoinRole(rawValue: body.role) else {
             throw .badRequest("role must be server or agent")
         }
-        guard let seconds = body["ttlSeconds"].integerValue, (1...315_360_000).contains(seconds)
+        guard let seconds = body.ttlSeconds, (1...315_360_000).contains(seconds)
         else { throw .badRequest("the TTL of a token must be between a second and ten years") }
         guard cluster.hooks.rehearsal == nil else {
             throw .badRequest("a rehearsal runs on one machine: none can join it")
@@ -143,22 +142,20 @@ struct ClusterService: Sendable {
             role: role, expires: expires, secretHash: JoinToken.hash(token.secret))
         record.restoreTime = try await restoreTime() ?? 0
         try await store.records(.tokens).set(token.id, record)
-        return [
-            "token": .string(token.text), "url": .string(cluster.url),
-            "expires": .string(Timestamp.text(seconds: expires)),
-            "networkMode": .string(settledNetwork.network.mode.rawValue),
-            "isEncrypted": .bool(!cluster.hooks.encryptionKey.isEmpty),
-        ]
+        return KeelsonV1.TokenResponse(
+            token: token.text, url: cluster.url, expires: Timestamp.text(seconds: expires),
+            networkMode: settledNetwork.network.mode.rawValue,
+            isEncrypted: !cluster.hooks.encryptionKey.isEmpty)
     }
 
-    private func liveTokens() async throws(APIFailure) -> [JSON] {
-        var tokens: [JSON] = []
+    private func liveTokens() async throws(APIFailure) -> [KeelsonV1.Token] {
+        var tokens: [KeelsonV1.Token] = []
         for (id, record) in try await store.records(.tokens).all()
         where record.expires > surroundings.now() {
-            tokens.append([
-                "id": .string(id), "role": .string(record.role.rawValue),
-                "expires": .string(Timestamp.text(seconds: record.expires)),
-            ])
+            tokens.append(
+                KeelsonV1.Token(
+                    id: id, role: record.role.rawValue,
+                    expires: Timestamp.text(seconds: record.expires)))
         }
         return tokens
     }
@@ -167,16 +164,17 @@ struct ClusterService: Sendable {
         "this cluster uses an external store: start further servers with --store-endpoints"
 
     private func relay(
-        _ call: JSON, _ member: String, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
+        _ call: KeelsonV1.MemberRequest, _ member: String, _ cluster: ClusterState
+    ) async throws(APIFailure) -> KeelsonV1.MemberResponse {
         // A server that is bound to loopback has the same URL as the caller's own.
         guard let administration = cluster.hooks.administration,
             try await administration.status().hexID == member
         else { throw .badRequest("the server at this address does not run member \(member)") }
-        guard let method = call["method"].stringValue,
-            let request = call["request"].stringValue.flatMap(Base64.decode)
+        guard let method = call.method,
+            let request = call.request.flatMap(Base64.decode)
         else { throw .badRequest("expected a method, and a request in base64") }
-        return ["response": .string(Base64.encode(try await administration.relay(method, request)))]
+        return KeelsonV1.MemberResponse(
+            response: Base64.encode(try await administration.relay(method, request)))
     }
 
     private func promote(_ id: String, _ cluster: ClusterState) async throws(APIFailure) {
@@ -190,13 +188,13 @@ struct ClusterService: Sendable {
     /// client.
     private func removeMachine(
         _ name: String, isDryRun: Bool, _ cluster: ClusterState
-    ) async throws(APIFailure) -> JSON {
-        var result: JSON = .emptyObject
-        if try await store.records(.agents).get(name) != nil { result["agent"] = true }
-        if try await store.records(.waiting).get(name) != nil { result["waiting"] = true }
-        if try await store.records(.awaited).get(name) != nil { result["awaited"] = true }
+    ) async throws(APIFailure) -> KeelsonV1.NodeRemoval {
+        var result = KeelsonV1.NodeRemoval()
+        if try await store.records(.agents).get(name) != nil { result.agent = true }
+        if try await store.records(.waiting).get(name) != nil { result.waiting = true }
+        if try await store.records(.awaited).get(name) != nil { result.awaited = true }
         let server: ServerRecord? = try await servers(cluster).first { $0.node == name }
-        if result["agent"] == nil, let administration = cluster.hooks.administration {
+        if !result.agent, let administration = cluster.hooks.administration {
             let members: [StoreMember] = try await administration.members()
             let member: StoreMember? =
                 members.first { $0.hexID == server?.member }
@@ -205,13 +203,13 @@ struct ClusterService: Sendable {
                 guard members.contains(where: { !$0.isLearner && $0.id != member.id }) else {
                     throw .badRequest("\(name) is the only server of the cluster")
                 }
-                result["member"] = .string(member.hexID)
+                result.member = member.hexID
                 if !isDryRun { try await administration.remove(member.id) }
             }
         }
         guard !isDryRun else { return result }
         for (id, record) in try await store.records(.servers).all()
-        where record.node == name || id == result["member"].stringValue {
+        where record.node == name || id == result.member {
             try await store.records(.servers).delete(id)
             try await store.records(.endpoints).delete("@" + id)
         }

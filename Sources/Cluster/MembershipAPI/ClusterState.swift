@@ -53,7 +53,7 @@ final class ClusterState: Sendable {
     var way: NodeEndpoint { changing.withLock { $0.way } }
     var url: String { "https://" + way.address }
     /// Nil unless Keelson manages the CA of the store's members.
-    var peerCertificate: String? { hooks.administration?.peerAuthority["certificate"].stringValue }
+    var peerCertificate: String? { hooks.administration?.peerAuthority?.certificate }
 
     /// Agrees on the cluster CA. Needs a quorum.
     func settle(_ store: ObjectStore) async throws(APIFailure) {

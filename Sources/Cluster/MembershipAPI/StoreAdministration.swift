@@ -1,4 +1,5 @@
 package import APIServer
+package import Messages
 package import ObjectHistory
 package import ResourceModel
 package import VolumeProtocol
@@ -6,7 +7,7 @@ package import VolumeProtocol
 /// The embedded store member, as far as joining and monitoring need it.
 package protocol StoreAdministration: Sendable {
     /// The `certificate` and `key` of the CA for store peers; nil if flags configure the peers.
-    var peerAuthority: JSON? { get }
+    var peerAuthority: KeelsonV1.KeyPair? { get }
     /// Replaces that CA and this member's certificate, unless the CA is neither this nor `previous`.
     func replacePeerAuthority(certificate: String, key: String, previous: String) async throws
     /// Needs no quorum.

@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import ModelPlanning
 package import Planning
 package import ResourceModel
@@ -41,7 +42,8 @@ package struct InferenceServicePlanner: Planner {
         var writes: Plan = Plan()
         do throws(InvalidService) {
             var components: [ServiceComponent] = []
-            for role in Self.roles where service.json["spec"][role] != nil {
+            for role in Self.roles
+            where KServeV1beta1.InferenceService(service.json).spec[role] != nil {
                 components.append(try ServiceComponent(role, of: service, in: observed))
             }
             for component in components {
@@ -62,7 +64,9 @@ package struct InferenceServicePlanner: Planner {
             if status.json != service.json["status"] { writes = Plan() }
         }
         plan.append(writes)
-        if service.integer("status.observedGeneration") != Int(service.generation) {
+        if KServeV1beta1.InferenceService(service.json).status.observedGeneration
+            != service.generation
+        {
             for warning in status.warnings {
                 plan.emit(.warning, "FieldIgnored", warning, about: service, by: Self.name)
             }
@@ -77,15 +81,14 @@ package struct InferenceServicePlanner: Planner {
         _ plan: inout Plan
     ) throws(InvalidService) -> Resource? {
         let name: String = ServiceComponent.name(component.role, of: service)
-        let hash: String = ChildNames.hash(component.spec, collisions: 0)
-        var metadata: JSON = ["annotations": [Self.specAnnotation: .string(hash)]]
+        let hash: String = ChildNames.hash(component.spec.json, collisions: 0)
         guard let present = observed[.modelDeployment][ObjectKey(service.namespace, name)] else {
-            metadata = Self.metadata(name, of: service, metadata)
-            plan.append(
-                .create([
-                    "apiVersion": "models.keelson.dev/v1alpha1", "kind": "ModelDeployment",
-                    "metadata": metadata, "spec": component.spec,
-                ]))
+            let deployment = ModelsV1alpha1.ModelDeployment.with {
+                $0.metadata = Self.metadata(name, of: service)
+                $0.metadata.annotations[Self.specAnnotation] = hash
+                $0.spec = component.spec
+            }
+            plan.append(.create(deployment.json))
             return nil
         }
         guard present.controller?.uid == service.uid else {
@@ -93,11 +96,14 @@ package struct InferenceServicePlanner: Planner {
                 message: "ModelDeployment \(name) exists and is not owned by this InferenceService")
         }
         guard present.annotation(Self.specAnnotation) != hash else { return present }
-        var spec: JSON = Self.patch(from: present.json["spec"], to: component.spec)
+        var patch = ModelsV1alpha1.ModelDeployment(.emptyObject)
+        patch.spec.json = Self.patch(
+            from: ModelsV1alpha1.ModelDeployment(present.json).spec.json, to: component.spec.json)
         // `rollout restart` has set it.
-        spec["restartedAt"] = nil
-        metadata["resourceVersion"] = .string(present.resourceVersion)
-        plan.append(.patch(present.reference, ["metadata": metadata, "spec": spec]))
+        patch.spec[optional: \.restartedAt] = nil
+        patch.metadata.annotations[Self.specAnnotation] = hash
+        patch.metadata.resourceVersion = present.resourceVersion
+        plan.append(.patch(present.reference, patch.json))
         return nil
     }
 
@@ -107,35 +113,37 @@ package struct InferenceServicePlanner: Planner {
         _ service: Resource, entry: ServiceComponent?, _ observed: Observed, _ plan: inout Plan
     ) throws(InvalidService) {
         guard let entry else { throw InvalidService(message: "it has no predictor") }
-        let target: JSON = .string(ServiceStatus.host(of: entry.role, service))
+        let target: String = ServiceStatus.host(of: entry.role, service)
         if let present = observed[.service][service.key] {
             if present.controller?.uid == service.uid,
-                present.json["spec"]["externalName"] != target
+                CoreV1.Service(present.json).spec.externalName != target
             {
-                plan.append(.patch(present.reference, ["spec": ["externalName": target]]))
+                plan.append(
+                    .patch(
+                        present.reference, CoreV1.Service.patch { $0.spec.externalName = target }))
             }
         } else if GatewayContract.serviceName(of: service.name) == service.name {
-            plan.append(
-                .create([
-                    "apiVersion": "v1", "kind": "Service",
-                    "metadata": Self.metadata(service.name, of: service, .emptyObject),
-                    "spec": ["type": "ExternalName", "externalName": target],
-                ]))
+            let alias = CoreV1.Service.with {
+                $0.metadata = Self.metadata(service.name, of: service)
+                $0.spec.type = "ExternalName"
+                $0.spec.externalName = target
+            }
+            plan.append(.create(alias.json))
         }
-        let wanted: [String] = Self.roles.filter { service.json["spec"][$0] != nil }
-            .map { ServiceComponent.name($0, of: service) }
+        let wanted: [String] = Self.roles.filter {
+            KServeV1beta1.InferenceService(service.json).spec[$0] != nil
+        }
+        .map { ServiceComponent.name($0, of: service) }
         for other in observed[.modelDeployment].owned(by: service.uid)
         where !wanted.contains(other.name) && !other.isTerminating {
             plan.append(.delete(other.reference, uid: other.uid, .background))
         }
     }
 
-    private static func metadata(_ name: String, of service: Resource, _ rest: JSON) -> JSON {
-        var metadata: JSON = rest
-        (metadata["name"], metadata["namespace"]) = (.string(name), .string(service.namespace))
-        metadata["labels"] = ["serving.kserve.io/inferenceservice": .string(service.name)]
-        metadata["ownerReferences"] = [service.controllerReference]
-        return metadata
+    private static func metadata(_ name: String, of service: Resource) -> MetaV1.ObjectMeta {
+        .init(
+            name: name, labels: ["serving.kserve.io/inferenceservice": service.name],
+            controlledBy: service)
     }
 
     /// The merge patch that makes one of the other.

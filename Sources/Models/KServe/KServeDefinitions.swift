@@ -1,9 +1,12 @@
 internal import Kinds
 internal import ModelKinds
+internal import Objects
 package import ResourceModel
 
 /// The CustomResourceDefinitions and roles with which Keelson serves `serving.kserve.io`.
 package enum KServeDefinitions {
+    private typealias Column = ApiextensionsV1.CustomResourceColumnDefinition
+
     package static let group: String = "serving.kserve.io"
     static let service: GroupVersionKind = GroupVersionKind(
         group: group, version: "v1beta1", kind: "InferenceService")
@@ -24,16 +27,17 @@ package enum KServeDefinitions {
         "lightgbm", "paddle",
     ]
 
-    private static let mark: JSON = "Served by Keelson, as ModelDeployments."
+    private static let mark: String = "Served by Keelson, as ModelDeployments."
 
     /// The mark is in the schema, which KServe's own installation replaces. A label would stay.
     package static func isOurs(_ definition: JSON) -> Bool {
-        definition["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["description"] == mark
+        ApiextensionsV1.CustomResourceDefinition(definition).spec.versions.first?.schema
+            .openAPIV3Schema.description == mark
     }
 
     /// The main one is last, so that the controller finds the others.
     package static var definitions: [JSON] {
-        let formats: JSON = column("ModelType", ".spec.supportedModelFormats[*].name")
+        let formats: Column = column("ModelType", ".spec.supportedModelFormats[*].name")
         let traffic: String = ".status.components.predictor.traffic"
         return [
             definition("ServingRuntime", "v1alpha1", runtimeSpec, columns: [formats]),
@@ -60,49 +64,53 @@ package enum KServeDefinitions {
 
     /// They give `view` and `edit` what these have for the native kinds.
     package static var roles: [JSON] {
-        let verbs: [(role: String, verbs: JSON)] = [
+        let verbs: [(role: String, verbs: [String])] = [
             ("view", ["get", "list", "watch"]),
             ("edit", ["create", "update", "patch", "delete", "deletecollection"]),
         ]
         return verbs.map { role, verbs in
-            let rule: JSON = [
-                "apiGroups": [.string(group)], "verbs": verbs,
-                "resources": [
+            let rule = RbacV1.PolicyRule.with {
+                $0.apiGroups = [group]
+                $0.verbs = verbs
+                $0.resources = [
                     "inferenceservices", "servingruntimes", "inferencegraphs", "trainedmodels",
-                ],
-            ]
-            var labels: JSON = .emptyObject
-            labels["rbac.authorization.k8s.io/aggregate-to-" + role] = "true"
-            return [
-                "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole",
-                "metadata": ["name": .string("keelson:kserve-" + role), "labels": labels],
-                "rules": [rule],
-            ]
+                ]
+            }
+            return RbacV1.ClusterRole.named("keelson:kserve-" + role) {
+                $0.metadata.labels["rbac.authorization.k8s.io/aggregate-to-" + role] = "true"
+                $0.rules = [rule]
+            }
         }
     }
 
     private static func definition(
-        _ kind: String, _ version: String, _ spec: JSON, columns: [JSON] = []
+        _ kind: String, _ version: String, _ spec: JSON, columns: [Column] = []
     ) -> JSON {
         let plural: String = kind.lowercased() + "s"
-        var names: JSON = ["kind": .string(kind), "plural": .string(plural)]
-        if kind == service.kind { names["shortNames"] = ["isvc"] }
-        var root: JSON = object(["spec": spec, "status": open], required: ["spec"])
-        root["description"] = mark
-        let age: JSON = column("Age", ".metadata.creationTimestamp", type: "date")
-        let served: JSON = [
-            "name": .string(version), "served": true, "storage": true,
-            "schema": ["openAPIV3Schema": root], "subresources": ["status": .emptyObject],
-            "additionalPrinterColumns": .array(columns + [age]),
-        ]
-        return [
-            "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
-            "metadata": ["name": .string(plural + "." + group)],
-            "spec": [
-                "group": .string(group), "names": names, "versions": [served],
-                "scope": kind == clusterRuntime.kind ? "Cluster" : "Namespaced",
-            ],
-        ]
+        var names = ApiextensionsV1.CustomResourceDefinitionNames.with {
+            $0.kind = kind
+            $0.plural = plural
+        }
+        if kind == service.kind { names.shortNames = ["isvc"] }
+        var root = ApiextensionsV1.JSONSchemaProps(
+            object(["spec": spec, "status": open], required: ["spec"]))
+        root.description = mark
+        let age: Column = column("Age", ".metadata.creationTimestamp", type: "date")
+        let served = ApiextensionsV1.CustomResourceDefinitionVersion.with {
+            $0.name = version
+            $0.served = true
+            $0.storage = true
+            $0.schema.openAPIV3Schema = root
+            $0.subresources.status = .init(.emptyObject)
+            $0.additionalPrinterColumns = columns + [age]
+        }
+        return ApiextensionsV1.CustomResourceDefinition.with {
+            $0.metadata.name = plural + "." + group
+            $0.spec.group = group
+            $0.spec.names = names
+            $0.spec.versions = [served]
+            $0.spec.scope = kind == clusterRuntime.kind ? "Cluster" : "Namespaced"
+        }.json
     }
 
     private static var serviceSpec: JSON {
@@ -218,8 +226,12 @@ package enum KServeDefinitions {
         return schema
     }
 
-    private static func column(_ name: String, _ path: String, type: String = "string") -> JSON {
-        ["name": .string(name), "jsonPath": .string(path), "type": .string(type)]
+    private static func column(_ name: String, _ path: String, type: String = "string") -> Column {
+        ApiextensionsV1.CustomResourceColumnDefinition.with {
+            $0.name = name
+            $0.jsonPath = path
+            $0.type = type
+        }
     }
 
     private static func properties(_ fields: [Field]) -> JSON {

@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import Planning
 internal import ResourceModel
 
@@ -9,25 +10,25 @@ struct InvalidService: Error, Equatable {
 
 /// KServe's choice of a runtime for a predictor's `model`.
 enum RuntimeSelection {
-    static func runtime(for model: JSON, in namespace: String, _ observed: Observed)
-        throws(InvalidService) -> Resource
+    static func runtime(for model: KServeV1beta1.Model, in namespace: String, _ observed: Observed)
+        throws(InvalidService) -> KServeV1beta1.ServingRuntime
     {
-        let scopes: [[Resource]] = [
+        let scopes: [[KServeV1beta1.ServingRuntime]] = [
             observed[KServeDefinitions.runtime].inNamespace(namespace),
             observed[KServeDefinitions.clusterRuntime].all,
-        ]
-        let format: String = GoText.quoted(model["modelFormat"]["name"].stringValue ?? "")
-        if let name = model["runtime"].stringValue {
+        ].map { $0.map { KServeV1beta1.ServingRuntime($0.json) } }
+        let format: String = GoText.quoted(model.modelFormat.name)
+        if let name = model.runtime {
             let shown: String = "runtime \(GoText.quoted(name))"
             guard let found = scopes.joined().first(where: { $0.name == name }) else {
                 throw InvalidService(
                     reason: "RuntimeNotRecognized", message: "there is no " + shown)
             }
-            guard found.json["spec"]["disabled"] != true else {
+            guard !found.spec.disabled else {
                 throw InvalidService(reason: "RuntimeDisabled", message: shown + " is disabled")
             }
             guard !entries(of: found, for: model).isEmpty,
-                model["protocolVersion"].map({ speaks(found, $0) }) ?? true
+                model.protocolVersion.map({ speaks(found, $0) }) ?? true
             else {
                 throw InvalidService(
                     reason: "NoSupportingRuntime",
@@ -36,41 +37,45 @@ enum RuntimeSelection {
             }
             return found
         }
-        let spoken: JSON = model["protocolVersion"] ?? "v1"
+        let spoken: String = model.protocolVersion ?? "v1"
         for scope in scopes {
-            let fitting: [Resource] = scope.filter { runtime in
-                runtime.json["spec"]["disabled"] != true && speaks(runtime, spoken)
-                    && runtime.json["spec"]["multiModel"] != true
-                    && entries(of: runtime, for: model).contains { $0["autoSelect"] == true }
+            let fitting: [KServeV1beta1.ServingRuntime] = scope.filter { runtime in
+                !runtime.spec.disabled && speaks(runtime, spoken)
+                    && !runtime.spec.multiModel
+                    && entries(of: runtime, for: model).contains { $0.autoSelect }
             }
             if let best = fitting.min(by: { rank($0, model) < rank($1, model) }) { return best }
         }
         throw InvalidService(
             reason: "NoSupportingRuntime",
             message: "no ServingRuntime or ClusterServingRuntime of \(KServeDefinitions.group) "
-                + "serves format \(format) with protocol \(spoken.stringValue ?? "")")
+                + "serves format \(format) with protocol \(spoken)")
     }
 
     /// By priority, then by the oldest protocol, then the newest runtime.
-    private static func rank(_ runtime: Resource, _ model: JSON) -> (Int64, Int, Int64, String) {
-        let order: [JSON] = ["v1", "v2", "grpc-v1", "grpc-v2"]
-        let protocols: [JSON] = runtime.json["spec"]["protocolVersions"].arrayValue ?? []
-        let priority: Int64? = entries(of: runtime, for: model).first["priority"].integerValue
+    private static func rank(_ runtime: KServeV1beta1.ServingRuntime, _ model: KServeV1beta1.Model)
+        -> (Int64, Int, Int64, String)
+    {
+        let order: [String] = ["v1", "v2", "grpc-v1", "grpc-v2"]
+        let protocols: [String] = runtime.spec.protocolVersions
+        let priority: Int64? = entries(of: runtime, for: model).first?.priority
         return (
             ~(priority ?? .min), order.firstIndex(where: protocols.contains) ?? order.count,
-            ~(WallTime(runtime.metadata["creationTimestamp"])?.seconds ?? 0), runtime.name
+            ~runtime.creation.seconds, runtime.name
         )
     }
 
-    private static func speaks(_ runtime: Resource, _ version: JSON) -> Bool {
-        let protocols: [JSON] = runtime.json["spec"]["protocolVersions"].arrayValue ?? []
+    private static func speaks(_ runtime: KServeV1beta1.ServingRuntime, _ version: String) -> Bool {
+        let protocols: [String] = runtime.spec.protocolVersions
         return protocols.isEmpty || protocols.contains(version)
     }
 
-    private static func entries(of runtime: Resource, for model: JSON) -> [JSON] {
-        let format: JSON? = model["modelFormat"]
-        return (runtime.json["spec"]["supportedModelFormats"].arrayValue ?? []).filter {
-            $0["name"] == format["name"] && (format["version"] ?? $0["version"]) == $0["version"]
+    private static func entries(
+        of runtime: KServeV1beta1.ServingRuntime, for model: KServeV1beta1.Model
+    ) -> [KServeV1beta1.ModelFormat] {
+        let format: KServeV1beta1.ModelFormat = model.modelFormat
+        return runtime.spec.supportedModelFormats.filter {
+            $0.name == format.name && (format.version ?? $0.version) == $0.version
         }
     }
 }

@@ -6,6 +6,7 @@ internal import GatewayModel
 internal import HealthPages
 internal import Logging
 internal import ModelGateway
+internal import ModelKinds
 internal import ModelPlanning
 internal import NIOCore
 internal import Planning
@@ -26,7 +27,8 @@ actor GatewayPod {
         let transport: ClusterTransport = try ClusterTransport { container.log.warning("\($0)") }
         let roles: String = "\(PodRole.label) in (\(PodRole.replica),\(PodRole.gateway.rawValue))"
         self.container = container
-        service = ObjectKey(transport.namespace, container.settings["service"].stringValue ?? "")
+        service = ObjectKey(
+            transport.namespace, ServingV1.GatewayPodSettings(container.settings).service)
         client = ObjectClient(
             ScopedTransport(
                 base: transport, namespace: transport.namespace,
@@ -85,13 +87,13 @@ actor GatewayPod {
             guard let own, let report = status.routes[service.description], report != published,
                 due <= .now || policy.isUrgent(report, after: published)
             else { continue }
-            let annotations: JSON = [
-                GatewayContract.reportAnnotation(ofPod: own.uid): .string(
-                    GatewayContract.text(of: report))
-            ]
+            let patch: JSON = Resource.patch {
+                $0.metadata.annotations[GatewayContract.reportAnnotation(ofPod: own.uid)] =
+                    GatewayContract.text(of: report)
+            }
             due = .now + Self.publishTime
             do throws(APIFailure) {
-                _ = try await client.patch(lease, ["metadata": ["annotations": annotations]])
+                _ = try await client.patch(lease, patch)
                 published = report
             } catch {
                 container.log.warning(

@@ -85,7 +85,7 @@ extension ModelContainer {
                 APIRequest(
                     "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews",
                     contentType: "application/json", body: review.encoded))
-            guard verdict["status"]["allowed"] != true else { return nil }
+            guard !AuthorizationV1.SubjectAccessReview(verdict).status.allowed else { return nil }
             return APIFailure(
                 403, .forbidden,
                 "changing its spec needs permission to create pods in this namespace")
@@ -99,8 +99,11 @@ extension ModelContainer {
         for (kind, path) in Installation.webhooks {
             let address: ObjectClient.Address = ObjectClient.Address(kind, name: Installation.name)
             let bundle: JSON = webhooks.clientConfig(path)["caBundle"] ?? ""
-            let present: JSON = try await client.get(address)
-            guard present["webhooks"][0]["clientConfig"]["caBundle"] != bundle else { continue }
+            let present = try await AdmissionregistrationV1.ValidatingWebhookConfiguration(
+                client.get(address))
+            guard present.webhooks.first?.clientConfig.caBundle != bundle.stringValue else {
+                continue
+            }
             let patch: JSON = [
                 ["op": "add", "path": "/webhooks/0/clientConfig/caBundle", "value": bundle]
             ]

@@ -8,6 +8,7 @@ package import Logging
 internal import ModelKinds
 internal import ModelStorage
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import Reconciliation
 package import ResourceModel
@@ -58,16 +59,17 @@ package struct ModelContainer: Sendable {
 
     /// The controller reads the outcome in the container's termination message.
     private func download() async throws {
-        guard let source = settings["volume"], var volume = ModelVolume(of: source) else {
+        let settings = ServingV1.DownloadSettings(settings)
+        guard let source = settings.volume, var volume = ModelVolume(of: source.json) else {
             throw APIFailure.badRequest("the settings name no model")
         }
-        volume.namespace = settings["namespace"].stringValue ?? ""
-        var download: PodDownload = PodDownload(volume, to: settings["directory"].stringValue ?? "")
+        volume.namespace = settings.namespace
+        var download = PodDownload(volume, to: settings.directory)
         download.keepsName =
-            source["csi"]["volumeAttributes"][ModelVolume.keepsNameAttribute] == "true"
-        download.secretDirectory = settings["secret"].stringValue
-        download.claimDirectory = settings["claim"].stringValue
-        download.uploads = settings["uploads"].stringValue.map {
+            source.csi?.volumeAttributes[ModelVolume.keepsNameAttribute] == "true"
+        download.secretDirectory = settings.secret
+        download.claimDirectory = settings.claim
+        download.uploads = settings.uploads.map {
             ClusterTransport(ClusterEndpoint(server: $0))
         }
         let messages: String = "/dev/termination-log"
@@ -85,7 +87,7 @@ package struct ModelContainer: Sendable {
         let uploads: UploadService = UploadService(
             directory: UploadPlanner.directory + "/files", log: log, servers: { [] },
             archive: { nil })
-        let prefix: String = "/" + (settings["metadata"]["uid"].stringValue ?? "")
+        let prefix: String = "/" + Resource(settings).uid
         _ = try await RequestServer.start(
             host: anyAddress, port: PodRole.uploadPort, bodyBytesMax: ModelUpload.pieceBytes,
             respond: { method, target, body in
@@ -119,11 +121,10 @@ package struct ModelContainer: Sendable {
     }
 
     private func awaitQuiet(for time: Duration) async {
-        let ports: [Int] = (settings["ports"].arrayValue ?? []).compactMap {
-            $0.integerValue.map { Int($0) }
-        }
+        let settings = ServingV1.DrainSettings(settings)
+        let ports: [Int] = settings.ports
         let deadline: ContinuousClock.Instant =
-            .now + .seconds(settings["seconds"].integerValue ?? 0) + time - .seconds(1)
+            .now + .seconds(settings.seconds) + time - .seconds(1)
         var lastUse: ContinuousClock.Instant = .now
         while lastUse.duration(to: .now) < time, .now < deadline, !Task.isCancelled {
             await Clockwork.ofMachine.pause(milliseconds: 200)

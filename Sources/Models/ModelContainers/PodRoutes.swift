@@ -42,7 +42,7 @@ struct PodRoutes {
         if peers.keeper == address, let (name, number) = policy.callee(of: route),
             let callee = services[ObjectKey(service.namespace, name)],
             GatewayRoutes.calledPort(number, of: callee) != nil,
-            let place = callee.json["spec"]["clusterIP"].stringValue, place != "None"
+            let place = CoreV1.Service(callee.json).spec[optional: \.clusterIP], place != "None"
         {
             route.callee = Replica(address: place, revision: "", ports: ["": number])
         }

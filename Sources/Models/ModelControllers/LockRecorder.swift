@@ -49,7 +49,9 @@ package actor LockRecorder {
         case .event(.bookmark): break
         }
         for object in changed.map({ Resource($0) }) {
-            pending[object.uid] = object.json["status"]["locking"] == nil ? nil : object
+            pending[object.uid] =
+                ModelsV1alpha1.ModelDeployment(object.json).status[optional: \.locking] == nil
+                ? nil : object
         }
         return pending.keys.filter { busy.insert($0).inserted }
     }
@@ -59,7 +61,7 @@ package actor LockRecorder {
         var attempt: Int64 = 0
         while let deployment = pending[uid], mayWrite(), !Task.isCancelled {
             attempt += 1
-            for entry in deployment.json["status"]["locking"].arrayValue ?? [] {
+            for entry in ModelsV1alpha1.ModelDeployment(deployment.json).status.locking {
                 do throws(APIFailure) {
                     try await record(entry, of: deployment, reportsProblem: attempt > 5)
                 } catch {
@@ -72,25 +74,28 @@ package actor LockRecorder {
         }
     }
 
-    private func record(_ entry: JSON, of deployment: Resource, reportsProblem: Bool)
+    private func record(
+        _ entry: ModelsV1alpha1.ModelLocking, of deployment: Resource, reportsProblem: Bool
+    )
         async throws(APIFailure)
     {
         let address = ObjectClient.Address(
             ModelDeploymentPlanner.configMapKind, namespace: deployment.namespace,
-            name: entry["revision"].stringValue ?? "")
-        let environment = Resource(try await client.get(address))
+            name: entry.revision)
+        let environment = CoreV1.ConfigMap(try await client.get(address))
         guard environment.controller?.uid == deployment.uid,
-            environment.json["data"][PythonServer.lockKey] == nil
+            environment.data[PythonServer.lockKey] == nil
         else { return }
-        var patch: JSON = ["metadata": ["resourceVersion": .string(environment.resourceVersion)]]
+        var patch = CoreV1.ConfigMap(.emptyObject)
+        patch.metadata.resourceVersion = environment.resourceVersion
         var problem: JSON = .null
-        let pod: String = entry["pod"].stringValue ?? ""
+        let pod: String = entry.pod
         do {
             let lock: String = try await readLock(
                 "/api/v1/namespaces/\(deployment.namespace)/pods/\(ObjectClient.escaped(pod))/log"
                     + "?limitBytes=\(Self.logBytesMax)&container="
-                    + ObjectClient.escaped(entry["container"].stringValue ?? ""))
-            patch["data"] = [
+                    + ObjectClient.escaped(entry.container))
+            patch.data.json = [
                 PythonServer.lockKey: .string(lock), PythonServer.previousLockKey: .null,
             ]
         } catch {
@@ -99,8 +104,8 @@ package actor LockRecorder {
                 "cannot read the lock from the log of pod \(pod): \((error as? APIFailure)?.message ?? "\(error)")"
             )
         }
-        patch["metadata"]["annotations"][PythonServer.problemAnnotation] = problem
-        _ = try await client.patch(address, patch)
+        patch.metadata.annotations.json[PythonServer.problemAnnotation] = problem
+        _ = try await client.patch(address, patch.json)
     }
 
     private func readLock(_ target: String) async throws -> String {

@@ -2,6 +2,7 @@ package import APIClient
 internal import ModelSources
 internal import ModelStorage
 package import NetworkAgent
+internal import Objects
 package import ResourceModel
 
 /// Limits a request that the cluster sends for a namespace as it limits a download.
@@ -21,10 +22,11 @@ package struct OutboundGuard: Sendable {
     }
 
     /// What a pod with these labels may reach.
-    func access(in namespace: String, labels: JSON?) async throws(ModelFailure) -> ModelAccess {
-        let pod: JSON = [
-            "metadata": ["namespace": .string(namespace), "labels": labels ?? .emptyObject]
-        ]
+    func access(in namespace: String, labels: StringMap) async throws(ModelFailure) -> ModelAccess {
+        let pod: JSON = Pod.with {
+            $0.metadata.namespace = namespace
+            $0.metadata.labels = labels.isAbsent ? [:] : labels
+        }.json
         let (object, reach): (JSON, EgressPolicy?)
         do throws(APIFailure) {
             object = try await client.getCached(

@@ -1,14 +1,14 @@
 internal import APIClient
 internal import HTTPClient
 package import Logging
-internal import ModelKinds
+package import ModelKinds
 internal import ModelPlanning
 internal import ModelSources
 internal import ModelStorage
 package import Planning
 internal import Primitives
 package import Reconciliation
-package import ResourceModel
+internal import ResourceModel
 internal import Synchronization
 
 /// Decides on a node where its gateway may send payloads. The gateway connects as the node, and a
@@ -19,7 +19,7 @@ package actor PayloadSinks {
     private let clockwork: Clockwork
     private let log: Logger
     /// By the UID of the Service.
-    private let approved: Mutex<[String: JSON]> = Mutex([:])
+    private let approved: Mutex<[String: ServingV1.PayloadSink]> = Mutex([:])
     private var services: ObjectCache = ObjectCache()
     private var problems: [String: String] = [:]
 
@@ -28,7 +28,7 @@ package actor PayloadSinks {
     }
 
     /// The logger's settings for the gateway; nil if it has none, or none that is allowed.
-    package nonisolated func sink(of service: Resource) -> JSON? {
+    package nonisolated func sink(of service: Resource) -> ServingV1.PayloadSink? {
         approved.withLock { $0[service.uid] }
     }
 
@@ -51,7 +51,7 @@ package actor PayloadSinks {
                 }
             }
             for await _ in wakes {
-                let new: [String: JSON] = await review(outbound, events)
+                let new: [String: ServingV1.PayloadSink] = await review(outbound, events)
                 if approved.withLock({ exchange(&$0, with: new) }) != new { await changed() }
             }
         }
@@ -68,9 +68,10 @@ package actor PayloadSinks {
         }
     }
 
-    private func review(_ outbound: OutboundGuard, _ events: EventRecorder) async -> [String: JSON]
+    private func review(_ outbound: OutboundGuard, _ events: EventRecorder) async -> [String:
+        ServingV1.PayloadSink]
     {
-        var sinks: [String: JSON] = [:]
+        var sinks: [String: ServingV1.PayloadSink] = [:]
         var found: [String: String] = [:]
         for service in services.all {
             guard let logger = GatewayContract.logger(of: service) else { continue }
@@ -94,18 +95,21 @@ package actor PayloadSinks {
         return sinks
     }
 
-    private static func check(_ logger: JSON, of service: Resource, _ outbound: OutboundGuard)
-        async throws(ModelFailure) -> JSON
+    private static func check(
+        _ logger: ServingV1.PayloadSink, of service: Resource, _ outbound: OutboundGuard
+    )
+        async throws(ModelFailure) -> ServingV1.PayloadSink
     {
-        let given: String = logger["url"].stringValue ?? ""
-        let labels: JSON = ModelPodTemplate.merge(
-            logger["labels"], service.json["spec"]["selector"])
+        let given: String = logger.url ?? ""
+        let labels: StringMap = ModelPodTemplate.merge(
+            logger.labels, CoreV1.Service(service.json).spec.selector)
         let access: ModelAccess = try await outbound.access(in: service.namespace, labels: labels)
         let url: String = await ModelAccess.resolvingService(
             in: given, from: service.namespace, outbound.client)
-        var sink: JSON = logger
-        (sink["url"], sink["addresses"]) = (.string(url), nil)
-        sink["host"] = url == given ? nil : .string(RedactedURL(given).authority)
+        var sink: ServingV1.PayloadSink = logger
+        sink.url = url
+        sink[optional: \.addresses] = nil
+        sink.host = url == given ? nil : RedactedURL(given).authority
         guard let filter = access.addressFilter else { return sink }
         // The client resolves the name as the gateway's will, and is refused every connection.
         var identity: HTTPIdentity = HTTPIdentity()
@@ -124,7 +128,7 @@ package actor PayloadSinks {
                 "\(RedactedURL(given)): \(verdicts.values.compactMap { $0 }.min() ?? "no such host")"
             )
         }
-        sink["addresses"] = .array(allowed.map(JSON.string))
+        sink.addresses = allowed
         return sink
     }
 

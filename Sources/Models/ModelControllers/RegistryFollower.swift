@@ -70,14 +70,14 @@ package actor RegistryFollower {
         }
     }
 
-    private static func source(of object: Resource) -> JSON? {
-        object.json["spec"]["model"] ?? object.json["spec"]
+    private static func source(of object: Resource) -> ModelsV1alpha1.ModelDeploymentModel {
+        .init(sourceOf: object)
     }
 
     private func enqueue(_ object: Resource) {
         let isFollowed: Bool =
-            RegistryURI.hasScheme(Self.source(of: object)["uri"].stringValue ?? "")
-            && object.json["spec"]["lineage"]["registryURI"] == nil
+            RegistryURI.hasScheme(Self.source(of: object).uri)
+            && ModelsV1alpha1.Model(object.json).spec.lineage[optional: \.registryURI] == nil
         guard isFollowed || SourcePin(of: object)?.isPending == true, !object.isTerminating,
             busy.insert(object.uid).inserted
         else { return }
@@ -87,18 +87,25 @@ package actor RegistryFollower {
     private func visit(_ object: Resource) async {
         defer { busy.remove(object.uid) }
         if let pin = SourcePin(of: object) { return await resolve(pin, of: object) }
-        let text: String = Self.source(of: object)["uri"].stringValue ?? ""
+        let text: String = Self.source(of: object).uri
         guard let uri = RegistryURI(text) else { return }
         do {
             if object.kind == .model {
-                let found: JSON = try await RegistryRecord(
+                let found: ModelsV1alpha1.ModelSpec = try await RegistryRecord(
                     uri, text, try await connect(for: object)
                 ).spec
                 // What the author wrote stays.
-                var patch: JSON = ["metadata": ["resourceVersion": .string(object.resourceVersion)]]
-                for field in ["lineage", "metrics", "parameters"] where found[field] != nil {
-                    patch["spec"][field] = ModelPodTemplate.merge(
-                        found[field], object.json["spec"][field])
+                let patch: JSON = ModelsV1alpha1.Model.patch {
+                    let own: ModelsV1alpha1.ModelSpec = ModelsV1alpha1.Model(object.json).spec
+                    $0.metadata.resourceVersion = object.resourceVersion
+                    $0.spec.lineage = ModelPodTemplate.merge(found.lineage, own.lineage)
+                    if !found.metrics.isAbsent {
+                        $0.spec.metrics = ModelPodTemplate.merge(found.metrics, own.metrics)
+                    }
+                    if !found.parameters.isAbsent {
+                        $0.spec.parameters = ModelPodTemplate.merge(
+                            found.parameters, own.parameters)
+                    }
                 }
                 _ = try await client.patch(Self.address(of: object), patch)
             } else {
@@ -115,14 +122,17 @@ package actor RegistryFollower {
 
     /// A source that does not answer stays unpinned, since nodes may reach it or have it cached.
     private func resolve(_ pin: SourcePin, of object: Resource) async {
-        let status: JSON? = object.json["status"]
+        let model: ModelsV1alpha1.ModelStatus = ModelsV1alpha1.Model(object.json).status
+        let status: ModelsV1alpha1.ModelDeploymentStatus = ModelsV1alpha1.ModelDeployment(
+            object.json
+        ).status
         // Nodes have it under its plain URI, from an earlier release.
         let isInUse: Bool =
             object.annotation(SourcePin.annotation) == nil
-            && (status["firstServedTime"] != nil || status["prefetch"] != nil
-                || status["latestReadyRevision"] != nil
-                    && status["observedGeneration"] == .integer(object.generation)
-                    && status["latestReadyRevision"] == status["latestCreatedRevision"])
+            && (model.firstServedTime != nil || !model.prefetch.isAbsent
+                || !status.latestReadyRevision.isEmpty
+                    && status.observedGeneration == object.generation
+                    && status.latestReadyRevision == status.latestCreatedRevision)
         var revision: String?
         do {
             if !isInUse { revision = try await ask(about: pin, of: object) }
@@ -139,7 +149,7 @@ package actor RegistryFollower {
 
     private func ask(about pin: SourcePin, of object: Resource) async throws -> String? {
         var volume: ModelVolume = ModelVolume(uri: pin.uri)
-        volume.secretName = Self.source(of: object)["secretName"].stringValue ?? ""
+        volume.secretName = Self.source(of: object).secretName
         let access: ModelAccess = try await access(for: object)
         return try await withThrowingTaskGroup(of: String.self) { [volume, clockwork] group in
             group.addTask { try await SourceClient.revision(of: volume, access) }
@@ -215,19 +225,21 @@ package actor RegistryFollower {
     private static func verdict(of deployment: Resource, on pin: RegistryPin) -> (
         version: String, text: String
     )? {
-        let status: JSON? = deployment.json["status"]
+        let status: ModelsV1alpha1.ModelDeploymentStatus = ModelsV1alpha1.ModelDeployment(
+            deployment.json
+        ).status
         // An annotation changes no generation, so the status must itself name the version.
-        guard status["modelStatus"]["targetVersion"].stringValue == pin.version else { return nil }
-        if status["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad" {
-            let failure: JSON? = status["modelStatus"]["lastFailureInfo"]
+        guard status.modelStatus.targetVersion == pin.version else { return nil }
+        if status.modelStatus.transitionStatus == "BlockedByFailedLoad" {
+            let failure: ModelsV1alpha1.FailureInfo = status.modelStatus.lastFailureInfo
             // Other messages quote the server's log, which readers of the registry may not see.
-            let why: JSON? =
-                failure["reason"] == "AnalysisFailed" ? failure["message"] : failure["reason"]
-            return (pin.version, "RolledBack: " + (why.stringValue ?? ""))
+            let why: String =
+                failure.reason == "AnalysisFailed" ? failure.message : failure.reason
+            return (pin.version, "RolledBack: " + why)
         }
         let isPromoted: Bool =
-            status["latestReadyRevision"] != nil
-            && status["latestReadyRevision"] == status["latestCreatedRevision"]
+            !status.latestReadyRevision.isEmpty
+            && status.latestReadyRevision == status.latestCreatedRevision
         return isPromoted ? (pin.version, "Promoted") : nil
     }
 
@@ -236,12 +248,13 @@ package actor RegistryFollower {
     }
 
     private func access(for object: Resource) async throws -> ModelAccess {
-        var labels: JSON? = object.json["spec"]["template"]["metadata"]["labels"]
+        var labels: StringMap = ModelsV1alpha1.ModelDeployment(object.json).spec.template.metadata
+            .labels
         if object.kind == .modelDeployment {
-            labels[GatewayContract.deploymentLabel] = .string(object.name)
+            labels[GatewayContract.deploymentLabel] = object.name
         }
         var access: ModelAccess = try await outbound.access(in: object.namespace, labels: labels)
-        guard let name = Self.source(of: object)["secretName"].stringValue else { return access }
+        guard let name = Self.source(of: object)[optional: \.secretName] else { return access }
         let secret: JSON = try await client.get(
             ObjectClient.Address(
                 GroupVersionKind(group: "", version: "v1", kind: "Secret"),
@@ -274,10 +287,11 @@ package actor RegistryFollower {
     private func annotate(
         _ deployment: Resource, _ text: String, as key: String = RegistryPin.annotation
     ) async throws(APIFailure) {
-        let metadata: JSON = [
-            "uid": .string(deployment.uid), "annotations": [key: .string(text)],
-        ]
-        _ = try await client.patch(Self.address(of: deployment), ["metadata": metadata])
+        let patch: JSON = Resource.patch {
+            $0.metadata.uid = deployment.uid
+            $0.metadata.annotations[key] = text
+        }
+        _ = try await client.patch(Self.address(of: deployment), patch)
     }
 
     private static func address(of object: Resource) -> ObjectClient.Address {

@@ -10,7 +10,7 @@ struct RegistryRecord {
     let uri: String
     let version: String
     /// `lineage`, `metrics` and `parameters`.
-    private(set) var spec: JSON = .emptyObject
+    private(set) var spec = ModelsV1alpha1.ModelSpec(.emptyObject)
 
     /// - Parameter known: the registry's record of the version, if it was just read.
     init(
@@ -33,30 +33,31 @@ struct RegistryRecord {
             version = String(MLflowClient.number(of: record))
             uri = "models:/\(name)/\(version)"
         }
-        spec["lineage"]["registryURI"] = .string(uri)
+        spec.lineage.registryURI = uri
         guard let runID, !runID.isEmpty else { return }
-        spec["lineage"]["runID"] = .string(runID)
+        spec.lineage.runID = runID
         // A version outlives its run.
         if run == nil { run = try? await registry.run(runID) }
         let tags: [JSON] = run["data"]["tags"].arrayValue ?? []
-        func tag(_ key: JSON) -> JSON? { tags.first { $0["key"] == key }["value"] }
-        spec["lineage"]["commit"] = tag("mlflow.source.git.commit")
-        spec["lineage"]["createdBy"] = tag("mlflow.user")
-        spec["lineage"]["sourceURI"] =
-            (tag("mlflow.source.git.repoURL") ?? tag("mlflow.source.name"))
-            .stringValue.map { .string(ModelVolume.redacted($0)) }
-        let datasets: [JSON] = (run["inputs"]["dataset_inputs"].arrayValue ?? []).prefix(100)
-            .compactMap { $0["dataset"]["name"] }
-        spec["lineage"]["datasets"] = datasets.isEmpty ? nil : .array(datasets)
+        func tag(_ key: JSON) -> String? { tags.first { $0["key"] == key }["value"].stringValue }
+        spec.lineage[optional: \.commit] = tag("mlflow.source.git.commit")
+        spec.lineage[optional: \.createdBy] = tag("mlflow.user")
+        spec.lineage[optional: \.sourceURI] =
+            (tag("mlflow.source.git.repoURL") ?? tag("mlflow.source.name")).map {
+                ModelVolume.redacted($0)
+            }
+        let datasets: [String] = (run["inputs"]["dataset_inputs"].arrayValue ?? []).prefix(100)
+            .compactMap { $0["dataset"]["name"].stringValue }
+        if !datasets.isEmpty { spec.lineage.datasets = datasets }
         for metric in (run["data"]["metrics"].arrayValue ?? []).prefix(100) {
             guard let key = metric["key"].stringValue, let value = metric["value"].numberValue
             else { continue }
-            spec["metrics"][key] = .string("\(value)")
+            spec.metrics[key] = "\(value)"
         }
         for parameter in (run["data"]["params"].arrayValue ?? []).prefix(100) {
             guard let key = parameter["key"].stringValue, let value = parameter["value"].stringValue
             else { continue }
-            spec["parameters"][key] = .string(String(value.prefix(250)))
+            spec.parameters[key] = String(value.prefix(250))
         }
     }
 
@@ -66,23 +67,22 @@ struct RegistryRecord {
 
     /// The Model that stands for this version of a deployment's model.
     func model(for deployment: Resource) -> JSON {
-        let source: JSON? = deployment.json["spec"]["model"]
-        var result: JSON = spec
-        (result["uri"], result["version"]) = (.string(uri), .string(version))
-        result["modelName"] = .string(deployment.name)
-        result["format"] = source["format"] ?? ["name": "mlflow"]
-        (result["secretName"], result["include"]) = (source["secretName"], source["include"])
+        let source = ModelsV1alpha1.ModelDeploymentModel(sourceOf: deployment)
+        var result: ModelsV1alpha1.ModelSpec = spec
+        result.uri = uri
+        result.version = version
+        result.modelName = deployment.name
+        result.format = source.format.isAbsent ? .with { $0.name = "mlflow" } : source.format
+        result[optional: \.secretName] = source[optional: \.secretName]
+        result[optional: \.include] = source[optional: \.include]
         // Version 1 of another registered model is another Model.
         let suffix: String =
             "v\(version.lowercased().prefix(8))-"
             + ChildNames.hash(.string(uri), collisions: 0).prefix(5)
-        return [
-            "apiVersion": "models.keelson.dev/v1alpha1", "kind": "Model", "spec": result,
-            "metadata": [
-                "name": .string(ChildNames.name(of: deployment, suffix)),
-                "namespace": .string(deployment.namespace),
-                "ownerReferences": [deployment.controllerReference],
-            ],
-        ]
+        return ModelsV1alpha1.Model.with {
+            $0.metadata = .init(
+                name: ChildNames.name(of: deployment, suffix), controlledBy: deployment)
+            $0.spec = result
+        }.json
     }
 }

@@ -1,4 +1,5 @@
 package import GatewayModel
+package import ModelKinds
 internal import ModelPlanning
 internal import ModelRouting
 internal import NetworkAgent
@@ -9,14 +10,14 @@ package import ResourceModel
 package struct ModelRoutePolicy: RoutePolicy {
     private let node: String
     /// The sink for a Service's payloads, if the node allows it.
-    package var sink: @Sendable (Resource) -> JSON? = { _ in nil }
+    package var sink: @Sendable (Resource) -> ServingV1.PayloadSink? = { _ in nil }
 
     package init(node: String) { self.node = node }
 
     package func route(of service: Resource) -> Route? {
         var route: Route? = GatewayContract.route(of: service)
         route?.node = node
-        route?.policy["logger"] = sink(service)
+        route?.settings.logger = sink(service)
         return route
     }
 
@@ -29,8 +30,8 @@ package struct ModelRoutePolicy: RoutePolicy {
     }
 
     package func callee(of route: Route) -> (service: String, port: Int)? {
-        let webhook: JSON? = route.policy["trial"]["webhook"]
-        return webhook["service"].stringValue.map { ($0, Int(webhook["port"].integerValue ?? 80)) }
+        let webhook: ServingV1.Webhook? = route.settings.trial?.webhook
+        return webhook?.service.map { ($0, webhook?.port ?? 80) }
     }
 
     package func service(ofReplica pod: Resource) -> String? {

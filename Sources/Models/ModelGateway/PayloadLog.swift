@@ -5,7 +5,9 @@ internal import GatewayModel
 internal import HTTPClient
 internal import HostSystem
 internal import JSONModel
+internal import ModelKinds
 internal import NIOCore
+internal import Objects
 internal import Synchronization
 
 /// Sends a route's requests and responses to a sink as binary CloudEvents, with KServe's types and
@@ -17,7 +19,7 @@ final class PayloadLog: Sendable {
     private static let allQueuedBytes: Atomic<Int> = Atomic(0)
 
     private struct State {
-        var settings: JSON?
+        var settings: ServingV1.PayloadSink?
         var attributes: [HTTPHeader] = []
         var connection: HTTPConnection?
         var queuedBytes: Int = 0
@@ -29,29 +31,29 @@ final class PayloadLog: Sendable {
     private let queue: DispatchQueue = DispatchQueue(label: "keelson.payloads")
 
     var wantsResponses: Bool {
-        state.withLock { $0.settings != nil && $0.settings["mode"] != "request" }
+        state.withLock { $0.settings != nil && $0.settings?.mode != "request" }
     }
 
     func update(_ route: Route) {
-        let settings: JSON? = route.policy["logger"]
+        let settings: ServingV1.PayloadSink? = route.settings.logger
         guard state.withLock({ $0.settings }) != settings else { return }
         var identity: HTTPIdentity = HTTPIdentity()
-        if let allowed = settings["addresses"].arrayValue {
+        if let allowed = settings?[optional: \.addresses] {
             identity.addressFilter = {
-                allowed.contains(.string($0.description)) ? nil : "it is not allowed"
+                allowed.contains($0.description) ? nil : "it is not allowed"
             }
         }
-        let labels: JSON? = settings["labels"]
+        let labels: StringMap = settings?.labels ?? .absent
         var attributes: [HTTPHeader] = [
             HTTPHeader("Ce-Specversion", "1.0"),
             HTTPHeader("Ce-Source", "http://\(route.name).\(route.namespace).svc.cluster.local/"),
             HTTPHeader("Ce-Namespace", route.namespace),
             Self.header(
                 "Ce-Inferenceservicename",
-                labels["serving.kserve.io/inferenceservice"].stringValue ?? route.name),
-            Self.header("Ce-Component", labels["component"].stringValue ?? "predictor"),
+                labels["serving.kserve.io/inferenceservice"] ?? route.name),
+            Self.header("Ce-Component", labels["component"] ?? "predictor"),
         ]
-        if let host = settings["host"].stringValue { attributes.append(Self.header("Host", host)) }
+        if let host = settings?.host { attributes.append(Self.header("Host", host)) }
         state.withLock {
             ($0.settings, $0.attributes) = (settings, attributes)
             $0.connection = settings == nil ? nil : HTTPConnection(identity)
@@ -64,7 +66,7 @@ final class PayloadLog: Sendable {
         else { return }
         let now = Date(timeIntervalSince1970: Double(HostClock.now()) / 1e9)
         var metadata: JSON = .emptyObject
-        for name in (settings["metadataHeaders"].arrayValue ?? []).compactMap(\.stringValue) {
+        for name in settings.metadataHeaders {
             metadata[name] = request.head[name.lowercased()].map { [.string($0)] }
         }
         let shared: [HTTPHeader] = [
@@ -85,12 +87,12 @@ final class PayloadLog: Sendable {
             ]
             enqueue(shared + own, body)
         }
-        if settings["mode"] != "response" {
+        if settings.mode != "response" {
             send(
                 "request", request.body?.reduce(into: []) { $0 += $1.readableBytesView },
                 type: request.head["content-type"], at: now - Double(request.microseconds) / 1e6)
         }
-        if settings["mode"] != "request", request.outcome == .success {
+        if settings.mode != "request", request.outcome == .success {
             send("response", request.isResponseWhole ? request.response : nil, type: nil, at: now)
         }
     }
@@ -123,7 +125,7 @@ final class PayloadLog: Sendable {
     /// With the settings of now: a sink that is no longer allowed gets nothing that had waited.
     private func post(_ headers: [HTTPHeader], _ body: [UInt8]?) -> Bool {
         let present: State = state.withLock { $0 }
-        guard let connection = present.connection, let url = present.settings["url"].stringValue
+        guard let connection = present.connection, let url = present.settings?.url
         else { return false }
         var status: Int = 0
         // A failure is counted.

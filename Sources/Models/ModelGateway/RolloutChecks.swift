@@ -1,6 +1,7 @@
 internal import Gateway
 internal import GatewayModel
 internal import JSONModel
+internal import ModelKinds
 internal import ModelRouting
 internal import NIOCore
 
@@ -18,18 +19,20 @@ struct RolloutChecks {
     let done: (Result) -> Void
 
     func run(_ checks: ArraySlice<JSON>) {
-        guard let check = checks.first else { return done(.passed) }
+        guard let check = checks.first.map(ModelsV1alpha1.ModelCheck.init) else {
+            return done(.passed)
+        }
         let port: String = route.balancer.route.mainPort
         guard let choice = route.balancer.choose(port: port, of: candidate) else {
             return done(.postponed)
         }
-        let body: String? = check["body"].stringValue
-        let method: String = check["method"].stringValue ?? (body == nil ? "GET" : "POST")
-        let path: String = check["path"].stringValue ?? "/"
+        let body: String? = check[optional: \.body]
+        let method: String = check[optional: \.method] ?? (body == nil ? "GET" : "POST")
+        let path: String = check[optional: \.path] ?? "/"
         var head: MessageHead = .request(method, path)
         head.fields.append(HeaderField("content-length", String(body?.utf8.count ?? 0)))
         if body != nil {
-            let type: String = check["contentType"].stringValue ?? "application/json"
+            let type: String = check[optional: \.contentType] ?? "application/json"
             head.fields.append(HeaderField("content-type", type))
         }
         Subrequest(route, to: choice) { response in
@@ -43,12 +46,13 @@ struct RolloutChecks {
     }
 
     private static func fault(
-        in response: Subrequest.Result, _ check: JSON, _ method: String, _ path: Substring
+        in response: Subrequest.Result, _ check: ModelsV1alpha1.ModelCheck, _ method: String,
+        _ path: Substring
     ) -> String? {
         guard response.isComplete else { return "no complete response" }
         let start: String = JSON.string(String(decoding: response.body.prefix(200), as: UTF8.self))
             .encodedText
-        let expected: Int64 = check["status"].integerValue ?? 200
+        let expected: Int = check[optional: \.status] ?? 200
         if response.status != expected {
             return "expected status \(expected), got \(response.status) with \(start)"
         }
@@ -58,12 +62,13 @@ struct RolloutChecks {
         {
             return "got \(defect): \(start)"
         }
-        if let wanted = check["response"].stringValue,
+        if let wanted = check[optional: \.response],
             !answer.agrees(with: InferenceResponse(Array(wanted.utf8)))
         {
             return "expected the result of \(wanted.prefix(200)), got \(start)"
         }
-        guard let text = check["contains"].stringValue, !text.isEmpty,
+        let text: String = check.contains
+        guard !text.isEmpty,
             response.body.firstRange(of: text.utf8) == nil
         else { return nil }
         return "expected a body that contains \(JSON.string(text).encodedText), got \(start)"

@@ -1,6 +1,7 @@
 internal import Gateway
 internal import GatewayModel
 internal import JSONModel
+internal import ModelKinds
 internal import ModelRouting
 internal import NIOCore
 
@@ -11,11 +12,11 @@ final class RolloutWebhook {
     private static let timeoutSeconds: Int = 30
 
     private var isAsking: Bool = false
-    private var asked: JSON?
+    private var asked: ServingV1.Webhook?
     private var secondsLeft: Int = 0
 
     func tick(
-        _ route: LiveRoute, _ webhook: JSON?, isTimed: Bool,
+        _ route: LiveRoute, _ webhook: ServingV1.Webhook?, isTimed: Bool,
         done: @escaping (RolloutWebhookResponse) -> Void
     ) {
         if isTimed { secondsLeft -= 1 }
@@ -23,11 +24,11 @@ final class RolloutWebhook {
             !isAsking, secondsLeft <= 0 || webhook != asked
         else { return }
         (isAsking, asked) = (true, webhook)
-        let body: [UInt8] = (webhook["body"] ?? .emptyObject).encoded
-        var head: MessageHead = .request("POST", webhook["path"].stringValue ?? "/")
+        let body: [UInt8] = (webhook.body.isAbsent ? .emptyObject : webhook.body.json).encoded
+        var head: MessageHead = .request("POST", webhook.path ?? "/")
         head.remove(["host"])
         head.add(
-            "host", "\(webhook["service"].stringValue ?? "").\(route.balancer.route.namespace).svc")
+            "host", "\(webhook.service ?? "").\(route.balancer.route.namespace).svc")
         head.add("content-type", "application/json")
         head.add("content-length", String(body.count))
         let place: RouteBalancer.Choice = RouteBalancer.Choice(
@@ -36,7 +37,7 @@ final class RolloutWebhook {
             (self.isAsking, self.secondsLeft) = (false, Self.intervalSeconds)
             done(
                 RolloutWebhookResponse(
-                    step: webhook["body"]["step"].count,
+                    step: max(0, webhook.body.step ?? 0),
                     status: result.isComplete ? result.status : nil, body: result.body))
         }.call(head, body: [ByteBuffer(bytes: body)], timeoutSeconds: Self.timeoutSeconds)
     }

@@ -1,3 +1,4 @@
+package import Objects
 package import ResourceModel
 
 /// The ClusterServingRuntimes inside the binary, which serve a format that no stored runtime does.
@@ -14,11 +15,10 @@ package enum BuiltInRuntimes {
     ///   - runsImages: false for a cluster on the process runtime.
     ///   - spec: of the ModelDeployment, whose GPUs choose images and arguments.
     package static func all(runsImages: Bool, for spec: JSON? = nil) -> [JSON] {
-        let own: JSON? = spec["template"]["spec"]["containers"].arrayValue?
-            .first { $0["name"] == "server" }
-        let gpus = GPURequest(ModelPodTemplate.merge(own["resources"], spec["resources"]))
-        let arguments: [String] = [own, spec].flatMap { $0["args"].arrayValue ?? [] }
-            .compactMap(\.stringValue)
+        let spec = ModelsV1alpha1.ModelDeploymentSpec(spec ?? .null)
+        let own: Container = spec.template.spec.containers.first { $0.name == "server" } ?? .absent
+        let gpus = GPURequest(ModelPodTemplate.merge(own.resources, spec.resources).json)
+        let arguments: [String] = own.args + spec.args
         let servers: [Server] = [
             python("sklearn", "joblib scikit-learn"),
             python("xgboost", "pandas scikit-learn xgboost"),
@@ -31,17 +31,17 @@ package enum BuiltInRuntimes {
 
     /// What a node of the process runtime installs for one of them, before a model adds versions.
     package static func packages(of runtime: JSON) -> [String] {
-        let spec: JSON? = runtime["spec"]
-        let listed: String? = spec["containers"][0]["env"].arrayValue?
-            .first { $0["name"] == "KEELSON_PACKAGES" }["value"].stringValue
+        let spec: ModelsV1alpha1.ServingRuntimeSpec = ModelsV1alpha1.ServingRuntime(runtime).spec
+        let listed: String? = spec.containers.first?.env.first { $0.name == "KEELSON_PACKAGES" }?
+            .value
         return listed.map { ["uv"] + $0.split(separator: " ").map(String.init) }
-            ?? (spec["pythonPackages"].arrayValue ?? []).compactMap(\.stringValue)
+            ?? spec.pythonPackages
     }
 
     /// Whether a container is of a built-in runtime of a release that recorded no revision's runtime.
-    package static func isUnrecorded(_ container: JSON?) -> Bool {
-        let command: String = container["command"]?.encodedText ?? ""
-        return container["name"] == "server"
+    package static func isUnrecorded(_ container: Container) -> Bool {
+        let command: String = container.command.joined(separator: " ")
+        return container.name == "server"
             && ["served.py", "--env-manager", "llama-server", "vllm"].contains {
                 command.contains($0)
             }
@@ -51,61 +51,71 @@ package enum BuiltInRuntimes {
         var format: String
         var image: String
         /// Not root, so that it runs under Pod Security's `restricted`.
-        var user: Int64 = 1_000
+        var user: Int = 1_000
         /// What the process runtime installs in place of the image.
         var packages: [String] = []
-        var protocols: [JSON]
-        var container: JSON
+        var protocols: [String]
+        var container: Container
         /// With an image: an emptyDir and its place.
-        var scratch: (name: JSON, path: JSON, source: JSON)?
+        var scratch: (name: String, path: String, source: CoreV1.EmptyDirVolumeSource)?
 
         func runtime(runsImages: Bool) -> JSON {
-            var server: JSON = container
-            let address: JSON = [
-                "name": "POD_IP", "valueFrom": ["fieldRef": ["fieldPath": "status.podIP"]],
-            ]
-            server["name"] = "server"
-            server["env"] = .array([address] + (container["env"].arrayValue ?? []))
-            var spec: JSON = [
-                "supportedModelFormats": [["name": .string(format), "autoSelect": true]],
-                "unpackArchives": true,
-            ]
-            if !protocols.isEmpty { spec["protocolVersions"] = .array(protocols) }
-            if runsImages {
-                var mounts: [JSON] = [["name": "model", "mountPath": "/mnt/models"]]
-                if let (name, path, source) = scratch {
-                    mounts.append(["name": name, "mountPath": path])
-                    spec["volumes"] = [["name": name, "emptyDir": source]]
-                }
-                (server["image"], server["volumeMounts"]) = (.string(image), .array(mounts))
-                server["securityContext"] = ["runAsUser": .integer(user), "runAsGroup": 0]
-                server["env"]?.withItems { $0.append(["name": "HOME", "value": "/tmp"]) }
-            } else if !packages.isEmpty {
-                spec["pythonPackages"] = .array(packages.map(JSON.string))
+            var server: Container = container
+            let address = CoreV1.EnvVar("POD_IP", field: "status.podIP")
+            server.name = "server"
+            server.env = [address] + container.env
+            var spec = ModelsV1alpha1.ServingRuntimeSpec.with {
+                $0.supportedModelFormats = [
+                    .with {
+                        $0.name = format
+                        $0.autoSelect = true
+                    }
+                ]
+                $0.unpackArchives = true
             }
-            spec["containers"] = [server]
-            return [
-                "apiVersion": "models.keelson.dev/v1alpha1", "kind": "ClusterServingRuntime",
-                "metadata": ["name": .string("keelson-" + format)], "spec": spec,
-            ]
+            if !protocols.isEmpty { spec.protocolVersions = protocols }
+            if runsImages {
+                server.image = image
+                server.volumeMounts = [.init("model", at: "/mnt/models")]
+                if let (name, path, source) = scratch {
+                    server.volumeMounts.append(.init(name, at: path))
+                    spec.volumes = [
+                        CoreV1.Volume.with {
+                            $0.name = name
+                            $0.emptyDir = source
+                        }
+                    ]
+                }
+                server.securityContext = CoreV1.SecurityContext.with {
+                    $0.runAsUser = user
+                    $0.runAsGroup = 0
+                }
+                server.env.append(CoreV1.EnvVar("HOME", "/tmp"))
+            } else if !packages.isEmpty {
+                spec.pythonPackages = packages
+            }
+            spec.containers = [server]
+            return ModelsV1alpha1.ClusterServingRuntime.named("keelson-" + format) {
+                $0.spec = spec
+            }
         }
     }
 
     private static func llama(_ gpus: GPURequest?) -> Server {
-        let offload: [JSON] = gpus == nil ? [] : ["--n-gpu-layers", "999"]
+        let offload: [String] = gpus == nil ? [] : ["--n-gpu-layers", "999"]
         return Server(
             format: "gguf",
             image: "ghcr.io/ggml-org/llama.cpp:server\(gpus == nil ? "" : "-cuda")-b9282",
             protocols: ["openai"],
-            container: [
-                "command": ["sh", "-c", .string(llamaScript), "llama-server"],
-                "args": .array(["--alias", "{{.Name}}"] + offload),
-                "readinessProbe": probe("/health"),
-            ])
+            container: Container.with {
+                $0.command = ["sh", "-c", llamaScript, "llama-server"]
+                $0.args = ["--alias", "{{.Name}}"] + offload
+                $0.readinessProbe = probe("/health")
+            })
     }
 
     private static func vLLM(_ gpus: GPURequest?, _ arguments: [String]) -> Server {
-        var command: [JSON] = [
+        var command: [String] = [
             "vllm", "serve", "{{.Path}}", "--host", "$(POD_IP)", "--port", "8080",
             "--served-model-name", "{{.Name}}",
         ]
@@ -118,49 +128,64 @@ package enum BuiltInRuntimes {
             let tensor: Int = 1 << gpus.count.trailingZeroBitCount
             for (kind, size) in [("tensor", tensor), ("pipeline", gpus.count / tensor)]
             where size > 1 {
-                command += [.string("--\(kind)-parallel-size"), .string(String(size))]
+                command += ["--\(kind)-parallel-size", String(size)]
             }
         }
         return Server(
             format: "huggingface", image: "docker.io/vllm/vllm-openai:v0.33.0", user: 2_000,
             packages: ["vllm==0.33.0"], protocols: ["openai"],
-            container: [
-                "command": .array(command),
-                "resources": ["limits": [gpus?.resource ?? GPURequest.whole: "1"]],
-                "readinessProbe": probe("/health"),
-            ], scratch: ("shm", "/dev/shm", ["medium": "Memory"]))
+            container: Container.with {
+                $0.command = command
+                $0.resources.limits = ResourceAmounts([gpus?.resource ?? GPURequest.whole: "1"])
+                $0.readinessProbe = probe("/health")
+            }, scratch: ("shm", "/dev/shm", .with { $0.medium = "Memory" }))
     }
 
-    private static func probe(_ path: String) -> JSON {
-        [
-            "httpGet": ["path": .string(path), "port": 8080], "periodSeconds": 1,
-            "timeoutSeconds": 5,
-        ]
+    private static func probe(_ path: String) -> CoreV1.Probe {
+        CoreV1.Probe.with {
+            $0.httpGet = .with {
+                $0.path = path
+                $0.port = 8080
+            }
+            $0.periodSeconds = 1
+            $0.timeoutSeconds = 5
+        }
     }
 
     private static func python(_ format: String, _ packages: String, _ gpus: GPURequest? = nil)
         -> Server
     {
-        var variables: [(JSON, String)] = [
-            ("KEELSON_FORMAT", format),
-            ("KEELSON_PACKAGES", serverPackages + " " + packages),
+        var variables: [CoreV1.EnvVar] = [
+            .init("KEELSON_FORMAT", format),
+            .init("KEELSON_PACKAGES", serverPackages + " " + packages),
         ]
-        if let gpus { variables.append(("KEELSON_GPUS", String(gpus.count))) }
-        let index: JSON = ["name": "python-index", "optional": true]
+        if let gpus { variables.append(.init("KEELSON_GPUS", String(gpus.count))) }
+        let index = CoreV1.SecretEnvSource.with {
+            $0.name = "python-index"
+            $0.optional = true
+        }
+        let ports: [ContainerPort] = [("http", 8080), ("grpc", 8081), ("metrics", 8082)].map {
+            name, number in
+            .with {
+                $0.name = name
+                $0.containerPort = number
+            }
+        }
         return Server(
             format: format, image: pythonImage,
             protocols: ["v2", "grpc-v2", "v1"] + (format == "embeddings" ? ["openai"] : []),
-            container: [
-                "command": PythonServer.command,
-                "ports": [
-                    ["name": "http", "containerPort": 8080],
-                    ["name": "grpc", "containerPort": 8081],
-                    ["name": "metrics", "containerPort": 8082],
-                ],
-                "env": .array(variables.map { ["name": $0, "value": .string($1)] }),
-                "envFrom": [["prefix": "KEELSON_INDEX_", "secretRef": index]],
-                "readinessProbe": probe("/v2/health/ready"),
-            ], scratch: (.string(PythonServer.cacheVolume), "/mnt/python", .emptyObject))
+            container: Container.with {
+                $0.command = PythonServer.command
+                $0.ports = ports
+                $0.env = variables
+                $0.envFrom = [
+                    .with {
+                        $0.prefix = "KEELSON_INDEX_"
+                        $0.secretRef = index
+                    }
+                ]
+                $0.readinessProbe = probe("/v2/health/ready")
+            }, scratch: (PythonServer.cacheVolume, "/mnt/python", .init(.emptyObject)))
     }
 
     /// The image has the program in /app. Of a split model the first part names the others.

@@ -37,9 +37,12 @@ package struct LibraryMismatch: Sendable, Equatable {
 
     /// What the status of a ModelDeployment says.
     package init?(of deployment: JSON) {
-        guard let condition = Conditions(of: deployment)[Self.conditionType] else { return nil }
-        predictsWrongly = condition["reason"].stringValue == Self.wrongReason
-        message = condition["message"].stringValue ?? ""
+        guard
+            let condition = Conditions(of: deployment)[Self.conditionType].map(
+                MetaV1.Condition.init)
+        else { return nil }
+        predictsWrongly = condition.reason == Self.wrongReason
+        message = condition.message
     }
 
     private static func defect(

@@ -1,4 +1,5 @@
 package import Kinds
+internal import Objects
 package import ResourceModel
 
 /// What models add to the API server.
@@ -21,7 +22,7 @@ package enum ModelAPI {
         var added: KindExtension = KindExtension()
         added.kinds = kinds
         added.hostAccess = nodeFileViolations
-        added.isGeneratedPod = { $0["metadata"]["labels"][revisionLabel] != nil }
+        added.isGeneratedPod = { Pod($0).labels[revisionLabel] != nil }
         added.needsPodPermission = podPermissionReason
         return added
     }()
@@ -33,15 +34,17 @@ package enum ModelAPI {
     }
 
     private static func nodeFileViolations(of spec: JSON?) -> [KindExtension.Violation] {
-        let volumes: [String] = (spec["volumes"].arrayValue ?? [])
-            .filter { isNodeFile(ModelVolume(of: $0)?.uri) }
-            .map { GoText.quoted($0["name"].stringValue ?? "") }
+        let volumes: [String] = PodSpec(spec ?? .null).volumes.filter {
+            isNodeFile(ModelVolume(of: $0.json)?.uri)
+        }.map { GoText.quoted($0.name) }
         var readers: [String] = []
         if !volumes.isEmpty {
             readers = ["volume\(volumes.count == 1 ? "" : "s") \(volumes.joined(separator: ", "))"]
         }
-        if isNodeFile(spec["uri"].stringValue) { readers.append("spec.uri") }
-        if isNodeFile(spec["model"]["uri"].stringValue) { readers.append("spec.model.uri") }
+        if isNodeFile(ModelsV1alpha1.ModelSpec(spec ?? .null).uri) { readers.append("spec.uri") }
+        if isNodeFile(ModelsV1alpha1.ModelDeploymentSpec(spec ?? .null).model.uri) {
+            readers.append("spec.model.uri")
+        }
         guard !readers.isEmpty else { return [] }
         let subject: String = readers.joined(separator: " and ")
         return [("file:// models", "\(subject) must not read the node's files; \(remedy)")]
@@ -49,13 +52,10 @@ package enum ModelAPI {
 
     /// A `file://` model reads a node's files, as a hostPath volume does.
     private static func podPermissionReason(_ object: JSON, old: JSON?) -> String? {
-        func source(_ object: JSON?) -> [JSON?] {
-            let spec: JSON? = object["spec"]["model"] ?? object["spec"]
-            return [spec["uri"], spec["include"]]
-        }
-        let (pod, before): (JSON?, JSON?) = (
-            object["spec"]["template"]["spec"], old["spec"]["template"]["spec"]
-        )
+        let source = ModelsV1alpha1.ModelDeploymentModel(sourceOf: Resource(object))
+        let oldSource = ModelsV1alpha1.ModelDeploymentModel(sourceOf: Resource(old ?? .null))
+        let pod: JSON = ModelsV1alpha1.ModelDeployment(object).spec.template.spec.json
+        let before: JSON = ModelsV1alpha1.ModelDeployment(old ?? .null).spec.template.spec.json
         for member in (pod.objectValue?.members ?? []) + (before.objectValue?.members ?? [])
         where pod[member.name] != before[member.name]
             && !ModelPodTemplate.placementFields.contains(member.name)
@@ -63,7 +63,9 @@ package enum ModelAPI {
             return
                 "spec.template.spec.\(member.name) needs permission to create pods in this namespace"
         }
-        guard source(object) != source(old), isNodeFile(source(object)[0].stringValue) else {
+        // The comparison is by bytes, as the file system's is.
+        let paths: [[ExactText]] = [source, oldSource].map { ([$0.uri] + $0.include).map(\.exact) }
+        guard paths[0] != paths[1], isNodeFile(source.uri) else {
             return nil
         }
         return "a file:// URI reads the node's files, which needs permission to create pods in "

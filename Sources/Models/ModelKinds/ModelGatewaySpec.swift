@@ -3,62 +3,70 @@ internal import ResourceModel
 
 extension Findings {
     /// The fields of a ModelDeployment that only its gateways read.
-    mutating func modelGateway(_ spec: JSON?) {
-        let openAI: JSON? = spec["openAI"]
-        var names: [(path: String, value: JSON?)] = []
-        for (index, name) in limited("spec.openAI.servedNames", openAI["servedNames"]) {
+    mutating func modelGateway(_ json: JSON?) {
+        let spec = ModelsV1alpha1.ModelDeploymentSpec(json ?? .null)
+        let openAI: ModelsV1alpha1.ModelOpenAI = spec.openAI
+        var names: [(path: String, value: String?)] = []
+        for (index, name) in limited("spec.openAI.servedNames", openAI.servedNames) {
             names.append(("spec.openAI.servedNames[\(index)]", name))
         }
-        for (index, adapter) in limited("spec.openAI.adapters", openAI["adapters"]) {
-            names.append(("spec.openAI.adapters[\(index)].name", adapter["name"]))
-            range("spec.openAI.adapters[\(index)].index", adapter["index"], 0...1_000)
+        for (index, adapter) in limited("spec.openAI.adapters", openAI.adapters) {
+            names.append(("spec.openAI.adapters[\(index)].name", adapter[optional: \.name]))
+            range("spec.openAI.adapters[\(index)].index", adapter.index?.json, 0...1_000)
         }
         var seen: Set<[UInt8]> = []
         for (path, name) in names {
-            servedName(path, name)
-            if !seen.insert(Array((name.stringValue ?? "").utf8)).inserted { duplicate(path, name) }
+            servedName(path, name.map(JSON.string))
+            if !seen.insert(Array((name ?? "").utf8)).inserted {
+                duplicate(path, name.map(JSON.string))
+            }
         }
-        if let name = openAI["engineName"] {
-            servedName("spec.openAI.engineName", name)
-            if openAI["servedNames"][0] == nil {
+        if let name = openAI[optional: \.engineName] {
+            servedName("spec.openAI.engineName", .string(name))
+            if openAI.servedNames.isEmpty {
                 forbidden("spec.openAI.engineName", "may be specified only with servedNames")
             }
         }
-        for (index, origin) in limited("spec.openAI.allowedOrigins", openAI["allowedOrigins"]) {
-            let text: String = origin.stringValue ?? ""
+        for (index, text) in limited("spec.openAI.allowedOrigins", openAI.allowedOrigins) {
             let host: Substring? = text.firstRange(of: "://").map { text[$0.upperBound...] }
             guard
                 host?.isEmpty != false || host?.utf8.contains(where: "/* ".utf8.contains) == true
                     || text.utf8.count > 253
             else { continue }
             invalid(
-                "spec.openAI.allowedOrigins[\(index)]", origin,
+                "spec.openAI.allowedOrigins[\(index)]", .string(text),
                 "must be SCHEME://HOST[:PORT], without a path or a wildcard")
         }
-        for (index, metric) in limited("spec.scaleMetrics", spec["scaleMetrics"]) {
-            let text: String = metric.stringValue ?? ""
+        for (index, text) in limited("spec.scaleMetrics", spec.scaleMetrics) {
             let isName: Bool = text.allSatisfy {
                 $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_" || $0 == ":")
             }
             if !isName || !(1...253).contains(text.utf8.count) {
-                invalid("spec.scaleMetrics[\(index)]", metric, "must be the name of a metric")
+                invalid(
+                    "spec.scaleMetrics[\(index)]", .string(text), "must be the name of a metric")
             }
         }
-        if spec["scaleMetrics"][0] != nil, spec["maxReplicas"] == nil {
+        if !spec.scaleMetrics.isEmpty, spec.maxReplicas == nil {
             forbidden("spec.scaleMetrics", "needs spec.maxReplicas")
         }
-        for field in ["maxTimeToFirstTokenIncreasePercent", "maxTimePerTokenIncreasePercent"] {
-            let margin: JSON? = spec["rollout"]["analysis"][field]
-            notNegative("spec.rollout.analysis.\(field)", margin)
-            if margin != nil, openAI == nil || openAI["countTokens"] == false {
+        let analysis: ModelsV1alpha1.ModelAnalysis = spec.rollout.analysis
+        for (field, margin) in [
+            ("maxTimeToFirstTokenIncreasePercent", analysis.maxTimeToFirstTokenIncreasePercent),
+            ("maxTimePerTokenIncreasePercent", analysis.maxTimePerTokenIncreasePercent),
+        ] {
+            notNegative("spec.rollout.analysis.\(field)", margin?.json)
+            if margin != nil, openAI.isAbsent || openAI.countTokens == false {
                 forbidden(
                     "spec.rollout.analysis.\(field)", "needs spec.openAI, with tokens counted")
             }
         }
-        guard let webhook = spec["rollout"]["webhook"] else { return }
-        requiredForm("spec.rollout.webhook.service", webhook["service"], .dns1123Label)
-        range("spec.rollout.webhook.port", webhook["port"], 1...65_535)
-        if let path = webhook["path"].stringValue,
+        let webhook: ModelsV1alpha1.ModelWebhook = spec.rollout.webhook
+        guard !webhook.isAbsent else { return }
+        requiredForm(
+            "spec.rollout.webhook.service", webhook[optional: \.service].map(JSON.string),
+            .dns1123Label)
+        range("spec.rollout.webhook.port", webhook.port?.json, 1...65_535)
+        if let path = webhook[optional: \.path],
             path.utf8.first != 0x2F || path.utf8.count > 2_048
                 || !path.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
         {
@@ -69,8 +77,9 @@ extension Findings {
     }
 
     /// They travel in an annotation.
-    private mutating func limited(_ path: String, _ list: JSON?) -> [(offset: Int, element: JSON)] {
-        let items: [JSON] = list.arrayValue ?? []
+    private mutating func limited<Item>(_ path: String, _ items: [Item]) -> [(
+        offset: Int, element: Item
+    )] {
         if items.count > 100 { tooMany(path, items.count, most: 100) }
         return Array(items.enumerated())
     }

@@ -41,21 +41,21 @@ package struct ModelLibraries: Sendable, Equatable, CustomStringConvertible {
 
     /// What the server of a pod or a pod template has; empty for an image that is not known.
     package init(runtimeOf pod: JSON?) {
-        let server: JSON = pod["spec"]["containers"][0] ?? .null
-        if PythonEnvironment.isUsed(by: server) {
+        let server: Container = CoreV1.PodTemplateSpec(pod ?? .null).server
+        if PythonEnvironment.isUsed(by: server.json) {
             self.init(PythonEnvironment.packages(of: server).joined(separator: " "))
         } else {
             // From any registry or mirror.
-            let image: String = "/" + (server["image"].stringValue ?? "").prefix { $0 != "@" }
+            let image: String = "/" + server.image.prefix { $0 != "@" }
             self.init(Self.images.first { image.hasSuffix("/" + $0.key) }?.value ?? "")
         }
     }
 
     /// What a pod's node has reported, or else its init container in the second line of its message.
     package init?(fileOf pod: JSON) {
-        let download: JSON? = pod["status"]["initContainerStatuses"].arrayValue?
-            .first { $0["name"].stringValue == ModelVolume.initContainer }["state"]["terminated"]
-        let report: String? = download["exitCode"] == 0 ? download["message"].stringValue : nil
+        let download: CoreV1.ContainerStateTerminated? = Pod(pod).status.initContainerStatuses.first
+        { $0.name == ModelVolume.initContainer }?.state.terminated
+        let report: String? = download?.exitCode == 0 ? download?.message : nil
         self.init(
             Conditions(of: pod)[Self.conditionType]["message"].stringValue
                 ?? String(report?.split(separator: "\n").dropFirst().first ?? ""))

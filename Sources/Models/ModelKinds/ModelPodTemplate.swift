@@ -1,4 +1,5 @@
 internal import Kinds
+package import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -65,6 +66,10 @@ package enum ModelPodTemplate {
         return result
     }
 
+    package static func merge<View: JSONView>(_ base: View, _ over: View) -> View {
+        View(merge(base.isAbsent ? nil : base.json, over.isAbsent ? nil : over.json))
+    }
+
     /// An inherited request or limit gives way where it would contradict a given one.
     package static func resources(_ base: JSON?, _ over: JSON) -> JSON {
         func amount(_ json: JSON?) -> Quantity? {
@@ -96,28 +101,24 @@ extension Findings {
             if names.contains(ModelVolume.name) {
                 forbidden("spec.template.spec.volumes", "`model` is the volume with the model")
             }
-            let own: [JSON] = pod["containers"].arrayValue ?? []
             // The runtime may have the volumes that they mount.
-            for container in own + (pod["initContainers"].arrayValue ?? []) {
-                names.formUnion(
-                    (container["volumeMounts"].arrayValue ?? []).compactMap {
-                        $0["name"].stringValue
-                    })
-            }
+            let own: [Container] = PodSpec(pod).containers
+            names.formUnion((own + PodSpec(pod).initContainers).flatMap(\.volumeMounts).map(\.name))
             pod.setContainerDefaults()
             if !own.isEmpty {
                 containers("spec.template.spec", pod, volumes: names, needsImage: false)
             }
         }
-        if let path = spec["model"]["mountPath"].stringValue,
+        let view = ModelsV1alpha1.ModelDeploymentSpec(spec ?? .null)
+        if let path = view.model[optional: \.mountPath],
             !BytePath(path).isAbsolute || BytePath(path).hasDotDot
                 || BytePath(path).components.isEmpty
         {
             invalid("spec.model.mountPath", .string(path), "must be an absolute path below /")
         }
-        guard let logger = spec["logger"] else { return }
-        let url: RedactedURL = RedactedURL(logger["url"].stringValue ?? "")
-        let text: String = logger["url"].stringValue ?? ""
+        guard !view.logger.isAbsent else { return }
+        let text: String = view.logger.url
+        let url = RedactedURL(text)
         if !text.hasPrefix("http://") && !text.hasPrefix("https://") || url.authority.isEmpty
             || url.userInfo != nil || !text.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
         {

@@ -2,43 +2,47 @@ internal import Kinds
 internal import ResourceModel
 
 extension Findings {
-    mutating func modelRollout(_ spec: JSON?) {
-        let rollout: JSON? = spec["rollout"]
-        let steps: [JSON] = rollout["steps"].arrayValue ?? []
-        var stages: [(path: String, json: JSON?)] = [("spec.rollout.shadow", rollout["shadow"])]
+    mutating func modelRollout(_ json: JSON?) {
+        let spec = ModelsV1alpha1.ModelDeploymentSpec(json ?? .null)
+        let rollout: ModelsV1alpha1.ModelRollout = spec.rollout
+        let steps: [ModelsV1alpha1.ModelRolloutStep] = rollout.steps
+        var stages: [(path: String, json: JSON?)] = [("spec.rollout.shadow", rollout.shadow.json)]
         if steps.count > 100 { tooMany("spec.rollout.steps", steps.count, most: 100) }
         for (index, step) in steps.enumerated() {
             let path: String = "spec.rollout.steps[\(index)]"
-            range(path + ".percent", step["percent"] ?? 0, 1...100)
-            stages.append((path, step))
+            range(path + ".percent", step.percent.json, 1...100)
+            stages.append((path, step.json))
         }
         for (path, stage) in stages {
             for field in ["minRequests", "minSeconds"] {
                 notNegative("\(path).\(field)", stage[field])
             }
         }
-        notNegative("spec.rollout.verifySeconds", rollout["verifySeconds"])
-        notNegative("spec.rollout.fallbackSeconds", rollout["fallbackSeconds"])
+        notNegative("spec.rollout.verifySeconds", rollout.verifySeconds?.count.json)
+        notNegative("spec.rollout.fallbackSeconds", rollout.fallbackSeconds?.count.json)
         rolloutChecks(rollout)
-        if let header = rollout["sessionHeader"].stringValue, !Self.isToken(header) {
+        if let header = rollout[optional: \.sessionHeader], !Self.isToken(header) {
             invalid("spec.rollout.sessionHeader", .string(header), "must be the name of a header")
         }
-        let analysis: JSON? = rollout["analysis"]
-        for field in ["maxErrorRateIncrease", "maxDisagreementPercent"] {
-            range("spec.rollout.analysis.\(field)", analysis[field], 0...100)
-        }
+        let analysis: ModelsV1alpha1.ModelAnalysis = rollout.analysis
+        range(
+            "spec.rollout.analysis.maxErrorRateIncrease", analysis.maxErrorRateIncrease?.json,
+            0...100)
+        range(
+            "spec.rollout.analysis.maxDisagreementPercent", analysis.maxDisagreementPercent?.json,
+            0...100)
         notNegative(
-            "spec.rollout.analysis.maxLatencyIncreasePercent", analysis["maxLatencyIncreasePercent"]
+            "spec.rollout.analysis.maxLatencyIncreasePercent",
+            analysis.maxLatencyIncreasePercent?.json
         )
-        if analysis["maxDisagreementPercent"] != nil, rollout["shadow"] == nil {
+        if analysis.maxDisagreementPercent != nil, rollout.shadow.isAbsent {
             forbidden("spec.rollout.analysis.maxDisagreementPercent", "needs spec.rollout.shadow")
         }
-        let isCanary: Bool = spec["canaryTrafficPercent"].integerValue ?? 100 < 100
+        let isCanary: Bool = spec.canaryTrafficPercent ?? 100 < 100
         if isCanary, !steps.isEmpty {
             forbidden("spec.rollout.steps", "may not be specified with canaryTrafficPercent")
         }
-        if rollout["strategy"] == "Recreate", isCanary || !steps.isEmpty || rollout["shadow"] != nil
-        {
+        if rollout.strategy == "Recreate", isCanary || !steps.isEmpty || !rollout.shadow.isAbsent {
             forbidden(
                 "spec.rollout.strategy",
                 "Recreate runs one revision at a time, so it allows no canary, steps or shadow")
@@ -52,29 +56,35 @@ extension Findings {
             && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
     }
 
-    fileprivate mutating func rolloutChecks(_ rollout: JSON?) {
-        guard let checks = rollout["checks"].arrayValue, !checks.isEmpty else { return }
+    fileprivate mutating func rolloutChecks(_ rollout: ModelsV1alpha1.ModelRollout) {
+        let checks: [ModelsV1alpha1.ModelCheck] = rollout.checks
+        guard !checks.isEmpty else { return }
         // They travel in an annotation, escaped once more.
-        if JSON.array(checks).encodedText.utf8.count > 100_000 {
+        if JSON.array(checks.map(\.json)).encodedText.utf8.count > 100_000 {
             forbidden("spec.rollout.checks", "may have at most 100,000 bytes in all")
         }
-        if rollout["strategy"] == "Recreate" {
+        if rollout.strategy == "Recreate" {
             forbidden("spec.rollout.checks", "may not be specified with the strategy Recreate")
         }
         for (index, check) in checks.enumerated() {
             let place: String = "spec.rollout.checks[\(index)]"
-            let path: String = check["path"].stringValue ?? ""
+            let path: String = check.path
             if path.utf8.first != 0x2F || !path.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) {
                 invalid(place + ".path", .string(path), "must begin with / and be percent-encoded")
             }
-            if let type = check["contentType"].stringValue,
+            if let type = check[optional: \.contentType],
                 !type.utf8.allSatisfy({ (0x20...0x7E).contains($0) })
             {
                 invalid(place + ".contentType", .string(type), "must be printable ASCII")
             }
-            range(place + ".status", check["status"], 200...599)
+            range(place + ".status", check[optional: \.status]?.json, 200...599)
         }
     }
+}
+
+extension Int {
+    /// The value as a finding reports it.
+    var json: JSON { .integer(Int64(self)) }
 }
 
 extension ObjectSchema {

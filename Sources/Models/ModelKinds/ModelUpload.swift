@@ -1,4 +1,5 @@
 internal import Kinds
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -25,17 +26,17 @@ package struct ModelUpload: Sendable, Equatable {
     package let phase: Phase?
 
     /// Nil for a Model with another source.
-    package init?(_ model: JSON) {
-        let (metadata, spec): (JSON?, JSON?) = (model["metadata"], model["spec"])
-        guard Self.modelName(in: spec["uri"].stringValue ?? "") != nil,
-            let digest = spec["sha256"].stringValue, digest.isSHA256,
-            let size = spec["sizeBytes"].integerValue
+    package init?(_ json: JSON) {
+        let model = ModelsV1alpha1.Model(json)
+        guard Self.modelName(in: model.spec.uri) != nil, model.spec.sha256.isSHA256,
+            let size = model.spec[optional: \.sizeBytes]
         else { return nil }
-        namespace = metadata["namespace"].stringValue ?? ""
-        name = metadata["name"].stringValue ?? ""
-        uid = metadata["uid"].stringValue ?? ""
-        (sha256, sizeBytes) = (digest, size)
-        phase = model["status"]["upload"].stringValue.flatMap(Phase.init)
+        namespace = model.namespace
+        name = model.name
+        uid = model.uid
+        sha256 = model.spec.sha256
+        sizeBytes = Int64(size)
+        phase = Phase(rawValue: model.status.upload)
     }
 
     /// Nil for a URI of another scheme.
@@ -55,23 +56,24 @@ package struct ModelUpload: Sendable, Equatable {
 
 extension Findings {
     mutating func modelUpload(_ model: JSON, old: JSON?) {
-        let spec: JSON? = model["spec"]
+        let spec: ModelsV1alpha1.ModelSpec = ModelsV1alpha1.Model(model).spec
         let wasUpload: Bool = old.flatMap(ModelUpload.init) != nil
         // The quota was charged for this size, and `status.upload` is about this digest.
         for field in ["uri", "sha256", "sizeBytes"]
         where old != nil && (wasUpload || ModelUpload(model) != nil) {
-            immutable("spec.\(field)", spec[field], was: old["spec"][field])
+            immutable("spec.\(field)", spec.json[field], was: old["spec"][field])
         }
-        guard let name = ModelUpload.modelName(in: spec["uri"].stringValue ?? "") else {
-            if spec["sizeBytes"] != nil {
+        guard let name = ModelUpload.modelName(in: spec.uri) else {
+            if spec[optional: \.sizeBytes] != nil {
                 forbidden("spec.sizeBytes", "applies only to upload URIs")
             }
             return
         }
-        if name != model["metadata"]["name"].stringValue {
-            invalid("spec.uri", spec["uri"], "must be upload://NAME/FILE, with this Model's name")
+        if name != Resource(model)[optional: \.metadata.name] {
+            invalid(
+                "spec.uri", .string(spec.uri), "must be upload://NAME/FILE, with this Model's name")
         }
-        if spec["sha256"].stringValue?.isEmpty != false { required("spec.sha256") }
-        range("spec.sizeBytes", spec["sizeBytes"] ?? 0, 1...ModelUpload.bytesMax)
+        if spec.sha256.isEmpty { required("spec.sha256") }
+        range("spec.sizeBytes", spec.sizeBytes.json, 1...ModelUpload.bytesMax)
     }
 }

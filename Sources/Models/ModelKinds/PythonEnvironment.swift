@@ -1,4 +1,5 @@
 internal import Kinds
+internal import Objects
 package import ResourceModel
 
 /// `spec.pythonPackages` of a runtime. A container without an image installs them in a virtual
@@ -19,14 +20,14 @@ package enum PythonEnvironment {
 
     /// Whether a container of a pod has such a command.
     package static func isUsed(by container: JSON) -> Bool {
-        container["image"] == "host"
-            && container["command"][2].stringValue?.hasPrefix(marker) == true
+        Container(container).image == "host"
+            && Container(container).command.dropFirst(2).first?.hasPrefix(marker) == true
     }
 
     /// What such a container installs.
-    static func packages(of container: JSON) -> [String] {
+    static func packages(of container: Container) -> [String] {
         // What is no JSON installs nothing.
-        let list: JSON? = try? JSON(parsing: container["command"][3].stringValue ?? "")
+        let list: JSON? = try? JSON(parsing: container.command.dropFirst(3).first ?? "")
         return (list.arrayValue ?? []).compactMap(\.stringValue)
     }
 
@@ -83,10 +84,12 @@ package enum PythonEnvironment {
 
 extension Findings {
     mutating func pythonPackages(of runtime: JSON?) {
-        guard let packages = runtime["pythonPackages"].arrayValue, !packages.isEmpty else { return }
+        let runtime = ModelsV1alpha1.ServingRuntimeSpec(runtime ?? .null)
+        let packages: [String] = runtime.pythonPackages
+        guard !packages.isEmpty else { return }
         if packages.count > 1_000 { tooMany("spec.pythonPackages", packages.count, most: 1_000) }
         for (index, entry) in packages.enumerated() {
-            let parts: [Substring] = (entry.stringValue ?? "").split(separator: "==")
+            let parts: [Substring] = entry.split(separator: "==")
             let arePlain: Bool = parts.allSatisfy { part in
                 part.utf8.count <= 200 && part.first?.isPunctuation == false
                     && part.allSatisfy {
@@ -94,16 +97,16 @@ extension Findings {
                     }
             }
             if parts.count != 2 || !arePlain {
-                invalid("spec.pythonPackages[\(index)]", entry, "must be NAME==VERSION")
+                invalid("spec.pythonPackages[\(index)]", .string(entry), "must be NAME==VERSION")
             }
         }
-        let containers: [JSON] = runtime["containers"].arrayValue ?? []
-        if containers.contains(where: { PythonServer.isUsed(by: $0) }) {
+        let containers: [Container] = runtime.containers
+        if containers.contains(where: { PythonServer.isUsed(by: $0.json) }) {
             forbidden(
                 "spec.pythonPackages",
                 "this server installs each model's own: set the variable MODEL_REQUIREMENTS")
         }
-        if !containers.contains(where: { $0["image"] == nil && $0["command"][0] != nil }) {
+        if !containers.contains(where: { $0[optional: \.image] == nil && !$0.command.isEmpty }) {
             forbidden(
                 "spec.pythonPackages", "needs a container with a command and without an image")
         }

@@ -1,4 +1,5 @@
 internal import Kinds
+internal import Objects
 package import ResourceModel
 
 /// The server of the built-in Python runtimes, the package `keelson_serve`. A pod gets its source, the
@@ -19,12 +20,12 @@ package enum PythonServer {
     /// A variable holds 128 KiB, and a character has up to four bytes.
     private static let charactersPerVariable: Int = 30_000
 
-    static let command: JSON = [
+    static let command: [String] = [
         "python3", "-c", "import os; exec(os.environ['KEELSON_MODULE___init__'])",
     ]
 
     package static func isUsed(by container: JSON?) -> Bool {
-        container["command"][2] == command[2]
+        Container(container ?? .null).command.dropFirst(2).first == command[2]
     }
 
     /// The data of a new revision's ConfigMap.

@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import Planning
 internal import ResourceModel
 
@@ -15,11 +16,11 @@ enum AccountCredentials {
     ]
 
     static func mayBe(in secret: Resource) -> Bool {
-        keys.values.joined().contains { secret.json["data"][$0] != nil }
+        keys.values.joined().contains { CoreV1.Secret(secret.json).data[$0] != nil }
     }
 
     static func areUsed(by deployment: JSON) -> Bool {
-        deployment["spec"]["model"]["credentials"] == "ServiceAccount"
+        ModelDeployment(deployment).spec.model.credentials == "ServiceAccount"
     }
 
     static func secretName(for uri: String, of deployment: ModelDeployment, in observed: Observed)
@@ -28,23 +29,21 @@ enum AccountCredentials {
         guard areUsed(by: deployment.json), let wanted = keys[uri.prefix { $0 != ":" }] else {
             return nil
         }
-        let spec: JSON? = deployment.json["spec"]
-        let pod: JSON? = spec["template"]["spec"]
-        let name: JSON? =
-            spec["serviceAccountName"] ?? pod["serviceAccountName"] ?? pod["serviceAccount"]
-        let account: JSON? =
-            observed[accountKind][ObjectKey(deployment.namespace, name.stringValue ?? "default")]?
-            .json
-        let names: [String] = [
-            pod["imagePullSecrets"], account["secrets"], account["imagePullSecrets"],
-        ]
-        .flatMap { $0.arrayValue ?? [] }.compactMap { $0["name"].stringValue }
-        let annotated: String? =
-            account["metadata"]["annotations"]["serving.kserve.io/storageSecretName"].stringValue
+        let pod: ModelsV1alpha1.ModelPodSpec = deployment.spec.template.spec
+        let name: String? =
+            deployment.spec[optional: \.serviceAccountName] ?? pod[optional: \.serviceAccountName]
+            ?? pod[optional: \.serviceAccount]
+        let account = CoreV1.ServiceAccount(
+            observed[accountKind][ObjectKey(deployment.namespace, name ?? "default")]?.json ?? .null
+        )
+        let names: [String] =
+            pod.imagePullSecrets.map(\.name) + account.secrets.map(\.name)
+            + account.imagePullSecrets.map(\.name)
+        let annotated: String? = account.annotation("serving.kserve.io/storageSecretName")
         return ((annotated.map { [$0] } ?? []) + names).first { name in
-            let data: JSON? = observed[secretKind][ObjectKey(deployment.namespace, name)]?.json[
-                "data"]
-            return wanted.contains { data[$0] != nil }
+            let secret = CoreV1.Secret(
+                observed[secretKind][ObjectKey(deployment.namespace, name)]?.json ?? .null)
+            return wanted.contains { secret.data[$0] != nil }
         }
     }
 }

@@ -1,4 +1,5 @@
 package import GatewayModel
+package import ModelKinds
 internal import ModelRouting
 package import Planning
 package import ResourceModel
@@ -19,32 +20,33 @@ package enum GatewayContract {
 
     /// The route of a model's Service, without replicas; nil for any other Service.
     package static func route(of service: Resource) -> Route? {
-        guard let settings = parsed(service.annotation(settingsAnnotation)) else { return nil }
+        guard
+            let settings = parsed(service.annotation(settingsAnnotation)).map(
+                ServingV1.GatewaySettings.init)
+        else { return nil }
         var route: Route = Route()
         (route.namespace, route.name) = (service.namespace, service.name)
-        route.model = settings["model"].stringValue ?? service.name
-        route.deployment = settings["deployment"].stringValue ?? service.name
-        route.concurrencyLimit = number(settings["concurrency"]).flatMap { $0 > 0 ? $0 : nil }
-        route.timeoutSeconds = number(settings["timeoutSeconds"])
-        route.queueLimit = number(settings["queueLimit"]) ?? 0
-        route.queueSeconds = number(settings["queueSeconds"]) ?? 0
-        if let most = number(settings["backlog"]["replicas"]) {
+        route.model = settings.model ?? service.name
+        route.deployment = settings.deployment ?? service.name
+        route.concurrencyLimit = number(settings.concurrency).flatMap { $0 > 0 ? $0 : nil }
+        route.timeoutSeconds = number(settings.timeoutSeconds)
+        route.queueLimit = number(settings.queueLimit) ?? 0
+        route.queueSeconds = number(settings.queueSeconds) ?? 0
+        if let most = number(settings.backlog.replicas) {
             route.backlog = Backlog.Settings(
-                replicas: most, requests: number(settings["backlog"]["requests"]) ?? 1)
+                replicas: most, requests: number(settings.backlog.requests) ?? 1)
         }
-        for name in ["openAI", "scaleMetrics"] { route.policy[name] = settings[name] }
+        route.settings.openAI = settings.openAI
+        route.settings[optional: \.scaleMetrics] = settings[optional: \.scaleMetrics]
         // Keys that cannot be read admit nobody.
         route.policy["apiKeys"] = service.annotation(keysAnnotation).map { parsed($0) ?? [] }
         let shares: JSON? = parsed(service.annotation(EndpointSlicePlanner.trafficAnnotation))
         for member in shares.objectValue?.members ?? [] {
-            route.shares[member.name] = number(member.value)
+            route.shares[member.name] = number(member.value.integerValue)
         }
-        guard let json = settings["trial"] else { return route }
-        var trial: Trial = Trial(
-            id: json["id"].stringValue ?? "", candidate: json["candidate"].stringValue ?? "",
-            stable: json["stable"].stringValue ?? "")
-        trial.read(optionsOf: json)
-        trial.margins = margins(json["analysis"])
+        guard let given = settings.trial else { return route }
+        var trial = Trial(given)
+        trial.margins = margins(given.analysis)
         route.trial = trial
         return route
     }
@@ -61,13 +63,13 @@ package enum GatewayContract {
     }
 
     /// Reads `spec.rollout.analysis`.
-    static func margins(_ json: JSON?) -> RolloutMargins {
+    static func margins(_ analysis: ModelsV1alpha1.ModelAnalysis) -> RolloutMargins {
         var margins: RolloutMargins = RolloutMargins()
-        margins.errorPercent = number(json["maxErrorRateIncrease"]) ?? margins.errorPercent
-        margins.latencyPercent = number(json["maxLatencyIncreasePercent"])
-        margins.disagreementPercent = number(json["maxDisagreementPercent"])
-        margins.firstTokenPercent = number(json["maxTimeToFirstTokenIncreasePercent"])
-        margins.perTokenPercent = number(json["maxTimePerTokenIncreasePercent"])
+        margins.errorPercent = number(analysis.maxErrorRateIncrease) ?? margins.errorPercent
+        margins.latencyPercent = number(analysis.maxLatencyIncreasePercent)
+        margins.disagreementPercent = number(analysis.maxDisagreementPercent)
+        margins.firstTokenPercent = number(analysis.maxTimeToFirstTokenIncreasePercent)
+        margins.perTokenPercent = number(analysis.maxTimePerTokenIncreasePercent)
         return margins
     }
 
@@ -75,23 +77,20 @@ package enum GatewayContract {
     package static func lease(
         _ report: RouteReport, of service: Resource, on node: String, at now: WallTime
     ) -> JSON? {
-        guard var owner = service.controller?.json else { return nil }
-        owner["blockOwnerDeletion"] = nil
+        guard var owner = service.controller.map({ MetaV1.OwnerReference($0.json) }) else {
+            return nil
+        }
+        owner.blockOwnerDeletion = nil
         let suffix: String = "gateway-" + ChildNames.hash(.string(node), collisions: 0)
-        return [
-            "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
-            "metadata": [
-                "name": .string("\(service.name)-\(suffix)"),
-                "namespace": .string(service.namespace),
-                "labels": [deploymentLabel: .string(service.name)],
-                "annotations": [reportAnnotation: .string(text(of: report))],
-                "ownerReferences": [owner],
-            ],
-            "spec": [
-                "holderIdentity": .string(node),
-                "renewTime": .string(Timestamp.text(microseconds: now.seconds * 1_000_000)),
-            ],
-        ]
+        return CoordinationV1.Lease.with {
+            $0.metadata.name = "\(service.name)-\(suffix)"
+            $0.metadata.namespace = service.namespace
+            $0.metadata.labels = [deploymentLabel: service.name]
+            $0.metadata.annotations = [reportAnnotation: text(of: report)]
+            $0.metadata.ownerReferences = [owner]
+            $0.spec.holderIdentity = node
+            $0.spec.renewTime = Timestamp.text(microseconds: now.seconds * 1_000_000)
+        }.json
     }
 
     /// Whether a Lease is the one that `node` writes about a model's Service. So a node has one voice,
@@ -99,15 +98,12 @@ package enum GatewayContract {
     package static func isReport(_ given: JSON, of service: JSON, on node: String) -> Bool {
         let model: Resource = Resource(service)
         guard route(of: model) != nil,
-            let own = lease(RouteReport(), of: model, on: node, at: WallTime(seconds: 0))
+            let own = lease(RouteReport(), of: model, on: node, at: WallTime(seconds: 0)).map(
+                Resource.init)
         else { return false }
-        func owners(of lease: JSON) -> [JSON?] {
-            (lease["metadata"]["ownerReferences"].arrayValue ?? []).map { $0["uid"] }
-        }
-        return given["metadata"]["name"] == own["metadata"]["name"]
-            && owners(of: given) == owners(of: own)
-            && given["metadata"]["labels"][deploymentLabel]
-                == own["metadata"]["labels"][deploymentLabel]
+        let report = Resource(given)
+        return report.name == own.name && report.owners.map(\.uid) == own.owners.map(\.uid)
+            && report.labels[deploymentLabel] == own.labels[deploymentLabel]
     }
 
     /// The name of the Deployment, the Lease and all else that the gateway pods of a Service share.
@@ -128,8 +124,8 @@ package enum GatewayContract {
     private static func reports(in lease: Resource) -> [RouteReport] {
         let texts: [String?] =
             isShared(lease)
-            ? (lease.metadata["annotations"].objectValue?.members ?? [])
-                .filter { $0.name.hasPrefix(reportAnnotation) }.map(\.value.stringValue)
+            ? lease.metadata.annotations.entries.filter { $0.key.hasPrefix(reportAnnotation) }.map(
+                \.value)
             : [lease.annotation(reportAnnotation)]
         return texts.compactMap(parsed).map(report)
     }
@@ -172,8 +168,8 @@ package enum GatewayContract {
     private static func report(_ json: JSON) -> RouteReport {
         var report: RouteReport = RouteReport()
         report.inFlight = min(max(0, json["inFlight"].numberValue ?? 0), 1e9)
-        report.queued = number(json["queued"]) ?? 0
-        report.refused = number(json["refused"]) ?? 0
+        report.queued = number(json["queued"].integerValue) ?? 0
+        report.refused = number(json["refused"].integerValue) ?? 0
         report.lastActive = Int64(json["lastActive"].count)
         for member in json["revisions"].objectValue?.members ?? [] {
             report.revisions[member.name] = RequestCounts(member.value)
@@ -183,16 +179,16 @@ package enum GatewayContract {
         return report
     }
 
-    private static func number(_ json: JSON?) -> Int? {
-        json.integerValue.map { Int(min(max(0, $0), Int64(Int32.max))) }
+    private static func number(_ value: (some BinaryInteger)?) -> Int? {
+        value.map { max(0, Int(Int32(clamping: $0))) }
     }
 
     /// `spec.logger`, as a model's Service has it.
-    package static func logger(of service: Resource) -> JSON? {
+    package static func logger(of service: Resource) -> ServingV1.PayloadSink? {
         guard let text = service.annotation(settingsAnnotation), text.contains("logger") else {
             return nil
         }
-        return parsed(text)["logger"]
+        return ServingV1.GatewaySettings(parsed(text) ?? .null).logger
     }
 
     private static func parsed(_ text: String?) -> JSON? { text.flatMap { try? JSON(parsing: $0) } }

@@ -1,3 +1,4 @@
+internal import ModelKinds
 package import ModelRouting
 package import Planning
 internal import Primitives
@@ -16,10 +17,11 @@ package struct APIKeySecret {
     package private(set) var problem: String?
 
     /// Nil for a Secret of another type.
-    package init?(_ secret: Resource) {
-        guard secret.json["type"].stringValue == APIKey.secretType else { return nil }
+    package init?(_ object: Resource) {
+        let secret = CoreV1.Secret(object.json)
+        guard secret.type == APIKey.secretType else { return nil }
         func lines(_ name: String) -> [String] {
-            let bytes: [UInt8] = secret.json["data"][name].stringValue.flatMap(Base64.decode) ?? []
+            let bytes: [UInt8] = secret.data[name].flatMap(Base64.decode) ?? []
             return bytes.split { $0 == 0x0A || $0 == 0x0D }
                 .map { String(decoding: $0, as: UTF8.self) }
         }
@@ -27,7 +29,7 @@ package struct APIKeySecret {
         var key: APIKey = APIKey(name: secret.name, key: text)
         var problem: String?
         func limit(_ name: String) -> Int? {
-            guard secret.json["data"][name] != nil else { return nil }
+            guard secret.data[name] != nil else { return nil }
             let number: Int = Int(lines(name).joined(separator: " ")) ?? 0
             if !(1...1 << 40).contains(number) { problem = "\(name) must be a positive integer" }
             return number
@@ -36,10 +38,8 @@ package struct APIKeySecret {
             limit("requestsPerMinute"), limit("tokensPerMinute")
         )
         let known: Set<String> = ["key", "models", "requestsPerMinute", "tokensPerMinute"]
-        if let other = secret.json["data"].objectValue?.members.first(where: {
-            !known.contains($0.name)
-        }) {
-            problem = "\(other.name) is none of \(known.sorted().joined(separator: ", "))"
+        if let other = secret.data.entries.first(where: { !known.contains($0.key) }) {
+            problem = "\(other.key) is none of \(known.sorted().joined(separator: ", "))"
         }
         if text.count < APIKey.bytesMin || !text.allSatisfy({ (0x21...0x7E).contains($0) }) {
             problem = "key must have at least \(APIKey.bytesMin) ASCII characters, and no spaces"
@@ -49,10 +49,10 @@ package struct APIKeySecret {
 
     /// Whether one of `models` is the name of a ModelDeployment, of its model, or a served name.
     package static func isName(_ name: String, of deployment: JSON) -> Bool {
-        let names: [JSON?] =
-            [deployment["metadata"]["name"], deployment["spec"]["model"]["name"]]
-            + (deployment["spec"]["openAI"]["servedNames"].arrayValue ?? [])
-        return names.contains { $0.stringValue?.utf8.elementsEqual(name.utf8) == true }
+        let model = ModelDeployment(deployment)
+        let names: [String?] =
+            [model.name, model.spec.model[optional: \.name]] + model.spec.openAI.servedNames
+        return names.contains { $0?.utf8.elementsEqual(name.utf8) == true }
     }
 }
 
@@ -63,19 +63,19 @@ extension ModelRollout {
 
     /// Nil if the runtime does not declare its protocols.
     var speaksOpenAI: Bool? {
-        if deployment.json["spec"]["openAI"] != nil { return true }
+        if !deployment.spec.openAI.isAbsent { return true }
         // Why it cannot be resolved is in the status; what was known before still holds.
         guard let runtime = try? ModelResolution(deployment, version: nil, in: observed).runtime
         else {
             return service.flatMap(GatewayContract.route(of:)).flatMap { OpenAISettings($0).speaks }
         }
-        let protocols: [JSON] = runtime.json["spec"]["protocolVersions"].arrayValue ?? []
+        let protocols: [String] = ModelsV1alpha1.ServingRuntime(runtime.json).spec.protocolVersions
         return protocols.isEmpty ? nil : protocols.contains("openai")
     }
 
     /// First in a plan, so that no other write that is refused delays a revocation.
     mutating func publishKeys() {
-        let policy: JSON? = deployment.json["spec"]["apiKeys"]
+        let policy: String? = deployment.spec[optional: \.apiKeys]
         let speaks: Bool = speaksOpenAI == true
         let secrets: [APIKeySecret] = observed[APIKeySecret.kind].inNamespace(deployment.namespace)
             .compactMap(APIKeySecret.init).filter { secret in
@@ -85,7 +85,7 @@ extension ModelRollout {
             }
         let present: String? = service?.annotation(GatewayContract.keysAnnotation)
         // Deleting its last key must not open a model to everybody.
-        let wasRequired: Bool = present != nil || deployment.json["status"]["apiKeys"] != nil
+        let wasRequired: Bool = present != nil || !deployment.status.apiKeys.isAbsent
         if policy == "Required" || (policy == nil && (wasRequired || !secrets.isEmpty)) {
             var (keys, room, problem): ([APIKey], Int, String?) = ([], Self.keysBytesMax, nil)
             for secret in secrets {
@@ -100,33 +100,30 @@ extension ModelRollout {
                     keys.append(secret.key)
                 }
             }
-            apiKeys = (
-                .string(JSON.array(keys.map(\.json)).encodedText),
-                ["count": JSON(count: keys.count)]
-            )
-            apiKeys?.status["message"] = problem.map(JSON.string)
-            if let problem, deployment.json["status"]["apiKeys"]["message"].stringValue != problem {
+            var status = ModelsV1alpha1.ModelAPIKeysStatus.with { $0.count = keys.count }
+            status[optional: \.message] = problem
+            apiKeys = (JSON.array(keys.map(\.json)).encodedText, status.json)
+            if let problem, deployment.status.apiKeys.message != problem {
                 tell(.warning, "InvalidAPIKey", problem)
             }
         }
-        guard let service, present != apiKeys?.annotation.stringValue else { return }
-        let annotations: JSON = [GatewayContract.keysAnnotation: apiKeys?.annotation ?? .null]
-        plan.append(.patch(service.reference, ["metadata": ["annotations": annotations]]))
+        guard let service, present != apiKeys?.annotation else { return }
+        plan.append(
+            .patch(
+                service.reference,
+                Resource.annotationPatch([GatewayContract.keysAnnotation: apiKeys?.annotation])))
     }
 
     /// Adds what the gateways need for the OpenAI protocol and for scaling.
-    func addServingSettings(to settings: inout JSON) {
-        let spec: JSON? = deployment.json["spec"]
+    func addServingSettings(to settings: inout ServingV1.GatewaySettings) {
+        let spec: ModelsV1alpha1.ModelDeploymentSpec = deployment.spec
         if let speaks = speaksOpenAI {
-            settings["openAI"] = spec["openAI"] ?? .emptyObject
-            settings["openAI"]["speaks"] = .bool(speaks)
+            settings.openAI = spec.openAI.json
+            settings.openAI["speaks"] = .bool(speaks)
         }
-        settings["scaleMetrics"] = spec["scaleMetrics"]
-        let most: Int = max(deployment.integer("spec.maxReplicas") ?? 0, deployment.replicas)
+        settings[optional: \.scaleMetrics] = spec[optional: \.scaleMetrics]
+        let most: Int = max(deployment.spec.maxReplicas ?? 0, deployment.replicas)
         guard most > 1 else { return }
-        settings["backlog"] = [
-            "replicas": JSON(count: most),
-            "requests": JSON(count: ModelScaling.target(of: deployment)),
-        ]
+        settings.backlog = .init(replicas: most, requests: ModelScaling.target(of: deployment))
     }
 }

@@ -1,3 +1,4 @@
+internal import ModelKinds
 package import Planning
 package import ResourceModel
 
@@ -6,7 +7,7 @@ package enum ModelAliases {
     /// Says so if an alias of a version has no effect, since a newer version has it too.
     static func shadowedAlias(of version: Resource, in observed: Observed) -> String? {
         let name: String = ModelResolution.sharedName(of: version)
-        for alias in (version.json["spec"]["aliases"].arrayValue ?? []).compactMap(\.stringValue) {
+        for alias in ModelsV1alpha1.Model(version.json).spec.aliases {
             let all: [Resource] = observed[.model].inNamespace(version.namespace)
             guard let holder = try? ModelResolution.model(name, nil, alias: alias, all),
                 holder.uid != version.uid

@@ -9,82 +9,90 @@ package enum ModelPrefetch {
 
     /// The nodes that are to have the model, by name.
     package static func nodes(for model: Resource, among nodes: [Resource]) -> [String] {
-        guard let prefetch = model.json["spec"]["prefetch"] else { return [] }
-        let wanted: [JSONObject.Member] = prefetch["nodeSelector"].objectValue?.members ?? []
+        let prefetch: ModelsV1alpha1.ModelPrefetch = ModelsV1alpha1.Model(model.json).spec.prefetch
+        guard !prefetch.isAbsent else { return [] }
         return nodes.filter { node in
-            Conditions(node).isTrue("Ready") && node.json["spec"]["unschedulable"] != true
-                && wanted.allSatisfy { node.labels[$0.name] == $0.value }
+            Node(node.json).isReady && !Node(node.json).spec.unschedulable
+                && prefetch.nodeSelector.entries.allSatisfy {
+                    node.metadata.labels[$0.key] == $0.value
+                }
         }.map(\.name).sorted()
     }
 
     /// - Returns: `status.prefetch`.
     static func step(_ model: Resource, in observed: Observed, _ plan: inout Plan) -> JSON? {
         let wanted: [String] = nodes(for: model, among: observed[.node].all)
-        let pods: [Resource] = observed[.pod].owned(by: model.uid)
+        let pods: [Pod] = observed[.pod].owned(by: model.uid).map { Pod($0) }
         let volume: ModelVolume = ModelResolution.volume(of: model, in: observed)
         var own: ModelVolume = volume
         own.namespace = model.namespace
         let key: String = ModelVolume.nodeLabel(own.ownKey)
-        let before: JSON? = model.json["status"]["prefetch"]
+        let before: ModelsV1alpha1.ModelPrefetchStatus = ModelsV1alpha1.Model(model.json).status
+            .prefetch
         // Once on each node: a cache that is too small would otherwise evict and fetch for ever.
-        let recorded: [JSON] = before["key"] == .string(key) ? before["nodes"].arrayValue ?? [] : []
+        let recorded: [String] = before.key == key ? before.nodes : []
         let done: [String] = wanted.filter {
-            recorded.contains(.string($0)) || observed[.node][ObjectKey("", $0)]?.labels[key] != nil
+            recorded.contains($0) || observed[.node][ObjectKey("", $0)]?.labels[key] != nil
         }
         var problem: String?
         for pod in pods where !pod.isTerminating {
-            let node: String = pod.json["spec"]["nodeName"].stringValue ?? ""
+            let node: String = pod.spec.nodeName
             if !wanted.contains(node) || done.contains(node)
                 || ModelVolume.all(of: pod.json).first?.volume != own
             {
                 plan.append(.delete(pod.reference, uid: pod.uid, .background))
             } else if case .failed(let message) = ModelReport(of: pod.json) {
                 problem = problem ?? "\(node): \(message)"
-            } else if pod.json["status"]["phase"] == "Failed" {
-                problem = problem ?? "\(node): \(pod.json["status"]["message"].stringValue ?? "")"
+            } else if pod.status.phase == .failed {
+                problem = problem ?? "\(node): \(pod.status.message)"
             }
         }
-        guard model.json["spec"]["prefetch"] != nil else { return nil }
-        var status: JSON = ["key": .string(key), "desiredNodes": .integer(Int64(wanted.count))]
-        status["nodes"] = done.isEmpty ? nil : .array(done.map(JSON.string))
+        guard !ModelsV1alpha1.Model(model.json).spec.prefetch.isAbsent else { return nil }
+        var status = ModelsV1alpha1.ModelPrefetchStatus.with {
+            $0.key = key
+            $0.desiredNodes = wanted.count
+        }
+        if !done.isEmpty { status.nodes = done }
         // The status is written after the pods, so it could never tell of one that is refused.
         let refusal: String? = observed.failures[model.reference]?.message
-        status["message"] = (problem ?? refusal).map(JSON.string)
-        if refusal != nil, before["message"] != status["message"] { return status }
+        status[optional: \.message] = problem ?? refusal
+        if refusal != nil, before.message != status.message { return status.json }
         for node in wanted
         where !done.contains(node)
-            && !pods.contains(where: { $0.json["spec"]["nodeName"] == .string(node) })
+            && !pods.contains(where: { $0.spec.nodeName == node })
         {
             plan.append(.create(pod(for: model, volume, on: node)))
         }
-        return status
+        return status.json
     }
 
     private static func pod(for model: Resource, _ volume: ModelVolume, on node: String) -> JSON {
-        var source: JSON = volume.json
-        source["csi"]["volumeAttributes"][ModelVolume.prefetchAttribute] = "true"
+        var source = CoreV1.Volume(volume.json)
+        source.csi?.volumeAttributes[ModelVolume.prefetchAttribute] = "true"
         let suffix: String = "prefetch-" + ChildNames.hash(.string(node), collisions: 0)
         let amounts: JSON = ["cpu": "1m", "memory": "1Mi"]
-        let container: JSON = [
-            "name": "prefetch", "image": "localhost/never-started", "imagePullPolicy": "Never",
-            "resources": ["requests": amounts, "limits": amounts],
-            "securityContext": [
-                "allowPrivilegeEscalation": false, "runAsNonRoot": true,
-                "capabilities": ["drop": ["ALL"]], "seccompProfile": ["type": "RuntimeDefault"],
-            ],
-        ]
-        return [
-            "apiVersion": "v1", "kind": "Pod",
-            "metadata": [
-                "name": .string(ChildNames.name(of: model, suffix)),
-                "namespace": .string(model.namespace), "labels": [label: "true"],
-                "ownerReferences": [model.controllerReference],
-            ],
-            "spec": [
-                "nodeName": .string(node), "tolerations": [["operator": "Exists"]],
-                "automountServiceAccountToken": false, "volumes": [source],
-                "containers": [container],
-            ],
-        ]
+        let container = Container.with {
+            $0.name = "prefetch"
+            $0.image = "localhost/never-started"
+            $0.imagePullPolicy = "Never"
+            $0.resources.requests = ResourceAmounts(amounts)
+            $0.resources.limits = ResourceAmounts(amounts)
+            $0.securityContext = .with {
+                $0.allowPrivilegeEscalation = false
+                $0.runAsNonRoot = true
+                $0.capabilities = .with { $0.drop = ["ALL"] }
+                $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
+            }
+        }
+        return Pod.with {
+            $0.metadata = .init(
+                name: ChildNames.name(of: model, suffix), labels: [label: "true"],
+                controlledBy: model)
+            $0.spec.nodeName = node
+            $0.spec.tolerations = [.with { $0.operator = "Exists" }]
+            $0.spec.automountServiceAccountToken = false
+            $0.spec.volumes = [source]
+            $0.spec.containers = [container]
+        }.json
     }
 }

@@ -6,28 +6,26 @@ internal import ResourceModel
 extension ModelRevision {
     /// Part of the revision's name. It changes nothing for a deployment without these fields.
     static func applyTemplate(
-        to template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
+        to json: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
     ) {
-        let given: JSON? = deployment.json["spec"]["template"]
-        for member in given["spec"].objectValue?.members ?? []
-        where template["spec"][member.name] == nil {
-            template["spec"][member.name] = member.value
+        var template = CoreV1.PodTemplateSpec(json)
+        defer { json = template.json }
+        let given: ModelsV1alpha1.ModelPodTemplate = deployment.spec.template
+        for member in given.spec.json.objectValue?.members ?? []
+        where template.spec.json[member.name] == nil {
+            template.spec.json[member.name] = member.value
         }
-        for field in ["labels", "annotations"] where given["metadata"][field] != nil {
-            template["metadata"][field] = ModelPodTemplate.merge(
-                given["metadata"][field], template["metadata"][field])
-        }
+        template.metadata.labels = ModelPodTemplate.merge(
+            given.metadata.labels, template.metadata.labels)
+        template.metadata.annotations = ModelPodTemplate.merge(
+            given.metadata.annotations, template.metadata.annotations)
         guard resolution.isFetched, let path = resolution.mountPath else { return }
-        let mount: JSON = [
-            "name": .string(ModelVolume.name), "mountPath": .string(path),
-            "subPath": .string(ModelVolume.fileName), "readOnly": true,
-        ]
-        template["spec"]["containers"]?.withItems { containers in
-            for index in containers.indices {
-                let others: [JSON] = (containers[index]["volumeMounts"].arrayValue ?? [])
-                    .filter { $0["mountPath"] != mount["mountPath"] }
-                containers[index]["volumeMounts"] = .array([mount] + others)
-            }
+        var mount = CoreV1.VolumeMount(ModelVolume.name, at: path)
+        mount.subPath = ModelVolume.fileName
+        mount.readOnly = true
+        for (index, container) in template.spec.containers.enumerated() {
+            template.spec.containers[index].volumeMounts =
+                [mount] + container.volumeMounts.filter { $0.mountPath != path }
         }
     }
 
@@ -49,13 +47,14 @@ extension ModelRevision {
             }
             return total
         }
-        let spec: JSON? = deployment.json["spec"]
-        let containers: [JSON] = resolution.runtime.json["spec"]["containers"].arrayValue ?? []
+        let spec: ModelsV1alpha1.ModelDeploymentSpec = deployment.spec
+        let containers: [JSON] = ModelsV1alpha1.ServingRuntime(resolution.runtime.json).spec
+            .containers.map(\.json)
         let added: [String] = resolution.runtime.name.isEmpty ? [] : words + [resolution.uri]
         let total: Int =
-            expandedBytes([.array(containers), spec["args"] ?? .null])
+            expandedBytes([.array(containers), .array(spec.args.map(JSON.string))])
             + containers.count
-            * expandedBytes([spec["env"] ?? .null, .array(added.map(JSON.string))])
+            * expandedBytes([.array(spec.env.map(\.json)), .array(added.map(JSON.string))])
         guard total > ModelPodTemplate.expandedBytesMax else { return }
         throw ModelResolution.Failure(
             reason: "InvalidPredictorSpec", message: ModelPodTemplate.tooLarge)
@@ -71,44 +70,53 @@ extension ModelRevision {
         into template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution,
         _ existing: [String: JSON]
     ) -> Bool {
-        guard let given = deployment.json["spec"]["resources"] else { return false }
+        let given: JSON = deployment.spec.resources.json
+        guard !given.isNull else { return false }
         let unmerged: String = name(of: template, deployment, existing)
-        for (name, revision) in existing
-        where revision["metadata"]["annotations"][mergeAnnotation] == nil {
-            let server: JSON? = revision.value(at: "spec.template.spec.containers")[0]
-            if name == unmerged || server["resources"] ?? .emptyObject == given { return false }
+        for (name, revision) in existing.mapValues(Deployment.init)
+        where revision.annotation(mergeAnnotation) == nil {
+            let present: ResourceRequirements = revision.spec.template.server.resources
+            if name == unmerged || (present.isAbsent ? .emptyObject : present.json) == given {
+                return false
+            }
         }
-        let inherited: JSON? = resolution.runtime.json["spec"]["containers"][0]["resources"]
-        template["spec"]["containers"]?.withItems { containers in
-            guard !containers.isEmpty, inherited ?? .emptyObject != .emptyObject else { return }
-            containers[0]["resources"] = ModelPodTemplate.resources(inherited, given)
+        var merged = CoreV1.PodTemplateSpec(template)
+        let inherited: JSON? = ModelsV1alpha1.ServingRuntime(resolution.runtime.json).spec
+            .containers.first?.resources.json
+        if !merged.spec.containers.isEmpty, inherited.objectValue?.isEmpty == false {
+            merged.spec.containers[0].resources.json = ModelPodTemplate.resources(inherited, given)
+            template = merged.json
         }
         return true
     }
 
     /// Not part of the name: replicas prefer the nodes that have the model.
     static func completePlacement(
-        _ template: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
+        _ json: inout JSON, of deployment: ModelDeployment, _ resolution: ModelResolution
     ) {
         guard resolution.isFetched else { return }
-        if resolution.mountPath != nil {
-            template["spec"]["volumes"]?.withItems {
-                $0[$0.count - 1]["csi"]["volumeAttributes"][ModelVolume.keepsNameAttribute] = "true"
-            }
+        var template = CoreV1.PodTemplateSpec(json)
+        defer { json = template.json }
+        if resolution.mountPath != nil, let last = template.spec.volumes.indices.last {
+            template.spec.volumes[last].csi?.volumeAttributes[ModelVolume.keepsNameAttribute] =
+                "true"
         }
         var volume: ModelVolume = resolution.versionedVolume
         volume.namespace = deployment.namespace
         guard !volume.uri.hasPrefix("data:") else { return }
-        let cached: JSON = [
-            "weight": 1,
-            "preference": [
-                "matchExpressions": [
-                    ["key": .string(ModelVolume.nodeLabel(volume.ownKey)), "operator": "Exists"]
-                ]
-            ],
-        ]
-        let path: String =
-            "spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution"
-        template.setValue(.array((template.value(at: path).arrayValue ?? []) + [cached]), at: path)
+        let cached = CoreV1.PreferredSchedulingTerm.with {
+            $0.weight = 1
+            $0.preference.matchExpressions = [
+                .with {
+                    $0.key = ModelVolume.nodeLabel(volume.ownKey)
+                    $0.operator = "Exists"
+                }
+            ]
+        }
+        var affinity: CoreV1.Affinity = template.spec.affinity ?? .absent
+        var nodes: CoreV1.NodeAffinity = affinity.nodeAffinity ?? .absent
+        nodes.preferredDuringSchedulingIgnoredDuringExecution.append(cached)
+        affinity.nodeAffinity = nodes
+        template.spec.affinity = affinity
     }
 }

@@ -17,7 +17,7 @@ extension ModelRollout {
 
     /// The fallback of the candidate, if it is promoted now.
     func nextFallback(of candidate: String) -> RolloutFallback? {
-        let seconds: Int = deployment.integer("spec.rollout.fallbackSeconds") ?? 600
+        let seconds: Int = deployment.spec.rollout.fallbackSeconds?.count ?? 600
         let isCleared: Bool = trialReport.map { RolloutAnalysis.clearsStable($0, margins) } ?? false
         let kept: String? = isCleared ? nil : fallback?.revision
         // Against the same revision the counting goes on.
@@ -33,7 +33,7 @@ extension ModelRollout {
     /// Goes back to the fallback if the promoted revision fails, or gives the fallback up.
     mutating func watchPromoted() {
         guard let previous = fallback?.revision, revisions[previous] != nil, let name = stable,
-            let id = fallback?.id, deployment.integer("spec.rollout.fallbackSeconds") != 0
+            let id = fallback?.id, deployment.spec.rollout.fallbackSeconds != 0
         else {
             fallback = nil
             return

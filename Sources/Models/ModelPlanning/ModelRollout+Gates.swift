@@ -1,13 +1,14 @@
 internal import GatewayModel
+internal import ModelKinds
 internal import ModelRouting
 internal import Planning
 internal import ResourceModel
 
 /// The user's own evidence: `spec.rollout.checks` and `spec.rollout.webhook`.
 extension ModelRollout {
-    private var rolloutSpec: JSON? { deployment.json["spec"]["rollout"] }
-    var hasChecks: Bool { rolloutSpec["checks"][0] != nil }
-    var hasWebhook: Bool { rolloutSpec["webhook"] != nil && !preparesStable }
+    private var rolloutSpec: ModelsV1alpha1.ModelRollout { deployment.spec.rollout }
+    var hasChecks: Bool { !rolloutSpec.checks.isEmpty }
+    var hasWebhook: Bool { !rolloutSpec.webhook.isAbsent && !preparesStable }
     var havePassedChecks: Bool { !hasChecks || trialReport?.checksPassed == true }
 
     /// Has the webhook asked about a step that is otherwise over. If it fails the step, that is the
@@ -19,28 +20,25 @@ extension ModelRollout {
         }
         guard answer?.verdict != .pass else { return true }
         asksWebhook = true
-        let webhook: JSON? = rolloutSpec["webhook"]
+        let webhook: ModelsV1alpha1.ModelWebhook = rolloutSpec.webhook
         let waiting: String =
-            "it waits for the webhook, a ready pod behind port \(webhook["port"].integerValue ?? 80) "
-            + "of Service \(webhook["service"].stringValue ?? "")"
+            "it waits for the webhook, a ready pod behind port \(webhook.port ?? 80) "
+            + "of Service \(webhook.service)"
         let before: String = progress?.message ?? ""
         progress?.message = before + "; " + (answer?.describing("holds it") ?? waiting)
         return false
     }
 
     /// What the gateways need to ask it.
-    var webhookSettings: JSON? {
-        guard asksWebhook, var webhook = rolloutSpec["webhook"] else { return nil }
-        var body: JSON = [
-            "namespace": .string(deployment.namespace), "name": .string(deployment.name),
-        ]
-        let state: JSON? = progress?.json
-        for field in ["id", "revision", "phase", "step", "percent"] { body[field] = state[field] }
-        body["version"] = progress.flatMap { revisions[$0.revision]?.version }
-            .map(JSON.string)
-        body["stableRevision"] = stable.map(JSON.string)
-        body["stableVersion"] = stable.flatMap { revisions[$0]?.version }.map(JSON.string)
-        webhook["body"] = body
+    var webhookSettings: ServingV1.Webhook? {
+        guard asksWebhook, !rolloutSpec.webhook.isAbsent else { return nil }
+        var webhook = ServingV1.Webhook(rolloutSpec.webhook.json)
+        webhook.body = .init(
+            namespace: deployment.namespace, name: deployment.name, id: progress?.id,
+            revision: progress?.revision, phase: progress?.phase.rawValue, step: progress?.step,
+            percent: progress?.percent,
+            version: progress.flatMap { revisions[$0.revision]?.version }, stableRevision: stable,
+            stableVersion: stable.flatMap { revisions[$0]?.version })
         return webhook
     }
 
@@ -54,7 +52,8 @@ extension ModelRollout {
             return create(revision, replicas: max(1, scaling.replicas))
         }
         scale(name, to: max(1, scaling.replicas))
-        let gates: JSON = [rolloutSpec["checks"] ?? .null, rolloutSpec["webhook"] ?? .null]
+        let checks: JSON? = rolloutSpec[optional: \.checks].map { .array($0.map(\.json)) }
+        let gates: JSON = [checks ?? .null, rolloutSpec.webhook.json]
         let id: String = present.resource.uid + "-" + ChildNames.hash(gates, collisions: 0)
         if progress?.id != id {
             if progress?.phase == .rolledBack { (failure, isBlocked) = (nil, false) }

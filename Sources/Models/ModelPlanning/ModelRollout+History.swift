@@ -10,24 +10,24 @@ extension ModelRollout {
 
     mutating func recordHistory(of revision: ModelRevision) {
         let key: String = ModelDeploymentPlanner.outcomeAnnotation
-        let entries: [Resource] = deployment.history(in: observed)
-        let next: JSON = JSON(count: min(entries.last?.integer("revision") ?? 0, Int.max - 1) + 1)
+        let entries: [ControllerRevision] = deployment.history(in: observed)
+        let next: Int = min(entries.last?.revision ?? 0, Int.max - 1) + 1
         for entry in entries {
-            var patch: JSON = .emptyObject
+            var patch: ControllerRevision = .absent
             let outcome: String? =
                 entry.name == stable
                 ? "Promoted" : entry.name == revision.name && isBlocked ? "RolledBack" : nil
             if let outcome, entry.annotation(key) != outcome {
-                patch["metadata"]["annotations"][key] = .string(outcome)
+                patch.metadata.annotations[key] = outcome
             }
             if entry.name == revision.name, entry.name != entries.last?.name {
-                patch["revision"] = next
+                patch.revision = next
             }
             for (name, value) in entry.name == revision.name ? verification : []
             where entry.annotation(name) != value {
-                patch["metadata"]["annotations"][name] = value.map(JSON.string) ?? .null
+                patch.metadata.annotations.json[name] = value.map(JSON.string) ?? .null
             }
-            if patch != .emptyObject { plan.append(.patch(entry.reference, patch)) }
+            if !patch.isAbsent { plan.append(.patch(entry.reference, patch.json)) }
         }
         for entry in entries.dropLast(Self.historyLimit)
         where entry.name != stable && entry.name != revision.name
@@ -40,26 +40,21 @@ extension ModelRollout {
         }
         guard observed[.controllerRevision][ObjectKey(deployment.namespace, revision.name)] == nil
         else { return }
-        var metadata: JSON = [
-            "name": .string(revision.name), "namespace": .string(deployment.namespace),
-            "labels": [ModelRevision.deploymentLabel: .string(deployment.name)],
-            "ownerReferences": [deployment.controllerReference],
-        ]
+        var entry = ControllerRevision.with { $0.metadata = childMetadata(revision.name) }
         let cause: String = "kubernetes.io/change-cause"
-        metadata["annotations"][cause] = deployment.metadata["annotations"][cause]
-        for (name, value) in verification { metadata["annotations"][name] = value.map(JSON.string) }
-        var data: JSON = ["spec": revision.pinnedSpec]
-        data["runtime"] = revision.runtimeRecord
-        plan.append(
-            .create([
-                "apiVersion": "apps/v1", "kind": "ControllerRevision", "metadata": metadata,
-                "revision": next, "data": data,
-            ]))
+        entry.metadata.annotations[cause] = deployment.annotation(cause)
+        for (name, value) in verification { entry.metadata.annotations[name] = value }
+        entry.revision = next
+        entry.data =
+            ServingV1.RevisionData(
+                spec: .init(revision.pinnedSpec), runtime: revision.runtimeRecord.map { .init($0) }
+            ).json
+        plan.append(.create(entry.json))
     }
 
     /// As annotations, since they can change while the revision stays.
     private var verification: [(String, String?)] {
-        let checks: JSON = deployment.json["spec"]["rollout"]["checks"] ?? []
+        let checks: JSON = .array(deployment.spec.rollout.checks.map(\.json))
         return [(ModelDeploymentPlanner.checksAnnotation, checks.encodedText)]
             + [ModelAPI.exampleAnnotation, ModelAPI.exampleChecksAnnotation].map {
                 ($0, deployment.annotation($0))

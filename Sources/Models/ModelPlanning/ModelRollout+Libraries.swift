@@ -15,7 +15,7 @@ extension ModelRollout {
 
     private func mismatch(of name: String) -> LibraryMismatch? {
         guard let revision = revisions[name] else { return nil }
-        let runtime = ModelLibraries(runtimeOf: revision.json["spec"]["template"])
+        let runtime = ModelLibraries(runtimeOf: revision.resource.spec.template.json)
         guard !runtime.versions.isEmpty, let file = fileLibraries(of: revision) else { return nil }
         return LibraryMismatch(file: file, runtime: runtime)
     }
@@ -43,9 +43,8 @@ extension ModelRollout {
             guard let found = mismatch(of: name), let file = fileLibraries(of: revision) else {
                 continue
             }
-            let annotations: JSON = [Self.librariesAnnotation: .string(file.description)]
-            plan.append(
-                .patch(revision.resource.reference, ["metadata": ["annotations": annotations]]))
+            let patch: JSON = Resource.annotationPatch([Self.librariesAnnotation: file.description])
+            plan.append(.patch(revision.resource.reference, patch))
             tell(.warning, LibraryMismatch.conditionType, "Revision \(name): \(found.message)")
             return true
         }

@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import ModelRouting
 internal import Planning
 internal import ResourceModel
@@ -21,96 +22,93 @@ extension ModelRollout {
         for (name, share) in traffic.sorted(by: { $0.key < $1.key }) {
             shares[name] = JSON(count: share)
         }
-        var annotations: JSON = [
-            EndpointSlicePlanner.trafficAnnotation: .string(shares.encodedText),
-            GatewayContract.settingsAnnotation: .string(gatewaySettings.encodedText),
+        var annotations: StringMap = [
+            EndpointSlicePlanner.trafficAnnotation: shares.encodedText,
+            GatewayContract.settingsAnnotation: gatewaySettings.json.encodedText,
         ]
-        let wanted: [JSON] = (try? target.get())?.servicePorts ?? []
+        let wanted: [CoreV1.ServicePort] =
+            (try? target.get())?.servicePorts.map(CoreV1.ServicePort.init) ?? []
         guard let service else {
             annotations[GatewayContract.keysAnnotation] = apiKeys?.annotation
             if !wanted.isEmpty { plan.append(.create(newService(annotations, ports: wanted))) }
             return
         }
-        var patch: JSON = .emptyObject
-        for member in annotations.objectValue?.members ?? []
-        where service.metadata["annotations"][member.name] != member.value {
-            patch["metadata"]["annotations"][member.name] = member.value
+        var patch: CoreV1.Service = .absent
+        for (key, value) in annotations.entries where service.annotation(key)?.exact != value.exact
+        {
+            patch.metadata.annotations[key] = value
         }
         // Ports that a user added or changed are left alone.
-        let present: [JSON] = service.json["spec"]["ports"].arrayValue ?? []
-        let missing: [JSON] = wanted.filter { port in
-            !present.contains { $0["name"] == port["name"] || $0["port"] == port["port"] }
+        let present: [CoreV1.ServicePort] = CoreV1.Service(service.json).spec.ports
+        let missing: [CoreV1.ServicePort] = wanted.filter { port in
+            !present.contains { $0.name == port.name || $0.port == port.port }
         }
         if !missing.isEmpty {
-            patch["spec"]["ports"] = .array(present + missing)
-            patch["metadata"]["resourceVersion"] = .string(service.resourceVersion)
+            patch.spec.ports = present + missing
+            patch.metadata.resourceVersion = service.resourceVersion
         }
-        guard patch != .emptyObject else { return }
-        plan.append(.patch(service.reference, patch))
-        if patch["metadata"]["annotations"][EndpointSlicePlanner.trafficAnnotation] != nil {
+        guard !patch.isAbsent else { return }
+        plan.append(.patch(service.reference, patch.json))
+        if patch.metadata.annotations[EndpointSlicePlanner.trafficAnnotation] != nil {
             tell(.normal, "TrafficChanged", "Requests go by \(shares.encodedText)")
         }
     }
 
-    private var gatewaySettings: JSON {
-        var settings: JSON = [
-            "model": deployment.json["spec"]["model"]["name"] ?? .string(deployment.name)
-        ]
-        if var logger = deployment.json["spec"]["logger"] {
-            logger["labels"] = deployment.json["spec"]["template"]["metadata"]["labels"]
-            settings["logger"] = logger
+    private var gatewaySettings: ServingV1.GatewaySettings {
+        let spec: ModelsV1alpha1.ModelDeploymentSpec = deployment.spec
+        var settings = ServingV1.GatewaySettings(
+            model: spec.model[optional: \.name] ?? deployment.name)
+        if !spec.logger.isAbsent {
+            settings.logger = ServingV1.PayloadSink(spec.logger.json)
+            settings.logger?.labels = spec.template.metadata.labels
         }
-        if serviceName != deployment.name { settings["deployment"] = .string(deployment.name) }
-        settings["concurrency"] = deployment.json["spec"]["containerConcurrency"]
-        settings["timeoutSeconds"] = deployment.json["spec"]["timeoutSeconds"]
+        if serviceName != deployment.name { settings.deployment = deployment.name }
+        settings.concurrency = spec[optional: \.containerConcurrency]
+        settings.timeoutSeconds = spec[optional: \.timeoutSeconds]?.count
         // Requests wait for a replica that is on its way, not for one that is known to fail.
         let isFailing: Bool =
-            failure["reason"] != "Unschedulable" && !deployment.recreates && fallback == nil
-            && failure["modelRevisionName"].stringValue.map { traffic[$0] == 100 || stable == nil }
+            lastFailure.reason != "Unschedulable" && !deployment.recreates && fallback == nil
+            && lastFailure[optional: \.modelRevisionName].map {
+                traffic[$0] == 100 || stable == nil
+            }
                 == true
         if !scaling.isStopped, !isFailing {
-            settings["queueLimit"] = deployment.json["spec"]["maxQueuedRequests"] ?? 1_000
-            settings["queueSeconds"] = JSON(count: deployment.progressDeadlineSeconds)
+            settings.queueLimit = spec.maxQueuedRequests ?? 1_000
+            settings.queueSeconds = deployment.progressDeadlineSeconds
         }
         addServingSettings(to: &settings)
-        let id: JSON? = Self.trialID(progress: progress, fallback: fallback).map(JSON.string)
+        let id: String? = Self.trialID(progress: progress, fallback: fallback)
         if let id, let progress, progress.percent != nil {
-            settings["trial"] = [
-                "id": id, "candidate": .string(progress.revision), "stable": .string(stable ?? ""),
-                "shadows": .bool(progress.phase == .shadowing),
-            ]
+            settings.trial = ServingV1.Trial(
+                id: id, candidate: progress.revision, stable: stable ?? "",
+                shadows: progress.phase == .shadowing)
         } else if let stable, let id, let previous = fallback?.revision {
-            settings["trial"] = [
-                "id": id, "candidate": .string(stable), "stable": .string(previous),
-            ]
+            settings.trial = ServingV1.Trial(id: id, candidate: stable, stable: previous)
         } else {
             return settings
         }
-        let rollout: JSON? = deployment.json["spec"]["rollout"]
-        settings["trial"]["analysis"] = rollout["analysis"]
-        settings["trial"]["sessionHeader"] = rollout["sessionHeader"]
-        settings["trial"]["webhook"] = webhookSettings
+        let rollout: ModelsV1alpha1.ModelRollout = spec.rollout
+        settings.trial?.analysis = rollout.analysis
+        settings.trial?.sessionHeader = rollout[optional: \.sessionHeader]
+        settings.trial?.webhook = webhookSettings
         if progress?.phase == .checking, !asksWebhook {
-            settings["trial"]["checks"] = rollout["checks"]
+            settings.trial?[optional: \.checks] = rollout[optional: \.checks]?.map(\.json)
         }
         // With Recreate the old revision cannot run beside the new one.
-        if rollout["replay"] == false || deployment.recreates {
-            settings["trial"]["replays"] = false
+        if rollout.replay == false || deployment.recreates {
+            settings.trial?.replays = false
         }
         return settings
     }
 
-    private func newService(_ annotations: JSON, ports: [JSON]) -> JSON {
-        let labels: JSON = [ModelRevision.deploymentLabel: .string(deployment.name)]
-        let selector: JSON = settings.gateways?.selector(of: Resource(deployment.json)) ?? labels
-        return [
-            "apiVersion": "v1", "kind": "Service",
-            "metadata": [
-                "name": .string(serviceName), "namespace": .string(deployment.namespace),
-                "labels": labels, "annotations": annotations,
-                "ownerReferences": [deployment.controllerReference],
-            ],
-            "spec": ["type": "ClusterIP", "selector": selector, "ports": .array(ports)],
-        ]
+    private func newService(_ annotations: StringMap, ports: [CoreV1.ServicePort]) -> JSON {
+        CoreV1.Service.with {
+            $0.metadata = childMetadata(serviceName)
+            $0.metadata.annotations = annotations
+            $0.spec.type = "ClusterIP"
+            $0.spec.selector =
+                settings.gateways?.selector(of: Resource(deployment.json)) ?? $0.metadata.labels
+            $0.spec.ports = ports
+        }.json
     }
 }

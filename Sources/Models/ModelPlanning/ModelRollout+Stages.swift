@@ -1,4 +1,5 @@
 internal import GatewayModel
+internal import ModelKinds
 internal import ModelRouting
 internal import Planning
 internal import ResourceModel
@@ -12,25 +13,26 @@ private struct RolloutStage {
 
     static func all(of deployment: ModelDeployment, isPlain: Bool) -> [RolloutStage] {
         func held(_ phase: RolloutState.Phase, _ json: JSON) -> RolloutStage {
-            let stage: Resource = Resource(json)
+            let stage = ModelsV1alpha1.ModelRolloutStep(json)
             return RolloutStage(
-                phase: phase, percent: stage.integer("percent") ?? 0,
-                requests: stage.integer("minRequests") ?? RolloutAnalysis.samplesMin,
-                seconds: stage.integer("minSeconds") ?? 0)
+                phase: phase, percent: stage.percent,
+                requests: stage.minRequests ?? RolloutAnalysis.samplesMin,
+                seconds: stage.minSeconds.count)
         }
-        let rollout: JSON? = deployment.json["spec"]["rollout"]
+        let rollout: ModelsV1alpha1.ModelRollout = deployment.spec.rollout
         let last: RolloutStage = RolloutStage(
             phase: .verifying, percent: 100,
-            seconds: deployment.integer("spec.rollout.verifySeconds") ?? 30)
+            seconds: rollout.verifySeconds?.count ?? 30)
         guard !isPlain else { return [last] }
-        var first: [RolloutStage] = rollout["shadow"].map { [held(.shadowing, $0)] } ?? []
-        if rollout["checks"][0] != nil || (rollout["webhook"] != nil && !deployment.recreates) {
+        var first: [RolloutStage] =
+            rollout.shadow.isAbsent ? [] : [held(.shadowing, rollout.shadow.json)]
+        if !rollout.checks.isEmpty || (!rollout.webhook.isAbsent && !deployment.recreates) {
             first.insert(RolloutStage(phase: .checking, percent: 0), at: 0)
         }
         if let percent = deployment.canaryPercent {
             return first + [RolloutStage(phase: .paused, percent: percent)]
         }
-        return first + (rollout["steps"].arrayValue ?? []).map { held(.progressing, $0) } + [last]
+        return first + rollout.steps.map { held(.progressing, $0.json) } + [last]
     }
 }
 
@@ -64,7 +66,7 @@ extension ModelRollout {
         }
         noteTrouble(of: name)
         // With Recreate nothing serves meanwhile, so the deadline is not waited out.
-        if deployment.recreates, failure != nil, failure["reason"] != "Unschedulable" {
+        if deployment.recreates, failure != nil, lastFailure.reason != "Unschedulable" {
             return rollBack(from: name, to: stable, because: nil)
         }
         if present?.isOverdue == true {
@@ -123,7 +125,7 @@ extension ModelRollout {
     private var candidateRequests: Int { trialReport?.main.telling ?? 0 }
 
     var margins: RolloutMargins {
-        GatewayContract.margins(deployment.json.value(at: "spec.rollout.analysis"))
+        GatewayContract.margins(deployment.spec.rollout.analysis)
     }
 
     private var isInDoubt: Bool {
@@ -195,8 +197,8 @@ extension ModelRollout {
     func objection(to name: String) -> Trouble? {
         if isRequested(ModelDeploymentPlanner.abortAnnotation) {
             // Its pods go, and with them the only other record of why it did not start.
-            let isItsOwn: Bool = failure["modelRevisionName"].stringValue == name
-            let cause: String? = isItsOwn && !isBlocked ? failure["message"].stringValue : nil
+            let isItsOwn: Bool = lastFailure.modelRevisionName == name
+            let cause: String? = isItsOwn && !isBlocked ? lastFailure.message : nil
             return Trouble(
                 reason: "RolloutAborted",
                 message: "the rollout was aborted" + (cause.map { ": " + $0 } ?? ""))
@@ -247,6 +249,8 @@ extension ModelRollout {
         plan.append(
             .patch(
                 present.resource.reference,
-                ["spec": ["progressDeadlineSeconds": JSON(count: seconds)]]))
+                Deployment.patch {
+                    $0.spec.progressDeadlineSeconds = Seconds(integerLiteral: seconds)
+                }))
     }
 }

@@ -1,4 +1,5 @@
 internal import GatewayModel
+internal import ModelKinds
 internal import ModelRouting
 internal import Planning
 internal import ResourceModel
@@ -9,20 +10,21 @@ struct ModelRollout {
     struct Revision {
         let json: JSON
         let awaitsLock: Bool
-        var resource: Resource { Resource(json) }
-        var replicas: Int { resource.integer("spec.replicas") ?? 1 }
-        var total: Int { resource.integer("status.replicas") ?? 0 }
-        var ready: Int { resource.integer("status.readyReplicas") ?? 0 }
-        var available: Int { awaitsLock ? 0 : resource.integer("status.availableReplicas") ?? 0 }
+        var resource: Deployment { Deployment(json) }
+        var replicas: Int { resource.spec.replicas ?? 1 }
+        var total: Int { resource.status.replicas }
+        var ready: Int { resource.status.readyReplicas }
+        var available: Int { awaitsLock ? 0 : resource.status.availableReplicas }
         var version: String? { resource.annotation(ModelRevision.versionAnnotation) }
 
         var isReady: Bool {
             available >= replicas
-                && resource.integer("status.observedGeneration") ?? 0 >= Int(resource.generation)
+                && resource.status.observedGeneration >= Int(resource.generation)
         }
 
         var isOverdue: Bool {
-            Conditions(resource)["Progressing"]["reason"] == "ProgressDeadlineExceeded"
+            resource.status.conditions.first { $0.type == "Progressing" }?.reason
+                == "ProgressDeadlineExceeded"
         }
     }
 
@@ -46,6 +48,7 @@ struct ModelRollout {
     var stable: String?
     /// `lastFailureInfo`.
     var failure: JSON?
+    var lastFailure: ModelsV1alpha1.FailureInfo { .init(failure ?? .null) }
     /// The target was given up, and is not tried again until the spec changes.
     var isBlocked: Bool
     /// `status.rollout`; nil unless a revision is being tried or was rolled back.
@@ -54,7 +57,7 @@ struct ModelRollout {
     /// The present step waits only for the webhook.
     var asksWebhook: Bool = false
     /// Nil unless requests need a key.
-    var apiKeys: (annotation: JSON, status: JSON)?
+    var apiKeys: (annotation: String, status: JSON)?
 
     init(
         of deployment: ModelDeployment, in observed: Observed, at now: WallTime,
@@ -72,16 +75,16 @@ struct ModelRollout {
             }
             .map {
                 let awaitsLock: Bool = Self.awaitsLock(
-                    $0.name, $0.json["spec"]["template"], of: deployment, in: observed)
+                    $0.name, Deployment($0.json).spec.template.json, of: deployment, in: observed)
                 return ($0.name, Revision(json: $0.json, awaitsLock: awaitsLock))
             })
         self.revisions = revisions
         stable = deployment.latestReadyRevision.flatMap { revisions[$0] == nil ? nil : $0 }
-        let status: JSON? = deployment.json["status"]
-        failure = status["modelStatus"]["lastFailureInfo"]
-        isBlocked = status["modelStatus"]["transitionStatus"] == "BlockedByFailedLoad"
-        progress = RolloutState(status["rollout"])
-        fallback = RolloutFallback(status["fallback"])
+        let status: ModelsV1alpha1.ModelDeploymentStatus = deployment.status
+        failure = status.modelStatus.lastFailureInfo.json.objectValue.map(JSON.object)
+        isBlocked = status.modelStatus.transitionStatus == "BlockedByFailedLoad"
+        progress = RolloutState(status.rollout)
+        fallback = RolloutFallback(status.fallback)
         // After the clock was set back, a start in the future would hold the stage and hide crashes.
         if progress?.startTime ?? now > now { progress?.startTime = now }
         if progress?.stepStartTime ?? now > now { progress?.stepStartTime = now }
@@ -127,11 +130,12 @@ struct ModelRollout {
         watchPromoted()
         switch target {
         case .failure(let problem):
-            failure = [
-                "reason": .string(problem.reason), "message": .string(problem.message),
-                "time": failure["message"].stringValue == problem.message
-                    ? failure["time"] ?? now.json : now.json,
-            ]
+            failure =
+                ModelsV1alpha1.FailureInfo.with {
+                    $0.reason = problem.reason
+                    $0.message = problem.message
+                    $0.time = lastFailure.message == problem.message ? lastFailure.time ?? now : now
+                }.json
             if problem.isPending { failure = nil }
             progress = nil
             if let stable {
@@ -140,7 +144,7 @@ struct ModelRollout {
                 prepareService()
             }
         case .success(let revision):
-            if failure["modelRevisionName"].stringValue != revision.name {
+            if lastFailure.modelRevisionName != revision.name {
                 failure = nil
                 isBlocked = false
             }
@@ -207,6 +211,12 @@ struct ModelRollout {
         let object: JSON = revision.deployment(replicas: awaitsLock ? min(1, replicas) : replicas)
         plan.append(.create(settings.delivery?.adapt(object, in: observed) ?? object))
         tell(.normal, "RevisionCreated", "Created revision \(revision.name)")
+    }
+
+    func childMetadata(_ name: String) -> MetaV1.ObjectMeta {
+        .init(
+            name: name, labels: [ModelRevision.deploymentLabel: deployment.name],
+            controlledBy: deployment)
     }
 
     mutating func scale(_ name: String, to wanted: Int) {

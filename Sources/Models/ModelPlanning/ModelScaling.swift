@@ -1,4 +1,5 @@
 internal import GatewayModel
+internal import ModelKinds
 internal import ModelRouting
 internal import Planning
 internal import ResourceModel
@@ -16,20 +17,20 @@ struct ModelScaling {
 
     init(_ deployment: ModelDeployment, load: RouteReport, at now: WallTime) {
         let fixed: Int = deployment.replicas
-        let minimum: Int? = deployment.integer("spec.minReplicas")
+        let minimum: Int? = deployment.spec.minReplicas
         // `replicas` defaults to 1, so only a higher value can be meant as a floor.
         let least: Int = fixed <= 1 && minimum == 0 ? 0 : fixed
-        let most: Int = deployment.integer("spec.maxReplicas") ?? max(fixed, minimum == 0 ? 1 : 0)
+        let most: Int = deployment.spec.maxReplicas ?? max(fixed, minimum == 0 ? 1 : 0)
         guard least < most, least > 0 || minimum == 0 else {
             (replicas, isStopped) = (fixed, fixed == 0)
             return
         }
-        let before: JSON? = deployment.json["status"]["scaling"]
-        let current: Int = before["desiredReplicas"].integerValue.map { Int($0) } ?? fixed
-        var needed: WallTime = min(WallTime(before["lastNeededTime"]) ?? now, now)
-        let delay: Int64 = Int64(deployment.integer("spec.scaleDownDelaySeconds") ?? 60)
+        let before: ModelsV1alpha1.ModelScalingStatus = deployment.status.scaling
+        let current: Int = before.desiredReplicas ?? fixed
+        var needed: WallTime = min(before.lastNeededTime ?? now, now)
+        let delay = Int64(deployment.spec.scaleDownDelaySeconds?.count ?? 60)
         let usage: ModelUsage =
-            deployment.json["spec"]["scaleMetrics"][0] == nil ? ModelUsage() : load.usage
+            deployment.spec.scaleMetrics.isEmpty ? ModelUsage() : load.usage
         // Requests that wait in a gateway are in no engine's queue yet.
         let engine: Double? = usage.engineProblem == nil ? usage.engineLoad : nil
         let work: Double =
@@ -40,7 +41,7 @@ struct ModelScaling {
         demand = min(max(demand, least), most)
         var desired: Int = min(max(current, least), most)
         // The delay starts when the model can serve, however long it loads.
-        let isLoading: Bool = desired > 0 && deployment.integer("status.readyReplicas") ?? 0 == 0
+        let isLoading: Bool = desired > 0 && deployment.status.readyReplicas == 0
         let hasPeak: Bool = demand >= desired && demand > max(1, least)
         if demand > desired || ((hasPeak || isLoading) && now.seconds(since: needed) >= 1) {
             (desired, needed) = (max(demand, desired), now)
@@ -48,10 +49,13 @@ struct ModelScaling {
             desired = demand
         }
         (replicas, isStopped) = (desired, false)
-        status = ["desiredReplicas": JSON(count: desired), "lastNeededTime": needed.json]
-        status["message"] = usage.engineProblem.map {
-            .string("scaling by requests in flight, since a replica's \($0)")
-        }
+        status =
+            ModelsV1alpha1.ModelScalingStatus.with {
+                $0.desiredReplicas = desired
+                $0.lastNeededTime = needed
+                guard let problem = usage.engineProblem else { return }
+                $0.message = "scaling by requests in flight, since a replica's \(problem)"
+            }.json
         guard desired > least, !isLoading else { return }
         let left: Int64 = delay - now.seconds(since: needed)
         recheckSeconds = max(1, left > 0 ? left : idleLeft)
@@ -59,9 +63,7 @@ struct ModelScaling {
 
     /// The load that one replica is meant to have.
     static func target(of deployment: ModelDeployment) -> Int {
-        let limit: Int? = deployment.integer("spec.containerConcurrency").flatMap {
-            $0 > 0 ? $0 : nil
-        }
-        return max(1, deployment.integer("spec.scaleTarget") ?? limit ?? 4)
+        let limit: Int = deployment.spec.containerConcurrency
+        return max(1, deployment.spec.scaleTarget ?? (limit > 0 ? limit : 4))
     }
 }

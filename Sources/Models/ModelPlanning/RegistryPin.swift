@@ -34,7 +34,7 @@ package struct RegistryPin: Sendable, Equatable {
     private static func recorded(_ deployment: some ObjectView) -> JSON? {
         // An annotation that was damaged is written again.
         let json: JSON? = deployment.annotation(annotation).flatMap { try? JSON(parsing: $0) }
-        return json["for"] == deployment.json["spec"]["model"]["uri"] ? json : nil
+        return json["for"] == .string(ModelDeployment(deployment.json).spec.model.uri) ? json : nil
     }
 
     package static func text(_ pin: RegistryPin?, problem: String?, for uri: String) -> String {

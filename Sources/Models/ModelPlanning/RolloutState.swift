@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import ModelRouting
 internal import Planning
 internal import ResourceModel
@@ -35,30 +36,32 @@ struct RolloutState {
 }
 
 extension RolloutState {
-    init?(_ json: JSON?) {
-        guard let json else { return nil }
-        func integer(_ name: String) -> Int? { json[name].integerValue.map { Int($0) } }
+    init?(_ status: ModelsV1alpha1.ModelRolloutStatus) {
+        guard !status.isAbsent else { return nil }
         self.init(
-            id: json["id"].stringValue, revision: json["revision"].stringValue ?? "",
-            phase: json["phase"].stringValue.flatMap(Phase.init) ?? .loading,
-            step: integer("step"), percent: integer("percent"),
-            startTime: WallTime(json["startTime"]), stepStartTime: WallTime(json["stepStartTime"]),
-            stepStartRequests: integer("stepStartRequests").map { max(0, $0) },
-            progressDeadlineSeconds: integer("progressDeadlineSeconds"),
-            message: json["message"].stringValue)
+            id: status[optional: \.id], revision: status.revision,
+            phase: Phase(rawValue: status.phase) ?? .loading, step: status.step,
+            percent: status.percent, startTime: status.startTime,
+            stepStartTime: status.stepStartTime,
+            stepStartRequests: status.stepStartRequests.map { max(0, $0) },
+            progressDeadlineSeconds: status[optional: \.progressDeadlineSeconds]?.count,
+            message: status[optional: \.message])
     }
 
     var json: JSON {
-        var json: JSON = ["revision": .string(revision), "phase": .string(phase.rawValue)]
-        json["id"] = id.map(JSON.string)
-        json["step"] = step.map(JSON.init(count:))
-        json["percent"] = percent.map(JSON.init(count:))
-        json["startTime"] = startTime?.json
-        json["stepStartTime"] = stepStartTime?.json
-        json["stepStartRequests"] = stepStartRequests.map(JSON.init(count:))
-        json["progressDeadlineSeconds"] = progressDeadlineSeconds.map(JSON.init(count:))
-        json["message"] = message.map(JSON.string)
-        return json
+        ModelsV1alpha1.ModelRolloutStatus.with {
+            $0.revision = revision
+            $0.phase = phase.rawValue
+            $0[optional: \.id] = id
+            $0.step = step
+            $0.percent = percent
+            $0.startTime = startTime
+            $0.stepStartTime = stepStartTime
+            $0.stepStartRequests = stepStartRequests
+            $0[optional: \.progressDeadlineSeconds] = progressDeadlineSeconds.map(
+                Seconds.init(integerLiteral:))
+            $0[optional: \.message] = message
+        }.json
     }
 
     mutating func rollBack() { (phase, percent) = (.rolledBack, nil) }
@@ -75,19 +78,19 @@ struct RolloutFallback {
 }
 
 extension RolloutFallback {
-    init?(_ json: JSON?) {
-        guard let id = json["id"].stringValue, let revision = json["revision"].stringValue else {
+    init?(_ status: ModelsV1alpha1.ModelFallbackStatus) {
+        guard let id = status[optional: \.id], let revision = status[optional: \.revision] else {
             return nil
         }
-        self.init(
-            id: id, revision: revision, startTime: WallTime(json["startTime"]),
-            endTime: WallTime(json["endTime"]))
+        self.init(id: id, revision: revision, startTime: status.startTime, endTime: status.endTime)
     }
 
     var json: JSON {
-        var json: JSON = ["id": .string(id), "revision": .string(revision)]
-        json["startTime"] = startTime?.json
-        json["endTime"] = endTime?.json
-        return json
+        ModelsV1alpha1.ModelFallbackStatus.with {
+            $0.id = id
+            $0.revision = revision
+            $0.startTime = startTime
+            $0.endTime = endTime
+        }.json
     }
 }

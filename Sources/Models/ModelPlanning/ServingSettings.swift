@@ -28,7 +28,7 @@ package protocol FileDelivery: Sendable {
 /// Puts gateways between a model's Service and its replicas.
 package protocol GatewayPlacement: Sendable {
     /// The selector of the Service of a ModelDeployment.
-    func selector(of deployment: Resource) -> JSON
+    func selector(of deployment: Resource) -> StringMap
     /// Why no gateway serves it; nil if one does.
     func problem(of deployment: Resource, in observed: Observed) -> String?
 }

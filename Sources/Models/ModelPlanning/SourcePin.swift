@@ -15,20 +15,19 @@ package struct SourcePin: Sendable {
 
     /// Nil if the source of this Model or ModelDeployment cannot move, or is checked by its `sha256`.
     package init?(of object: some ObjectView) {
-        let spec: JSON? = object.json["spec"]
-        let source: JSON? = spec["model"] ?? spec
-        uri = source["uri"].stringValue ?? ""
+        let source = ModelsV1alpha1.ModelDeploymentModel(sourceOf: object)
+        uri = source.uri
         let revision: Substring = uri.dropFirst(5).drop { $0 != ":" }.dropFirst()
         let isCommit: Bool = revision.utf8.count == 40 && revision.allSatisfy(\.isHexDigit)
         guard uri.hasPrefix("hf://") && !isCommit || uri.hasPrefix("oci://") && !uri.contains("@"),
-            source["sha256"].stringValue?.isEmpty != false
+            source.sha256.isEmpty
         else { return nil }
+        let parts: [String?] = [
+            uri, source[optional: \.version], source[optional: \.secretName],
+            ModelDeployment(object.json).spec[optional: \.restartedAt],
+        ]
         let key: String = ChildNames.hash(
-            [
-                .string(uri), source["version"] ?? .null, source["secretName"] ?? .null,
-                spec["restartedAt"] ?? .null,
-            ],
-            collisions: 0)
+            .array(parts.map { $0.map(JSON.string) ?? .null }), collisions: 0)
         // An annotation that was damaged is written again.
         let json: JSON? = object.annotation(Self.annotation).flatMap { try? JSON(parsing: $0) }
         (self.key, record) = (key, json["for"].stringValue == key ? json : nil)

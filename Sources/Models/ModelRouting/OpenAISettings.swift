@@ -1,5 +1,6 @@
 package import GatewayModel
 internal import JSONModel
+internal import ModelTypes
 
 /// What a gateway does for the OpenAI protocol on one route (docs/internals/formats/models.md).
 package struct OpenAISettings: Equatable, Sendable {
@@ -25,20 +26,16 @@ package struct OpenAISettings: Equatable, Sendable {
     package var scaleMetrics: [String]
 
     package init(_ route: Route) {
-        func texts(_ json: JSON?) -> [String] { (json.arrayValue ?? []).compactMap(\.stringValue) }
-        let json: JSON? = route.policy["openAI"]
-        speaks = json["speaks"].boolValue
-        names = texts(json["servedNames"])
-        engineName = json["engineName"].stringValue ?? route.model ?? route.deployment
-        adapters = (json["adapters"].arrayValue ?? []).map {
-            Adapter(
-                name: $0["name"].stringValue ?? "", index: $0["index"].integerValue.map { Int($0) })
-        }
-        countsTokens = speaks == true && json["countTokens"] != false
-        routesByPrefix = speaks == true && json["routing"] != "LeastRequests"
-        origins = texts(json["allowedOrigins"])
+        let openAI = ModelsV1alpha1.ModelOpenAI(route.settings.openAI ?? .null)
+        speaks = openAI.json["speaks"].boolValue
+        names = openAI.servedNames
+        engineName = openAI[optional: \.engineName] ?? route.model ?? route.deployment
+        adapters = openAI.adapters.map { Adapter(name: $0.name, index: $0.index) }
+        countsTokens = speaks == true && openAI.countTokens != false
+        routesByPrefix = speaks == true && openAI.routing != "LeastRequests"
+        origins = openAI.allowedOrigins
         keys = route.policy["apiKeys"].map(APIKeys.init)
-        scaleMetrics = texts(route.policy["scaleMetrics"])
+        scaleMetrics = route.settings.scaleMetrics
     }
 
     /// Names are compared as bytes.

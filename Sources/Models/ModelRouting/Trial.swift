@@ -1,5 +1,6 @@
 package import GatewayModel
 package import JSONModel
+package import ModelTypes
 
 /// A new revision that is being compared with the stable one.
 package struct Trial: Equatable, Sendable {
@@ -14,7 +15,7 @@ package struct Trial: Equatable, Sendable {
     /// `spec.rollout.checks`, while they are due.
     package var checks: [JSON] = []
     /// `spec.rollout.webhook` with the `body` to send, while it is to be asked.
-    package var webhook: JSON?
+    package var webhook: ServingV1.Webhook?
     /// Requests with the same value of this header go to the same revision.
     package var sessionHeader: String?
     package var margins: RolloutMargins = RolloutMargins()
@@ -75,16 +76,22 @@ package struct CanaryReport: Equatable, Sendable {
 // The JSON of the gateway's routes and of its reports (docs/internals/formats/models.md).
 
 extension Route {
+    /// The policy has those of the Service's settings that concern only models.
+    package var settings: ServingV1.GatewaySettings {
+        get { ServingV1.GatewaySettings(policy) }
+        set { policy = newValue.json }
+    }
+
     /// The name that OpenAI-style requests use; nil for a plain Service.
     package var model: String? {
-        get { policy["model"].stringValue }
-        set { policy["model"] = newValue.map(JSON.string) }
+        get { settings.model }
+        set { settings.model = newValue }
     }
 
     /// The name of the ModelDeployment, which its Service may not have.
     package var deployment: String {
-        get { policy["deployment"].stringValue ?? name }
-        set { policy["deployment"] = newValue == name ? nil : .string(newValue) }
+        get { settings.deployment ?? name }
+        set { settings.deployment = newValue == name ? nil : newValue }
     }
 
     /// The node whose gateway has the route.
@@ -95,34 +102,23 @@ extension Route {
 
     package var trial: Trial? {
         get {
-            guard let json = policy["trial"] else { return nil }
-            var trial: Trial = Trial(
-                id: json["id"].stringValue ?? "", candidate: json["candidate"].stringValue ?? "",
-                stable: json["stable"].stringValue ?? "")
-            trial.read(optionsOf: json)
-            let margins: JSON? = json["margins"]
-            trial.margins.errorPercent = margins["errorPercent"].count
-            trial.margins.latencyPercent = margins["latencyPercent"].map { $0.optional.count }
-            trial.margins.disagreementPercent = margins["disagreementPercent"].map {
-                $0.optional.count
-            }
+            guard let given = settings.trial else { return nil }
+            var trial = Trial(given)
+            trial.margins.errorPercent = given.margins.errorPercent
+            trial.margins.latencyPercent = given.margins.latencyPercent
+            trial.margins.disagreementPercent = given.margins.disagreementPercent
             return trial
         }
         set {
-            policy["trial"] = newValue.map { trial in
-                var margins: JSON = ["errorPercent": JSON(count: trial.margins.errorPercent)]
-                margins["latencyPercent"] = trial.margins.latencyPercent.map(JSON.init(count:))
-                margins["disagreementPercent"] = trial.margins.disagreementPercent.map(
-                    JSON.init(count:))
-                var json: JSON = [
-                    "id": .string(trial.id), "candidate": .string(trial.candidate),
-                    "stable": .string(trial.stable), "shadows": .bool(trial.shadows),
-                    "margins": margins, "replays": .bool(trial.replays),
-                    "checks": .array(trial.checks),
-                ]
-                json["sessionHeader"] = trial.sessionHeader.map(JSON.string)
-                json["webhook"] = trial.webhook
-                return json
+            settings.trial = newValue.map { trial in
+                ServingV1.Trial(
+                    id: trial.id, candidate: trial.candidate, stable: trial.stable,
+                    shadows: trial.shadows, sessionHeader: trial.sessionHeader,
+                    webhook: trial.webhook, checks: trial.checks, replays: trial.replays,
+                    margins: .init(
+                        errorPercent: trial.margins.errorPercent,
+                        latencyPercent: trial.margins.latencyPercent,
+                        disagreementPercent: trial.margins.disagreementPercent))
             }
         }
     }
@@ -138,10 +134,14 @@ extension Trial {
         return (hash >> 32) % 100 < share ? candidate : stable
     }
 
-    package mutating func read(optionsOf json: JSON) {
-        (shadows, replays) = (json["shadows"] == true, json["replays"] != false)
-        (checks, webhook) = (json["checks"].arrayValue ?? [], json["webhook"])
-        sessionHeader = json["sessionHeader"].stringValue?.lowercased()
+    /// Reads all but the margins.
+    package init(_ given: ServingV1.Trial) {
+        self.init(id: given.id, candidate: given.candidate, stable: given.stable)
+        shadows = given.shadows
+        replays = given.replays != false
+        checks = given.checks
+        webhook = given.webhook
+        sessionHeader = given.sessionHeader?.lowercased()
     }
 }
 
@@ -226,8 +226,6 @@ extension RequestCounts {
 
 extension JSON {
     package init(count: Int) { self = .integer(Int64(count)) }
-
-    fileprivate var optional: JSON? { self }
 }
 
 extension JSON? {

@@ -1,4 +1,5 @@
 internal import ModelKinds
+internal import Objects
 package import ResourceModel
 
 /// A request that a model answers. `model serve` keeps it on the deployment, for `model call` and as the
@@ -17,16 +18,22 @@ package struct ExampleRequest: Sendable, Equatable {
 
     package init?(of deployment: JSON?) {
         // A damaged annotation is as good as none.
-        let json: JSON? = deployment["metadata"]["annotations"][Self.annotation].stringValue
+        let json: JSON? = Resource(deployment ?? .null).annotation(Self.annotation)
             .flatMap { try? JSON(parsing: $0) }
-        guard let path = json["path"].stringValue, let body = json["body"].stringValue else {
+        let check = ModelsV1alpha1.ModelCheck(json ?? .null)
+        guard let path = check[optional: \.path], let body = check[optional: \.body] else {
             return nil
         }
         self.init(path: path, body: body)
     }
 
     /// As an entry of `spec.rollout.checks`.
-    package var json: JSON { ["path": .string(path), "body": .string(body)] }
+    package var json: JSON {
+        ModelsV1alpha1.ModelCheck.with {
+            $0.path = path
+            $0.body = body
+        }.json
+    }
 
     package static func speaksOpenAI(_ format: String) -> Bool {
         ["gguf", "huggingface", "onnx-embeddings", "embeddings"].contains(format)

@@ -1,6 +1,7 @@
 package import APIClient
 internal import HTTPClient
 internal import ModelSources
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -18,13 +19,12 @@ extension ModelAccess {
 
     /// Reads a Secret, also in KServe's spelling, which keeps an endpoint in annotations.
     mutating func read(_ object: JSON) {
-        for member in object["data"].objectValue?.members ?? [] {
-            secret[member.name] = member.value.stringValue.flatMap(Base64.decode)
-                .map { String(decoding: $0, as: UTF8.self) }
+        for (key, value) in CoreV1.Secret(object).data.entries {
+            secret[key] = Base64.decode(value).map { String(decoding: $0, as: UTF8.self) }
         }
-        let notes: JSON? = object["metadata"]["annotations"]
+        let notes: StringMap = CoreV1.Secret(object).metadata.annotations
         for (name, key) in Self.s3Annotations where secret[key] == nil {
-            secret[key] = notes["serving.kserve.io/" + name].stringValue
+            secret[key] = notes["serving.kserve.io/" + name]
         }
         for (name, key) in Self.synonyms where secret[key] == nil { secret[key] = secret[name] }
         if notes["serving.kserve.io/s3-useanoncredential"] == "true" {
@@ -38,7 +38,7 @@ extension ModelAccess {
     /// The same for a node, which looks up the Services that the Secret names.
     package mutating func read(_ object: JSON, _ client: ObjectClient) async {
         read(object)
-        let namespace: String = object["metadata"]["namespace"].stringValue ?? ""
+        let namespace: String = CoreV1.Secret(object).namespace
         for key in [
             "S3_ENDPOINT", "AWS_ENDPOINT_URL", "HF_ENDPOINT", "STORAGE_EMULATOR_HOST",
             "MLFLOW_TRACKING_URI",
@@ -68,7 +68,8 @@ extension ModelAccess {
             let service = try? await client.get(
                 ObjectClient.Address(
                     .service, namespace: labels.dropFirst().first ?? namespace, name: name)),
-            let address = service["spec"]["clusterIP"].stringValue, address.first?.isNumber == true
+            case let address = CoreV1.Service(service).spec.clusterIP,
+            address.first?.isNumber == true
         else { return url }
         return "http://" + address + url.dropFirst(7 + host.count)
     }

@@ -2,6 +2,7 @@ internal import HTTPClient
 package import ModelSources
 internal import NIOCore
 package import NetworkAgent
+internal import Objects
 package import ResourceModel
 internal import ServiceModel
 
@@ -13,8 +14,7 @@ extension ModelAccess {
         let level: String? = HostAccess.forbiddingLevel(of: namespace)
         isConfined = level != nil || reach?.isIsolated == true
         guard isConfined else { return }
-        let list: String? = namespace["metadata"]["annotations"][DownloadAddresses.annotation]
-            .stringValue
+        let list: String? = Resource(namespace).annotation(DownloadAddresses.annotation)
         let exceptions: DownloadAddresses = try DownloadAddresses(allowing: list ?? "") {
             Destination($0, port: 0)?.address
         }

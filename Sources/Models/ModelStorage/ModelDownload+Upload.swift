@@ -1,4 +1,5 @@
 internal import APIClient
+internal import Messages
 internal import ModelKinds
 internal import ModelSources
 internal import Primitives
@@ -10,9 +11,9 @@ extension ModelDownload {
         let route: String = ModelUpload.route(namespace: volume.namespace, name: name)
         // The server decides whether this namespace has it, also where the file is on this machine.
         // A reply that is no JSON names no digest.
-        let facts: JSON? = try? JSON(parsing: try await ask(route))
-        guard facts["sha256"].stringValue == volume.sha256, facts["isComplete"] == true,
-            let size = facts["sizeBytes"].integerValue
+        let facts = KeelsonV1.UploadState((try? JSON(parsing: try await ask(route))) ?? .null)
+        guard facts.sha256 == volume.sha256, facts.isComplete,
+            let size = facts.sizeBytes
         else {
             throw ModelFailure.unavailable("Model \(name) has no complete upload with this sha256")
         }

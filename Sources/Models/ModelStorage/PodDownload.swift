@@ -6,6 +6,7 @@ internal import HostSystem
 package import Logging
 package import ModelKinds
 internal import ModelSources
+internal import Objects
 internal import Primitives
 package import Reconciliation
 internal import ResourceModel
@@ -91,18 +92,18 @@ package struct PodDownload: Sendable {
     }
 
     private func access() throws -> ModelAccess {
-        var secret: JSON = .emptyObject
+        var secret = CoreV1.Secret(.emptyObject)
         // The kubelet's own entries begin with two dots.
         for name in secretDirectory.map(HostFiles.names(in:)) ?? [] where !name.hasPrefix("..") {
             let bytes: Bytes = try HostFiles.read("\(secretDirectory ?? "")/\(name)")
-            secret["data"][name] = .string(Base64.encode(bytes))
+            secret.data[name] = Base64.encode(bytes)
         }
-        if secretDirectory != nil, secret["data"] == nil {
+        if secretDirectory != nil, secret.data.isEmpty {
             throw ModelFailure.unavailable(
                 "Secret \(GoText.quoted(volume.secretName)) not found, or empty")
         }
         var access: ModelAccess = ModelAccess()
-        access.read(secret)
+        access.read(secret.json)
         access.podVariables = ProcessInfo.processInfo.environment.filter {
             $0.key.hasPrefix("AWS_")
         }

@@ -1,7 +1,9 @@
 package import APIClient
+internal import ClusterRecords
 internal import HTTPClient
 internal import HostSystem
 package import Logging
+internal import Messages
 internal import ModelKinds
 internal import ModelSources
 package import Primitives
@@ -90,9 +92,9 @@ package actor UploadService {
     package func respond(to request: APIRequest, about given: JSON) async throws(APIFailure)
         -> Bytes
     {
-        var model: JSON = given
-        if has(uploadOf: model) { model["status"]["upload"] = "Stored" }
-        guard let upload = ModelUpload(model) else { throw .pageNotFound }
+        var model = ModelsV1alpha1.Model(given)
+        if has(uploadOf: given) { model.status.upload = "Stored" }
+        guard let upload = ModelUpload(model.json) else { throw .pageNotFound }
         let content: String = upload.route + "/content?offset="
         let offset: String? =
             request.target.hasPrefix(content)
@@ -165,10 +167,10 @@ package actor UploadService {
     private func state(of upload: ModelUpload, isComplete: Bool) -> JSON {
         let offset: Int64 =
             isComplete && has(upload) ? upload.sizeBytes : receipts[upload.uid]?.offset ?? 0
-        return [
-            "sha256": .string(upload.sha256), "sizeBytes": .integer(upload.sizeBytes),
-            "isComplete": .bool(isComplete), "offset": .integer(offset),
-        ]
+        return KeelsonV1.UploadState(
+            sha256: upload.sha256, sizeBytes: upload.sizeBytes, isComplete: isComplete,
+            offset: offset
+        ).json
     }
 
     /// A piece at another offset than the expected one is dropped, and the reply has that one.
@@ -178,7 +180,7 @@ package actor UploadService {
         async throws -> JSON
     {
         let before: JSON = state(of: upload, isComplete: upload.phase != nil)
-        guard before["offset"] == .integer(offset) else { return before }
+        guard KeelsonV1.UploadState(before).offset == offset else { return before }
         guard receipts[upload.uid]?.isWriting != true else {
             throw APIFailure(409, .conflict, "another client is uploading this Model")
         }
@@ -238,10 +240,10 @@ package actor UploadService {
         _ = try await client.patch(
             ObjectClient.Address(
                 .model, namespace: upload.namespace, name: upload.name, subresource: "status"),
-            [
-                "metadata": ["uid": .string(upload.uid)],
-                "status": ["upload": .string(phase.rawValue)],
-            ])
+            ModelsV1alpha1.Model.patch {
+                $0.metadata.uid = upload.uid
+                $0.status.upload = phase.rawValue
+            })
     }
 
     private func read(_ upload: ModelUpload, at offset: Int64, asksPeers: Bool) async throws
@@ -266,22 +268,21 @@ package actor UploadService {
 
     /// Nil if no server that responds has it.
     func readFromPeers(_ upload: ModelUpload, at offset: Int64) async throws -> Bytes? {
-        let all: [JSON] = try await servers()
+        let all: [NodeEndpoint] = try await servers().compactMap(NodeEndpoint.init(json:))
         peers = peers.filter { authority, _ in
-            all.contains { $0["authority"].stringValue == authority }
+            all.contains { $0.authority == authority }
         }
-        let isLast: (JSON) -> Bool = { [lastPeer] in $0["address"].stringValue == lastPeer }
+        let isLast: (NodeEndpoint) -> Bool = { [lastPeer] in $0.address == lastPeer }
         for server in all.filter(isLast) + all.filter({ !isLast($0) }) {
-            guard let address = server["address"].stringValue,
-                let authority = server["authority"].stringValue
-            else { continue }
+            let address: String = server.address
+            let authority: String = server.authority
             let pool: HTTPConnectionPool =
                 peers[authority]
                 ?? HTTPConnectionPool(HTTPIdentity(authorities: Bytes(authority.utf8)))
             peers[authority] = pool
             var request: HTTPRequest = HTTPRequest(
                 "GET", "https://\(address)\(upload.route)/content?local=true&offset=\(offset)",
-                headers: [.bearer(server["token"].stringValue ?? "")], connectTimeout: .seconds(2))
+                headers: [.bearer(server.token)], connectTimeout: .seconds(2))
             (request.proxy, request.stallTimeout) = ("", .seconds(8))
             // Another server may have it, and the caller says so if none has.
             guard let answer = try? await pool.send(request),

@@ -1,3 +1,4 @@
+internal import ModelKinds
 internal import ModelPlanning
 package import Planning
 package import ResourceModel
@@ -18,10 +19,10 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
 
     package init(image: String, replicas: Int) { (self.image, self.replicas) = (image, replicas) }
 
-    package func selector(of deployment: Resource) -> JSON {
+    package func selector(of deployment: Resource) -> StringMap {
         [
-            GatewayContract.gatewayLabel: .string(deployment.name),
-            PodRole.label: .string(PodRole.gateway.rawValue),
+            GatewayContract.gatewayLabel: deployment.name,
+            PodRole.label: PodRole.gateway.rawValue,
         ]
     }
 
@@ -30,7 +31,7 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
         guard let own = observed[.deployment][ObjectKey(deployment.namespace, name)] else {
             return "Deployment \(name) has not been created; the events say if it was refused"
         }
-        guard own.integer("status.availableReplicas") ?? 0 == 0 else { return nil }
+        guard Deployment(own.json).status.availableReplicas == 0 else { return nil }
         let refusal: String? = Conditions(own)["ReplicaFailure"]["message"].stringValue
         return "Deployment \(name) has no ready replica" + (refusal.map { ": " + $0 } ?? "")
     }
@@ -55,64 +56,69 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
             let service = observed[.service].owned(by: owner.uid).first
         else { return plan }
         let name: String = Self.sharedName(of: owner)
-        let rules: JSON = [
+        let rules: [RbacV1.PolicyRule] = [
             Access.rule("list watch", "pods services"),
             Access.rule("patch", "leases", in: "coordination.k8s.io", named: name),
         ]
-        let listed: JSON = ["labels": [GatewayContract.deploymentLabel: .string(service.name)]]
-        let budget: JSON = ["maxUnavailable": 1, "selector": ["matchLabels": selector(of: owner)]]
         plan.tellOfRefusal(for: owner, in: observed, by: Self.name)
         plan.ensure(
             [
-                GroupVersionKind.serviceAccount.object(name),
-                GroupVersionKind.rbac("Role").object(name, ["rules": rules]),
-                GroupVersionKind.rbac("RoleBinding")
-                    .object(name, Access.binding("Role", name, in: owner.namespace)),
-                GroupVersionKind.leaseResource.object(name, ["metadata": listed]),
-                GroupVersionKind.deployment.object(name, ["spec": spec(name, owner, service)]),
-                GroupVersionKind.disruptionBudget.object(name, ["spec": budget]),
+                CoreV1.ServiceAccount.named(name),
+                RbacV1.Role.named(name) { $0.rules = rules },
+                RbacV1.RoleBinding.named(name) {
+                    $0.roleRef = Access.reference("Role", name)
+                    $0.subjects = [Access.account(name, in: owner.namespace)]
+                },
+                CoordinationV1.Lease.named(name) {
+                    $0.metadata.labels = [GatewayContract.deploymentLabel: service.name]
+                },
+                Deployment.named(name) { $0.spec = spec(name, owner, service) },
+                PolicyV1.PodDisruptionBudget.named(name) {
+                    $0.spec = PodRole.budget(selector(of: owner))
+                },
             ], labels: selector(of: owner), ownedBy: owner, in: observed)
         guard let lease = observed[.leaseResource][ObjectKey(owner.namespace, name)] else {
             return plan
         }
         let prefix: String = GatewayContract.reportAnnotation(ofPod: "")
-        var gone: JSON = .emptyObject
-        for report in lease.metadata["annotations"].objectValue?.members ?? []
-        where report.name.hasPrefix(prefix)
-            && observed[.pod].object(uid: String(report.name.dropFirst(prefix.count))) == nil
+        var gone: [String: String?] = [:]
+        for (key, _) in lease.metadata.annotations.entries
+        where key.hasPrefix(prefix)
+            && observed[.pod].object(uid: String(key.dropFirst(prefix.count))) == nil
         {
-            gone[report.name] = JSON.null
+            gone[key] = .some(nil)
         }
-        if gone != .emptyObject {
-            plan.append(.patch(lease.reference, ["metadata": ["annotations": gone]]))
-        }
+        if !gone.isEmpty { plan.append(.patch(lease.reference, Resource.annotationPatch(gone))) }
         return plan
     }
 
-    private func spec(_ name: String, _ owner: Resource, _ service: Resource) -> JSON {
-        var container: JSON = PodRole.gateway.container(
-            "gateway", image: image, ["service": .string(service.name)],
+    private func spec(_ name: String, _ owner: Resource, _ service: Resource) -> DeploymentSpec {
+        var container: Container = PodRole.gateway.container(
+            "gateway", image: image, ServingV1.GatewayPodSettings(service: service.name),
             resources: PodRole.resources(memoryLimit: "512Mi"))
         // The Service is the same as on Keelson, so a gateway has the port names of the replicas.
-        var names: [JSON] = []
-        for target in (service.json["spec"]["ports"].arrayValue ?? []).compactMap({
-            $0["targetPort"]
-        })
-        where target.stringValue != nil && !names.contains(target) {
+        var names: [String] = []
+        for target in CoreV1.Service(service.json).spec.ports.compactMap(\.targetPort.stringValue)
+        where !names.contains(target) {
             names.append(target)
         }
-        container["ports"] = .array(
-            names.enumerated().map {
-                ["name": $1, "containerPort": JSON(count: Self.firstPort + $0)]
-            })
-        container["readinessProbe"] = PodRole.probe("/readyz")
-        container["livenessProbe"] = PodRole.probe("/livez")
-        container["livenessProbe"]["periodSeconds"] = 20
-        var pod: JSON = [
-            "serviceAccountName": .string(name), "containers": [container],
-            "terminationGracePeriodSeconds": 600,
-        ]
-        pod["imagePullSecrets"] = owner.json["spec"]["template"]["spec"]["imagePullSecrets"]
+        container.ports = names.enumerated().map { index, name in
+            .with {
+                $0.name = name
+                $0.containerPort = Self.firstPort + index
+            }
+        }
+        container.readinessProbe = PodRole.probe("/readyz")
+        container.livenessProbe = PodRole.probe("/livez")
+        container.livenessProbe?.periodSeconds = 20
+        var pod = PodSpec.with {
+            $0.serviceAccountName = name
+            $0.containers = [container]
+            $0.terminationGracePeriodSeconds = 600
+        }
+        pod[optional: \.imagePullSecrets] =
+            ModelsV1alpha1.ModelDeployment(owner.json).spec.template.spec[
+                optional: \.imagePullSecrets]
         return PodRole.deploymentSpec(
             selector(of: owner), replicas: replicas, pullSecret: pullSecret, pod: pod)
     }

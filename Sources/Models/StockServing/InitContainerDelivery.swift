@@ -22,133 +22,148 @@ package struct InitContainerDelivery: FileDelivery {
     }
 
     package func adapt(_ given: JSON, in observed: Observed) -> JSON {
-        var deployment: JSON = given
-        var pod: JSON = deployment["spec"]["template"] ?? .emptyObject
-        let namespace: String = Resource(deployment).namespace
-        addDownload(to: &pod, in: namespace, observed)
-        addDrain(to: &pod)
-        var spec: JSON = pod["spec"] ?? .emptyObject
-        PodRole.add(pullSecret: pullSecret, to: &spec)
-        pod["spec"] = spec
+        var deployment = Deployment(given)
+        var pod: CoreV1.PodTemplateSpec = deployment.spec.template
+        let namespace: String = deployment.namespace
+        addDownload(to: &pod.spec, in: namespace, observed)
+        addDrain(to: &pod.spec)
+        PodRole.add(pullSecret: pullSecret, to: &pod.spec)
         PodSecurity("enforce", namespace: observed[.coreNamespace][ObjectKey("", namespace)]?.json)
-            .setDefaults(in: &pod)
-        pod["metadata"]["labels"][PodRole.label] = .string(PodRole.replica)
-        deployment["metadata"]["labels"][PodRole.label] = .string(PodRole.replica)
-        deployment["spec"]["template"] = pod
-        return deployment
+            .setDefaults(in: &pod.json)
+        pod.metadata.labels[PodRole.label] = PodRole.replica
+        deployment.metadata.labels[PodRole.label] = PodRole.replica
+        deployment.spec.template = pod
+        return deployment.json
     }
 
-    private func addDownload(to pod: inout JSON, in namespace: String, _ observed: Observed) {
-        var volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
-        guard let index = volumes.firstIndex(where: { $0["name"].stringValue == ModelVolume.name }),
-            let model = ModelVolume(of: volumes[index])
+    private func addDownload(to pod: inout PodSpec, in namespace: String, _ observed: Observed) {
+        var volumes: [CoreV1.Volume] = pod.volumes
+        guard let index = volumes.firstIndex(where: { $0.name == ModelVolume.name }),
+            let model = ModelVolume(of: volumes[index].json)
         else { return }
-        let source: JSON = volumes.remove(at: index)
-        var settings: JSON = ["volume": source, "namespace": .string(namespace)]
+        let source: CoreV1.Volume = volumes.remove(at: index)
+        var settings = ServingV1.DownloadSettings(volume: source, namespace: namespace)
         var (store, part): (String, String?) = (Self.cacheVolume, nil)
-        if volumes.contains(where: { $0["name"].stringValue == store }) {
-            part = String(ModelVolume.nodeLabel(source.encodedText).suffix(24))
-            if pod["spec"]["securityContext"]["fsGroup"] == nil {
-                pod["spec"]["securityContext"]["fsGroup"] = PodRole.user
-                pod["spec"]["securityContext"]["fsGroupChangePolicy"] = "OnRootMismatch"
+        if volumes.contains(where: { $0.name == store }) {
+            part = String(ModelVolume.nodeLabel(source.json.encodedText).suffix(24))
+            if case var context = pod.securityContext ?? .absent, context.fsGroup == nil {
+                context.fsGroup = PodRole.user
+                context.fsGroupChangePolicy = "OnRootMismatch"
+                pod.securityContext = context
             }
         } else {
             store = ModelVolume.name
-            volumes.append(["name": .string(store), "emptyDir": .emptyObject])
+            volumes.append(
+                CoreV1.Volume.with {
+                    $0.name = store
+                    $0.emptyDir = .init(.emptyObject)
+                })
         }
-        settings["directory"] = .string(Self.directory + (part.map { "/" + $0 } ?? ""))
-        var mounts: [JSON] = [["name": .string(store), "mountPath": .string(Self.directory)]]
-        func mount(_ name: String, as setting: String) {
-            settings[setting] = .string("/mnt/" + name)
-            mounts.append([
-                "name": .string(name), "mountPath": .string("/mnt/" + name), "readOnly": true,
-            ])
+        settings.directory = Self.directory + (part.map { "/" + $0 } ?? "")
+        var mounts: [CoreV1.VolumeMount] = [.init(store, at: Self.directory)]
+        func mount(_ name: String) -> String {
+            mounts.append(.init(name, at: "/mnt/" + name, readOnly: true))
+            return "/mnt/" + name
         }
-        if model.claimName != nil { mount(Self.claimVolume, as: "claim") }
+        if model.claimName != nil { settings.claim = mount(Self.claimVolume) }
         if !model.secretName.isEmpty {
             // Optional, so that the container starts and says that it is missing.
-            let secret: JSON = ["secretName": .string(model.secretName), "optional": true]
-            volumes.append(["name": .string(Self.secretVolume), "secret": secret])
-            mount(Self.secretVolume, as: "secret")
+            let secret = CoreV1.SecretVolumeSource.with {
+                $0.secretName = model.secretName
+                $0.optional = true
+            }
+            volumes.append(
+                CoreV1.Volume.with {
+                    $0.name = Self.secretVolume
+                    $0.secret = secret
+                })
+            settings.secret = mount(Self.secretVolume)
         }
         if let name = ModelUpload.modelName(in: model.uri),
             let owner = observed[.model][ObjectKey(namespace, name)]
         {
-            settings["uploads"] = .string(UploadPlanner.address(of: owner))
+            settings.uploads = UploadPlanner.address(of: owner)
         }
-        var download: JSON = PodRole.download.container(
+        var download: Container = PodRole.download.container(
             ModelVolume.initContainer, image: image, settings, resources: Self.resources(of: pod))
-        download["volumeMounts"] = .array(mounts)
-        for list in ["initContainers", "containers"] {
-            pod["spec"][list]?.withItems { containers in
-                for index in containers.indices {
-                    Self.giveModel(to: &containers[index], in: store, below: part)
-                }
-            }
+        download.volumeMounts = mounts
+        for index in pod.initContainers.indices {
+            Self.giveModel(to: &pod.initContainers[index], in: store, below: part)
         }
-        pod["spec"]["initContainers"] = .array(
-            [download] + (pod["spec"]["initContainers"].arrayValue ?? []))
-        pod["spec"]["volumes"] = .array(volumes)
+        for index in pod.containers.indices {
+            Self.giveModel(to: &pod.containers[index], in: store, below: part)
+        }
+        pod.initContainers.insert(download, at: 0)
+        pod.volumes = volumes
     }
 
     /// The server's own, which cost the pod nothing more and keep its QoS class.
-    private static func resources(of pod: JSON) -> JSON {
+    private static func resources(of pod: PodSpec) -> ResourceRequirements {
         var resources: JSON = .emptyObject
         for field in ["requests", "limits"] {
             for name in ["cpu", "memory"] {
-                guard let amount = pod["spec"]["containers"][0]["resources"][field][name] else {
+                guard let amount = pod.containers.first?.resources.json[field][name] else {
                     continue
                 }
                 resources[field][name] = amount
             }
         }
-        return resources
+        return ResourceRequirements(resources)
     }
 
-    private static func giveModel(to container: inout JSON, in volume: String, below part: String?)
-    {
-        var mounts: [JSON] = container["volumeMounts"].arrayValue ?? []
-        if !mounts.contains(where: { $0["name"].stringValue == ModelVolume.name }) {
-            mounts.append(["name": .string(ModelVolume.name), "mountPath": "/mnt/keelson-model"])
+    private static func giveModel(
+        to container: inout Container, in volume: String, below part: String?
+    ) {
+        var mounts: [CoreV1.VolumeMount] = container.volumeMounts
+        if !mounts.contains(where: { $0.name == ModelVolume.name }) {
+            mounts.append(.init(ModelVolume.name, at: "/mnt/keelson-model"))
         }
-        container["volumeMounts"] = .array(mounts)
-        let path: String = ModelVolume.path(in: container, volume: ModelVolume.name, folder: "")
+        container.volumeMounts = mounts
+        let path: String = ModelVolume.path(
+            in: container.json, volume: ModelVolume.name, folder: "")
         // First, so that other variables can refer to it.
-        let variables: [JSON] = container["env"].arrayValue ?? []
-        if !variables.contains(where: { $0["name"] == "MODEL_PATH" }) {
-            container["env"] = .array([["name": "MODEL_PATH", "value": .string(path)]] + variables)
+        let variables: [CoreV1.EnvVar] = container.env
+        if !variables.contains(where: { $0.name == "MODEL_PATH" }) {
+            container.env = [CoreV1.EnvVar("MODEL_PATH", path)] + variables
         }
         for index in mounts.indices
-        where part != nil && mounts[index]["name"].stringValue == PythonServer.cacheVolume {
-            (mounts[index]["name"], mounts[index]["subPath"]) = (.string(volume), "python")
+        where part != nil && mounts[index].name == PythonServer.cacheVolume {
+            mounts[index].name = volume
+            mounts[index].subPath = "python"
         }
-        for index in mounts.indices where mounts[index]["name"].stringValue == ModelVolume.name {
-            (mounts[index]["name"], mounts[index]["readOnly"]) = (.string(volume), true)
+        for index in mounts.indices where mounts[index].name == ModelVolume.name {
+            mounts[index].name = volume
+            mounts[index].readOnly = true
             guard let part else { continue }
-            let below: String = mounts[index]["subPath"].stringValue.map { "/" + $0 } ?? ""
-            mounts[index]["subPath"] = .string(part + below)
+            let below: String = mounts[index][optional: \.subPath].map { "/" + $0 } ?? ""
+            mounts[index].subPath = part + below
         }
-        container["volumeMounts"] = .array(mounts)
+        container.volumeMounts = mounts
     }
 
-    private func addDrain(to pod: inout JSON) {
-        guard pod["spec"]["hostNetwork"] != true else { return }
-        var containers: [JSON] = pod["spec"]["containers"].arrayValue ?? []
+    private func addDrain(to pod: inout PodSpec) {
+        guard !pod.hostNetwork else { return }
+        var containers: [Container] = pod.containers
         // A scraper keeps its connection.
-        let ports: [JSON] = containers.flatMap { $0["ports"].arrayValue ?? [] }
-            .filter { $0["name"] != "metrics" }.compactMap { $0["containerPort"] }
-        let grace: Int64 = pod["spec"]["terminationGracePeriodSeconds"].integerValue ?? 30
-        for index in containers.indices where containers[index]["lifecycle"]["preStop"] == nil {
-            containers[index]["lifecycle"]["preStop"] = [
-                "httpGet": ["path": "/", "port": JSON(count: PodRole.drainPort)]
-            ]
+        let ports: [Int] = containers.flatMap(\.ports).filter { $0.name != "metrics" }.map(
+            \.containerPort)
+        let grace: Int = pod.terminationGracePeriodSeconds?.count ?? 30
+        for index in containers.indices where containers[index].lifecycle?.preStop == nil {
+            var lifecycle: CoreV1.Lifecycle = containers[index].lifecycle ?? .absent
+            lifecycle.preStop = .with {
+                $0.httpGet = PodRole.probe("/", port: PodRole.drainPort).httpGet
+            }
+            containers[index].lifecycle = lifecycle
         }
         let amounts: JSON = ["cpu": "50m", "memory": "32Mi"]
         containers.append(
             PodRole.drain.container(
                 "keelson-drain", image: image,
-                ["ports": .array(ports), "seconds": .integer(min(grace, 1 << 31) * 9 / 10)],
-                resources: ["requests": amounts, "limits": amounts]))
-        pod["spec"]["containers"] = .array(containers)
+                ServingV1.DrainSettings(ports: ports, seconds: min(grace, 1 << 31) * 9 / 10),
+                resources: ResourceRequirements.with {
+                    $0.requests = ResourceAmounts(amounts)
+                    $0.limits = ResourceAmounts(amounts)
+                }))
+        pod.containers = containers
     }
 }

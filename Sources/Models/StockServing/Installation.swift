@@ -25,30 +25,28 @@ package struct Installation: Sendable {
     }
 
     /// Reads the settings of the controller's container.
-    package init(_ settings: JSON) {
+    package init(_ json: JSON) {
+        let settings = ServingV1.ControllerSettings(json)
         self.init(
-            image: settings["image"].stringValue ?? "",
-            gatewayReplicas: Resource(settings).integer("gatewayReplicas") ?? 2)
-        namespaces = (settings["namespaces"].arrayValue ?? []).compactMap(\.stringValue)
-        pullSecret = settings["pullSecret"].stringValue
+            image: settings.image,
+            gatewayReplicas: settings.gatewayReplicas ?? 2)
+        namespaces = settings.namespaces
+        pullSecret = settings.pullSecret
     }
 
     /// What the controller's Deployment was installed with.
     package init?(controller: JSON?) {
-        let text: String? = controller["spec"]["template"]["spec"]["containers"][0]["args"][2]
-            .stringValue
+        let text: String? = Deployment(controller ?? .null).spec.template.spec.containers.first?
+            .args.dropFirst(2).first
         // Settings that were damaged are as good as none.
         guard let settings = text.flatMap({ try? JSON(parsing: $0) }) else { return nil }
         self.init(settings)
     }
 
-    private var settings: JSON {
-        var settings: JSON = [
-            "image": .string(image), "gatewayReplicas": JSON(count: gatewayReplicas),
-        ]
-        if !namespaces.isEmpty { settings["namespaces"] = .array(namespaces.map(JSON.string)) }
-        settings["pullSecret"] = pullSecret.map(JSON.string)
-        return settings
+    private var settings: ServingV1.ControllerSettings {
+        .init(
+            image: image, gatewayReplicas: gatewayReplicas,
+            namespaces: namespaces.isEmpty ? nil : namespaces, pullSecret: pullSecret)
     }
 
     /// Why an object of a namespace would not be served; nil if it would.
@@ -60,9 +58,10 @@ package struct Installation: Sendable {
 
     /// In the order in which they are applied: no kind is served before its webhooks guard it.
     package var objects: [JSON] {
-        let name: String = Self.name
-        let labels: JSON = ["labels": ["pod-security.kubernetes.io/enforce": "restricted"]]
-        return [GroupVersionKind.coreNamespace.object(name, ["metadata": labels])] + access
+        let namespace: JSON = CoreV1.Namespace.named(Self.name) {
+            $0.metadata.labels = ["pod-security.kubernetes.io/enforce": "restricted"]
+        }
+        return [namespace] + access
             + Self.webhooks.map(Self.configuration) + Self.endpointPolicy
             + ModelAPI.kinds.map(ModelDefinitions.definition) + controller
     }
@@ -74,7 +73,7 @@ package struct Installation: Sendable {
     private var access: [JSON] {
         let (name, group): (String, String) = (Self.name, Self.group)
         let namespaced: String = "models modeldeployments servingruntimes"
-        let served: [JSON] = [
+        let served: [RbacV1.PolicyRule] = [
             Access.rule("get list watch", namespaced, in: group),
             Access.rule("patch", "models", in: group),
             Access.rule(
@@ -96,7 +95,7 @@ package struct Installation: Sendable {
             Access.rule(
                 "list watch create patch", "roles rolebindings", in: "rbac.authorization.k8s.io"),
         ]
-        let everywhere: [JSON] = [
+        let everywhere: [RbacV1.PolicyRule] = [
             Access.rule("get list watch", "clusterservingruntimes", in: group),
             Access.rule("list watch", "namespaces"),
             Access.rule("list watch", "runtimeclasses", in: "node.k8s.io"),
@@ -105,7 +104,7 @@ package struct Installation: Sendable {
                 "get patch", "mutatingwebhookconfigurations validatingwebhookconfigurations",
                 in: "admissionregistration.k8s.io", named: name),
         ]
-        let own: JSON = [
+        let own: [RbacV1.PolicyRule] = [
             Access.rule("get create", "secrets"),
             Access.rule("create", "leases", in: "coordination.k8s.io"),
             Access.rule("get update", "leases", in: "coordination.k8s.io", named: name),
@@ -113,36 +112,28 @@ package struct Installation: Sendable {
         let users: [(role: String, verbs: String)] = [
             ("view", "get list watch"), ("edit", "create update patch delete deletecollection"),
         ]
-        var binding: JSON = Access.binding("ClusterRole", name, in: name)
-        binding["roleRef"]["name"] = .string(name + "-namespace")
-        let limited: [JSON] =
-            namespaces.isEmpty
-            ? []
-            : [
-                GroupVersionKind.rbac("ClusterRole").object(
-                    name + "-namespace", ["rules": .array(served)])
-            ]
-                + namespaces.map {
-                    GroupVersionKind.rbac("RoleBinding").object(
-                        name + "-namespace", in: $0, binding)
-                }
-        let rules: [JSON] = everywhere + (namespaces.isEmpty ? served : [])
+        let account: [RbacV1.Subject] = [Access.account(name, in: name)]
+        var limited: [JSON] =
+            namespaces.isEmpty ? [] : [Access.role(name + "-namespace", in: nil, served)]
+        limited += namespaces.map { namespace in
+            RbacV1.RoleBinding.named(name + "-namespace", in: namespace) {
+                $0.roleRef = Access.reference("ClusterRole", name + "-namespace")
+                $0.subjects = account
+            }
+        }
+        let rules: [RbacV1.PolicyRule] = everywhere + (namespaces.isEmpty ? served : [])
         return limited + [
-            GroupVersionKind.serviceAccount.object(name, in: name),
-            GroupVersionKind.rbac("ClusterRole").object(name, ["rules": .array(rules)]),
-            GroupVersionKind.rbac("ClusterRoleBinding")
-                .object(name, Access.binding("ClusterRole", name, in: name)),
-            GroupVersionKind.rbac("Role").object(name, in: name, ["rules": own]),
-            GroupVersionKind.rbac("RoleBinding")
-                .object(name, in: name, Access.binding("Role", name, in: name)),
+            CoreV1.ServiceAccount.named(name, in: name),
+            Access.role(name, in: nil, rules), Access.binding(name, in: nil, to: account),
+            Access.role(name, in: name, own), Access.binding(name, in: name, to: account),
         ]
             + users.map { role, verbs in
-                var body: JSON = [
-                    "rules": [Access.rule(verbs, namespaced + " modeldeployments/scale", in: group)]
-                ]
-                body["metadata"]["labels"]["rbac.authorization.k8s.io/aggregate-to-" + role] =
-                    "true"
-                return GroupVersionKind.rbac("ClusterRole").object("\(name)-\(role)", body)
+                RbacV1.ClusterRole.named("\(name)-\(role)") {
+                    $0.metadata.labels["rbac.authorization.k8s.io/aggregate-to-" + role] = "true"
+                    $0.rules = [
+                        Access.rule(verbs, namespaced + " modeldeployments/scale", in: group)
+                    ]
+                }
             }
     }
 
@@ -150,83 +141,106 @@ package struct Installation: Sendable {
     private static func configuration(_ kind: GroupVersionKind, _ path: String) -> JSON {
         let changesSpec: String =
             "oldObject == null || !has(object.spec) || object.spec != oldObject.spec"
-        let webhook: JSON = [
-            "name": .string(group), "sideEffects": "None", "admissionReviewVersions": ["v1"],
-            "clientConfig": [
-                "service": [
-                    "namespace": .string(name), "name": .string(name), "path": .string(path),
-                ]
-            ],
-            "rules": [
-                [
-                    "operations": ["CREATE", "UPDATE"], "apiGroups": [.string(group)],
-                    "apiVersions": ["*"], "resources": ["*"],
-                ]
-            ],
-            "matchConditions": [["name": "changes-spec", "expression": .string(changesSpec)]],
-        ]
-        return kind.object(name, ["webhooks": [webhook]])
+        let webhook = AdmissionregistrationV1.ValidatingWebhook.with {
+            $0.name = group
+            $0.sideEffects = "None"
+            $0.admissionReviewVersions = ["v1"]
+            $0.clientConfig.service = .with {
+                $0.namespace = name
+                $0.name = name
+                $0.path = path
+            }
+            $0.rules = [
+                .with {
+                    $0.operations = ["CREATE", "UPDATE"]
+                    $0.apiGroups = [group]
+                    $0.apiVersions = ["*"]
+                    $0.resources = ["*"]
+                }
+            ]
+            $0.matchConditions = [
+                .with {
+                    $0.name = "changes-spec"
+                    $0.expression = changesSpec
+                }
+            ]
+        }
+        // Both kinds of configuration have these fields.
+        var object: JSON = AdmissionregistrationV1.ValidatingWebhookConfiguration.named(name) {
+            $0.webhooks = [webhook]
+        }
+        object["kind"] = .string(kind.kind)
+        return object
     }
 
     /// Refuses the Service that on Keelson leads to all models of a namespace.
     private static var endpointPolicy: [JSON] {
         let key: String = ReleasedNames.endpointAnnotation
-        let policy: JSON = [
-            "matchConstraints": [
-                "resourceRules": [
-                    [
-                        "operations": ["CREATE", "UPDATE"], "apiGroups": [""],
-                        "apiVersions": ["v1"],
-                        "resources": ["services"],
-                    ]
+        let policy = AdmissionregistrationV1.ValidatingAdmissionPolicySpec.with {
+            $0.matchConstraints = .with {
+                $0.resourceRules = [
+                    .with {
+                        $0.operations = ["CREATE", "UPDATE"]
+                        $0.apiGroups = [""]
+                        $0.apiVersions = ["v1"]
+                        $0.resources = ["services"]
+                    }
                 ]
-            ],
-            "failurePolicy": "Ignore",
-            "validations": [
-                [
-                    "expression": .string(
+            }
+            $0.failurePolicy = "Ignore"
+            $0.validations = [
+                .with {
+                    $0.expression =
                         "!has(object.metadata.annotations) || !('\(key)' in object.metadata.annotations)"
-                    ),
-                    "message": .string(
+                    $0.message =
                         "\(key) needs Keelson's own nodes; on this cluster, call each model's Service"
-                    ),
-                ]
-            ],
-        ]
-        let binding: JSON = ["policyName": .string(name), "validationActions": ["Deny"]]
+                }
+            ]
+        }
         return [
-            admission("ValidatingAdmissionPolicy").object(name, ["spec": policy]),
-            admission("ValidatingAdmissionPolicyBinding").object(name, ["spec": binding]),
+            AdmissionregistrationV1.ValidatingAdmissionPolicy.named(name) { $0.spec = policy },
+            AdmissionregistrationV1.ValidatingAdmissionPolicyBinding.named(name) {
+                $0.spec.policyName = name
+                $0.spec.validationActions = ["Deny"]
+            },
         ]
     }
 
     private var controller: [JSON] {
         let name: String = Self.name
-        let labels: JSON = [PodRole.label: .string(PodRole.controller.rawValue)]
-        var container: JSON = PodRole.controller.container(
+        let labels: StringMap = [PodRole.label: PodRole.controller.rawValue]
+        var container: Container = PodRole.controller.container(
             "controller", image: image,
             settings,
             resources: PodRole.resources(memoryLimit: "1Gi"))
-        container["readinessProbe"] = PodRole.probe("/readyz")
-        container["volumeMounts"] = [["name": "scratch", "mountPath": "/tmp"]]
-        let pod: JSON = [
-            "serviceAccountName": .string(name), "containers": [container],
-            "volumes": [["name": "scratch", "emptyDir": ["medium": "Memory"]]],
-        ]
-        let service: JSON = [
-            "selector": labels,
-            "ports": [["port": 443, "targetPort": JSON(count: Self.webhookPort)]],
-        ]
-        let budget: JSON = ["maxUnavailable": 1, "selector": ["matchLabels": labels]]
+        container.readinessProbe = PodRole.probe("/readyz")
+        container.volumeMounts = [.init("scratch", at: "/tmp")]
+        let pod = PodSpec.with {
+            $0.serviceAccountName = name
+            $0.containers = [container]
+            $0.volumes = [
+                .with {
+                    $0.name = "scratch"
+                    $0.emptyDir = .with { $0.medium = "Memory" }
+                }
+            ]
+        }
+        let service = CoreV1.ServiceSpec.with {
+            $0.selector = labels
+            $0.ports = [
+                .with {
+                    $0.port = 443
+                    $0.targetPort = JSON(count: Self.webhookPort)
+                }
+            ]
+        }
         return [
-            GroupVersionKind.service.object(name, in: name, ["spec": service]),
-            GroupVersionKind.disruptionBudget.object(name, in: name, ["spec": budget]),
-            GroupVersionKind.deployment.object(
-                name, in: name,
-                [
-                    "spec": PodRole.deploymentSpec(
-                        labels, replicas: 2, pullSecret: pullSecret, pod: pod)
-                ]),
+            CoreV1.Service.named(name, in: name) { $0.spec = service },
+            PolicyV1.PodDisruptionBudget.named(name, in: name) { $0.spec = PodRole.budget(labels) },
+            Deployment.named(name, in: name) {
+                $0.spec = PodRole.deploymentSpec(
+                    labels, replicas: 2, pullSecret: pullSecret, pod: pod)
+            },
         ]
     }
 }

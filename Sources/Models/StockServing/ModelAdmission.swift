@@ -51,16 +51,19 @@ package struct ModelAdmission: Sendable {
     /// A spec chooses images, accounts and Secrets, so its author must be able to create such a pod.
     /// - Returns: nil for an object of no namespace.
     package static func accessReview(of request: JSON?) -> JSON? {
-        guard let namespace = request["namespace"], namespace != "" else { return nil }
-        let user: JSON? = request["userInfo"]
-        var spec: JSON = [
-            "resourceAttributes": ["namespace": namespace, "verb": "create", "resource": "pods"]
-        ]
-        spec["user"] = user["username"]
-        for field in ["groups", "uid", "extra"] { spec[field] = user[field] }
-        return [
-            "apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": spec,
-        ]
+        guard let namespace = request["namespace"].stringValue, namespace != "" else { return nil }
+        let user = AuthenticationV1.UserInfo(request["userInfo"] ?? .null)
+        return AuthorizationV1.SubjectAccessReview.with {
+            $0.spec.resourceAttributes = .with {
+                $0.namespace = namespace
+                $0.verb = "create"
+                $0.resource = "pods"
+            }
+            $0.spec[optional: \.user] = user[optional: \.username]
+            $0.spec[optional: \.groups] = user[optional: \.groups]
+            $0.spec[optional: \.uid] = user[optional: \.uid]
+            $0.spec.extra = user.extra
+        }.json
     }
 
     package static func refusal(_ failure: APIFailure) -> JSON {
@@ -68,36 +71,38 @@ package struct ModelAdmission: Sendable {
     }
 
     private static func unsupported(in object: JSON) -> [FieldError] {
-        let spec: JSON? = object["spec"]
-        let (path, source): (String, JSON?) =
-            spec["model"] == nil ? ("spec", spec) : ("spec.model", spec["model"])
-        let uri: String = source["uri"].stringValue ?? ""
+        let spec: ModelsV1alpha1.ModelDeploymentSpec = ModelsV1alpha1.ModelDeployment(object).spec
+        let source = ModelsV1alpha1.ModelDeploymentModel(sourceOf: Resource(object))
+        let path: String = spec.model.isAbsent ? "spec" : "spec.model"
+        let uri: String = source.uri
         var errors: [FieldError] = []
         func refuse(_ path: String, _ remedy: String) {
             errors.append(.forbidden(path, "needs Keelson's own nodes; on this cluster, " + remedy))
         }
         if uri.hasPrefix("file:") { refuse(path + ".uri", "use pvc://, s3://, hf:// or https://") }
-        if spec["model"] != nil, RegistryURI.hasScheme(uri) {
+        if !spec.model.isAbsent, RegistryURI.hasScheme(uri) {
             refuse(path + ".uri", "make a Model of one version of the registry, and give its name")
         }
-        if source["credentials"] != nil { refuse(path + ".credentials", "give secretName") }
-        if spec["prefetch"] != nil {
+        if source[optional: \.credentials] != nil {
+            refuse(path + ".credentials", "give secretName")
+        }
+        if !ModelsV1alpha1.Model(object).spec.prefetch.isAbsent {
             refuse("spec.prefetch", "give the pods a claim as the volume model-cache")
         }
-        if spec["pythonPackages"][0] != nil {
+        if !ModelsV1alpha1.ServingRuntime(object).spec.pythonPackages.isEmpty {
             refuse("spec.pythonPackages", "put them in an image")
         }
-        let pod: JSON? = spec["template"]["spec"]
-        let place: String = pod == nil ? "spec" : "spec.template.spec"
-        for (index, container) in ((pod ?? spec)["containers"].arrayValue ?? []).enumerated() {
+        let hasTemplate: Bool = !spec.template.spec.isAbsent
+        let pod = PodSpec(hasTemplate ? spec.template.spec.json : spec.json)
+        let place: String = hasTemplate ? "spec.template.spec" : "spec"
+        for (index, container) in pod.containers.enumerated() {
             // A template's container may have its image from the runtime.
-            let image: String? = container["image"].stringValue ?? (pod == nil ? "" : nil)
+            let image: String? = hasTemplate ? container[optional: \.image] : container.image
             if image == "" || image == "host" {
                 refuse("\(place).containers[\(index)].image", "name a container image")
             }
         }
-        for (index, volume) in ((pod ?? spec)["volumes"].arrayValue ?? []).enumerated()
-        where ModelVolume(of: volume) != nil {
+        for (index, volume) in pod.volumes.enumerated() where ModelVolume(of: volume.json) != nil {
             refuse("\(place).volumes[\(index)].csi", "a pod has one model")
         }
         return errors

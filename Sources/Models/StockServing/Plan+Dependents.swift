@@ -7,27 +7,26 @@ extension Plan {
     /// Creates what is missing, and patches what was made from other settings. A Deployment keeps its
     /// replicas, and what else a user has changed stays until then.
     mutating func ensure(
-        _ objects: [JSON], labels: JSON, ownedBy owner: Resource, in observed: Observed
+        _ objects: [JSON], labels: StringMap, ownedBy owner: Resource, in observed: Observed
     ) {
-        for var object in objects {
-            let replicas: JSON? = object["spec"]["replicas"]
-            if replicas != nil { object["spec"]["replicas"] = nil }
-            let hash: String = ChildNames.hash(object, collisions: 0)
-            object["metadata"]["annotations"][Self.hashAnnotation] = .string(hash)
-            object["metadata"]["namespace"] = .string(owner.namespace)
-            for member in labels.objectValue?.members ?? [] {
-                object["metadata"]["labels"][member.name] = member.value
-            }
-            if let present = observed.object(Resource(object).reference) {
+        // Of these kinds, only a Deployment has replicas.
+        for var object in objects.map(Deployment.init) {
+            let replicas: Int? = object.spec.replicas
+            object.spec.replicas = nil
+            let hash: String = ChildNames.hash(object.json, collisions: 0)
+            object.metadata.annotations[Self.hashAnnotation] = hash
+            object.metadata.namespace = owner.namespace
+            for (key, value) in labels.entries { object.metadata.labels[key] = value }
+            if let present = observed.object(object.reference) {
                 // That of an earlier owner with this name is about to be collected.
                 guard present.controller?.uid == owner.uid,
                     present.annotation(Self.hashAnnotation) != hash
                 else { continue }
-                append(.patch(present.reference, object))
+                append(.patch(present.reference, object.json))
             } else {
-                if replicas != nil { object["spec"]["replicas"] = replicas }
-                object["metadata"]["ownerReferences"] = [owner.controllerReference]
-                append(.create(object))
+                object.spec.replicas = replicas
+                object.metadata.ownerReferences = [.init(owner.controllerReference)]
+                append(.create(object.json))
             }
         }
     }

@@ -1,4 +1,5 @@
 internal import ModelKinds
+package import Objects
 package import ResourceModel
 
 /// What a container of Keelson's image does for models on a stock Kubernetes
@@ -21,69 +22,90 @@ package enum PodRole: String, Sendable {
     package static let drainPort: Int = 19_998
     package static let uploadPort: Int = 8_080
     /// The user of the image.
-    static let user: JSON = 65_532
+    static let user: Int = 65_532
 
     /// It passes Pod Security's `restricted`.
-    func container(_ name: String, image: String, _ settings: JSON, resources: JSON) -> JSON {
+    func container(
+        _ name: String, image: String, _ settings: some JSONView, resources: ResourceRequirements
+    ) -> Container {
         // The kubelet would expand $(NAME) in an argument.
-        let text: String = settings.encodedText.replacing("$", with: "\\u0024")
-        let fields: [(String, String)] = [
-            ("POD_IP", "status.podIP"), ("POD_NAME", "metadata.name"),
-        ]
-        return [
-            "name": .string(name), "image": .string(image),
-            "args": [.string(Self.verb), .string(rawValue), .string(text)],
-            "env": .array(
-                fields.map {
-                    ["name": .string($0), "valueFrom": ["fieldRef": ["fieldPath": .string($1)]]]
-                }),
-            "resources": resources, "terminationMessagePolicy": "FallbackToLogsOnError",
-            "securityContext": [
-                "runAsNonRoot": true, "runAsUser": Self.user, "allowPrivilegeEscalation": false,
-                "readOnlyRootFilesystem": true, "capabilities": ["drop": ["ALL"]],
-                "seccompProfile": ["type": "RuntimeDefault"],
-            ],
-        ]
+        let text: String = settings.json.encodedText.replacing("$", with: "\\u0024")
+        return Container.with {
+            $0.name = name
+            $0.image = image
+            $0.args = [Self.verb, rawValue, text]
+            $0.env = [
+                .init("POD_IP", field: "status.podIP"), .init("POD_NAME", field: "metadata.name"),
+            ]
+            $0.resources = resources
+            $0.terminationMessagePolicy = "FallbackToLogsOnError"
+            $0.securityContext = .with {
+                $0.runAsNonRoot = true
+                $0.runAsUser = Self.user
+                $0.allowPrivilegeEscalation = false
+                $0.readOnlyRootFilesystem = true
+                $0.capabilities = .with { $0.drop = ["ALL"] }
+                $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
+            }
+        }
     }
 
     /// - Parameter pod: a pod's spec.
-    static func add(pullSecret name: String?, to pod: inout JSON) {
+    static func add(pullSecret name: String?, to pod: inout PodSpec) {
         guard let name else { return }
-        pod = ModelPodTemplate.merge(pod, ["imagePullSecrets": [["name": .string(name)]]])
+        pod = ModelPodTemplate.merge(
+            pod, PodSpec.with { $0.imagePullSecrets = [.with { $0.name = name }] })
     }
 
     /// With all four amounts, since a ResourceQuota may demand each.
-    static func resources(memoryLimit: JSON) -> JSON {
-        [
-            "requests": ["cpu": "20m", "memory": "32Mi"],
-            "limits": ["cpu": "1", "memory": memoryLimit],
-        ]
+    static func resources(memoryLimit: JSON) -> ResourceRequirements {
+        ResourceRequirements.with {
+            $0.requests = ResourceAmounts(["cpu": "20m", "memory": "32Mi"])
+            $0.limits = ResourceAmounts(["cpu": "1", "memory": memoryLimit])
+        }
     }
 
-    static func probe(_ path: String, port: Int = healthPort) -> JSON {
-        [
-            "httpGet": ["path": .string(path), "port": JSON(count: port)], "periodSeconds": 1,
-            "timeoutSeconds": 5,
-        ]
+    static func probe(_ path: String, port: Int = healthPort) -> CoreV1.Probe {
+        CoreV1.Probe.with {
+            $0.httpGet = .with {
+                $0.path = path
+                $0.port = JSON(count: port)
+            }
+            $0.periodSeconds = 1
+            $0.timeoutSeconds = 5
+        }
+    }
+
+    static func budget(_ labels: StringMap) -> PolicyV1.PodDisruptionBudgetSpec {
+        .with {
+            $0.maxUnavailable = 1
+            $0.selector = .with { $0.matchLabels = labels }
+        }
     }
 
     /// The spec of a Deployment whose pods have these labels, and spread over nodes.
-    static func deploymentSpec(_ labels: JSON, replicas: Int, pullSecret: String?, pod given: JSON)
-        -> JSON
+    static func deploymentSpec(
+        _ labels: StringMap, replicas: Int, pullSecret: String?, pod given: PodSpec
+    )
+        -> DeploymentSpec
     {
-        var pod: JSON = given
+        var pod: PodSpec = given
         add(pullSecret: pullSecret, to: &pod)
-        pod["enableServiceLinks"] = false
-        pod["topologySpreadConstraints"] = [
-            [
-                "maxSkew": 1, "topologyKey": "kubernetes.io/hostname",
-                "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": ["matchLabels": labels],
-            ]
+        pod.enableServiceLinks = false
+        pod.topologySpreadConstraints = [
+            CoreV1.TopologySpreadConstraint.with {
+                $0.maxSkew = 1
+                $0.topologyKey = "kubernetes.io/hostname"
+                $0.whenUnsatisfiable = "ScheduleAnyway"
+                $0.labelSelector = .with { $0.matchLabels = labels }
+            }
         ]
-        return [
-            "replicas": JSON(count: replicas), "selector": ["matchLabels": labels],
-            "template": ["metadata": ["labels": labels], "spec": pod],
-        ]
+        return DeploymentSpec.with {
+            $0.replicas = replicas
+            $0.selector = .with { $0.matchLabels = labels }
+            $0.template.metadata.labels = labels
+            $0.template.spec = pod
+        }
     }
 }
 
@@ -96,22 +118,6 @@ extension GroupVersionKind {
     package static func rbac(_ kind: String) -> GroupVersionKind {
         GroupVersionKind(group: "rbac.authorization.k8s.io", version: "v1", kind: kind)
     }
-
-    /// - Parameter body: all but `apiVersion`, `kind`, the name and the namespace.
-    package func object(_ name: String, in namespace: String? = nil, _ body: JSON = .emptyObject)
-        -> JSON
-    {
-        var object: JSON = [
-            "apiVersion": .string(group.isEmpty ? version : "\(group)/\(version)"),
-            "kind": .string(kind), "metadata": body["metadata"] ?? .emptyObject,
-        ]
-        object["metadata"]["name"] = .string(name)
-        object["metadata"]["namespace"] = namespace.map(JSON.string)
-        for member in body.objectValue?.members ?? [] where member.name != "metadata" {
-            object[member.name] = member.value
-        }
-        return object
-    }
 }
 
 /// The parts of RBAC's objects.
@@ -120,28 +126,56 @@ package enum Access {
     package static func rule(
         _ verbs: String, _ resources: String, in group: String = "", named: String = ""
     )
-        -> JSON
+        -> RbacV1.PolicyRule
     {
-        func list(_ words: String) -> JSON {
-            .array(words.split(separator: " ").map { .string(String($0)) })
+        func list(_ words: String) -> [String] { words.split(separator: " ").map(String.init) }
+        var rule = RbacV1.PolicyRule.with {
+            $0.apiGroups = [group]
+            $0.resources = list(resources)
+            $0.verbs = list(verbs)
         }
-        var rule: JSON = [
-            "apiGroups": [.string(group)], "resources": list(resources), "verbs": list(verbs),
-        ]
-        if !named.isEmpty { rule["resourceNames"] = list(named) }
+        if !named.isEmpty { rule.resourceNames = list(named) }
         return rule
     }
 
-    /// Binds a role to the ServiceAccount of the same name.
-    package static func binding(_ kind: String, _ name: String, in namespace: String) -> JSON {
-        [
-            "roleRef": [
-                "apiGroup": "rbac.authorization.k8s.io", "kind": .string(kind),
-                "name": .string(name),
-            ],
-            "subjects": [
-                ["kind": "ServiceAccount", "name": .string(name), "namespace": .string(namespace)]
-            ],
-        ]
+    /// A Role, or without a namespace a ClusterRole.
+    package static func role(_ name: String, in namespace: String?, _ rules: [RbacV1.PolicyRule])
+        -> JSON
+    {
+        namespace == nil
+            ? RbacV1.ClusterRole.named(name) { $0.rules = rules }
+            : RbacV1.Role.named(name, in: namespace) { $0.rules = rules }
+    }
+
+    /// Grants the role that has the same name and namespace.
+    package static func binding(
+        _ name: String, in namespace: String?, to subjects: [RbacV1.Subject]
+    ) -> JSON {
+        guard let namespace else {
+            return RbacV1.ClusterRoleBinding.named(name) {
+                $0.roleRef = reference("ClusterRole", name)
+                $0.subjects = subjects
+            }
+        }
+        return RbacV1.RoleBinding.named(name, in: namespace) {
+            $0.roleRef = reference("Role", name)
+            $0.subjects = subjects
+        }
+    }
+
+    static func reference(_ kind: String, _ name: String) -> RbacV1.RoleRef {
+        .with {
+            $0.apiGroup = "rbac.authorization.k8s.io"
+            $0.kind = kind
+            $0.name = name
+        }
+    }
+
+    package static func account(_ name: String, in namespace: String) -> RbacV1.Subject {
+        .with {
+            $0.kind = "ServiceAccount"
+            $0.name = name
+            $0.namespace = namespace
+        }
     }
 }

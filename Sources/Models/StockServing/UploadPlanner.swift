@@ -51,45 +51,58 @@ package struct UploadPlanner: Planner {
             let upload = ModelUpload(model.json)
         else { return plan }
         let name: String = Self.name(of: model)
-        let labels: JSON = [
-            Self.label: .string(name), PodRole.label: .string(PodRole.upload.rawValue),
+        let labels: StringMap = [
+            Self.label: name, PodRole.label: PodRole.upload.rawValue,
         ]
         // An upload leaves a tenth of its disk free, and the file system needs some.
         let gibibytes: Int64 = (upload.sizeBytes * 5 / 4) >> 30 + 1
-        let claim: JSON = [
-            "accessModes": ["ReadWriteOnce"],
-            "resources": ["requests": ["storage": .string("\(gibibytes)Gi")]],
-        ]
+        let claim = PersistentVolumeClaimSpec.with {
+            $0.accessModes = ["ReadWriteOnce"]
+            $0.resources.requests = ResourceAmounts(["storage": .string("\(gibibytes)Gi")])
+        }
         // The pod is ready when it has the file.
-        let service: JSON = [
-            "selector": labels, "publishNotReadyAddresses": true,
-            "ports": [["port": 80, "targetPort": JSON(count: PodRole.uploadPort)]],
-        ]
+        let service = CoreV1.ServiceSpec.with {
+            $0.selector = labels
+            $0.publishNotReadyAddresses = true
+            $0.ports = [
+                .with {
+                    $0.port = 80
+                    $0.targetPort = JSON(count: PodRole.uploadPort)
+                }
+            ]
+        }
         plan.tellOfRefusal(for: model, in: observed, by: Self.name)
         plan.ensure(
             [
-                GroupVersionKind.persistentVolumeClaim.object(name, ["spec": claim]),
-                GroupVersionKind.service.object(name, ["spec": service]),
-                GroupVersionKind.deployment.object(name, ["spec": spec(name, labels, model)]),
+                PersistentVolumeClaim.named(name) { $0.spec = claim },
+                CoreV1.Service.named(name) { $0.spec = service },
+                Deployment.named(name) {
+                    $0.spec = spec(name, labels, ModelsV1alpha1.Model(model.json))
+                },
             ], labels: labels, ownedBy: model, in: observed)
-        guard let keeper = observed[.deployment].owned(by: model.uid).first else { return plan }
+        guard
+            let keeper = observed[.deployment].owned(by: model.uid).first.map({
+                Deployment($0.json)
+            })
+        else { return plan }
         // The first revision follows the upload by a moment, and need not wait for a new pod.
         let graceLeft: Int64 =
             60
             - now.seconds(
-                since: WallTime(Conditions(keeper)["Available"]["lastTransitionTime"]) ?? now)
-        let isFresh: Bool = keeper.integer("status.readyReplicas") ?? 0 > 0 && graceLeft > 0
+                since: keeper.status.conditions.first { $0.type == "Available" }?.lastTransitionTime
+                    ?? now)
+        let isFresh: Bool = keeper.status.readyReplicas > 0 && graceLeft > 0
         if isFresh { plan.append(.requeue(afterSeconds: graceLeft)) }
         let isNeeded: Bool =
             upload.phase == nil || isFresh
             || observed[.deployment].inNamespace(model.namespace).contains {
                 $0.annotation(ModelDeploymentPlanner.modelAnnotation) == model.name
             }
-        let (present, wanted): (Int, Int) = (keeper.integer("spec.replicas") ?? 1, isNeeded ? 1 : 0)
-        if upload.phase == nil, keeper.integer("status.readyReplicas") ?? 0 > 0 {
-            var status: JSON = model.json["status"] ?? .emptyObject
-            status["upload"] = .string(ModelUpload.Phase.stored.rawValue)
-            plan.updateStatus(of: model, to: status)
+        let (present, wanted): (Int, Int) = (keeper.spec.replicas ?? 1, isNeeded ? 1 : 0)
+        if upload.phase == nil, keeper.status.readyReplicas > 0 {
+            var status: ModelsV1alpha1.ModelStatus = ModelsV1alpha1.Model(model.json).status
+            status.upload = ModelUpload.Phase.stored.rawValue
+            plan.updateStatus(of: model, to: status.json)
         } else if present != wanted {
             plan.append(
                 .scale(
@@ -99,30 +112,37 @@ package struct UploadPlanner: Planner {
         return plan
     }
 
-    private func spec(_ name: String, _ labels: JSON, _ model: Resource) -> JSON {
-        var settings: JSON = .emptyObject
-        for field in ["name", "namespace", "uid"] {
-            settings["metadata"][field] = model.metadata[field]
-        }
-        for field in ["uri", "sha256", "sizeBytes"] {
-            settings["spec"][field] = model.json["spec"][field]
-        }
-        var container: JSON = PodRole.upload.container(
+    private func spec(_ name: String, _ labels: StringMap, _ model: ModelsV1alpha1.Model)
+        -> DeploymentSpec
+    {
+        var settings = ModelsV1alpha1.Model(.emptyObject)
+        settings.metadata.name = model.name
+        settings.metadata.namespace = model.namespace
+        settings.metadata.uid = model.uid
+        settings.spec.uri = model.spec.uri
+        settings.spec.sha256 = model.spec.sha256
+        settings.spec.sizeBytes = model.spec.sizeBytes
+        var container: Container = PodRole.upload.container(
             "upload", image: image, settings, resources: PodRole.resources(memoryLimit: "256Mi"))
-        container["volumeMounts"] = [["name": "upload", "mountPath": .string(Self.directory)]]
-        container["readinessProbe"] = PodRole.probe("/readyz", port: PodRole.uploadPort)
-        var spec: JSON = PodRole.deploymentSpec(
+        container.volumeMounts = [.init("upload", at: Self.directory)]
+        container.readinessProbe = PodRole.probe("/readyz", port: PodRole.uploadPort)
+        var spec: DeploymentSpec = PodRole.deploymentSpec(
             labels, replicas: 1, pullSecret: pullSecret,
-            pod: [
-                "containers": [container], "automountServiceAccountToken": false,
-                "securityContext": [
-                    "fsGroup": PodRole.user, "fsGroupChangePolicy": "OnRootMismatch",
-                ],
-                "volumes": [
-                    ["name": "upload", "persistentVolumeClaim": ["claimName": .string(name)]]
-                ],
-            ])
-        spec["strategy"] = ["type": "Recreate"]
+            pod: PodSpec.with {
+                $0.containers = [container]
+                $0.automountServiceAccountToken = false
+                $0.securityContext = .with {
+                    $0.fsGroup = PodRole.user
+                    $0.fsGroupChangePolicy = "OnRootMismatch"
+                }
+                $0.volumes = [
+                    .with {
+                        $0.name = "upload"
+                        $0.persistentVolumeClaim = .with { $0.claimName = name }
+                    }
+                ]
+            })
+        spec.strategy.type = "Recreate"
         return spec
     }
 }

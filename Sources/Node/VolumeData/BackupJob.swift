@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import Runtimes
@@ -19,12 +20,12 @@ struct BackupJob: Sendable {
     /// - Returns: what was done, for the user.
     func run() async throws -> String {
         await job.show("backing up")
-        let opened: JSON = try await job.client.post("open")
+        let opened = try await KeelsonV1.Repository(job.client.post("open"))
         let restic: Restic = job.restic("own", opened, showing: "backing up")
         try await restic.prepare(opened)
-        let isRepair: Bool = opened["needsIndex"] == true
+        let isRepair: Bool = opened.needsIndex
         let path: String = try await runBlocking { try VolumeFiles.resolved(job.path) }
-        var parent: String? = VolumeBackup(name: opened["backup"].stringValue ?? "")?.snapshot
+        var parent: String? = VolumeBackup(name: opened.backup)?.snapshot
         for _ in 0..<Self.attemptsMax {
             let uses: Int = job.activity.uses(of: job.name)
             let start: Int64 = HostClock.now() - Self.tickNanoseconds
@@ -114,13 +115,9 @@ struct BackupJob: Sendable {
         }
         let backup: VolumeBackup = VolumeBackup(
             milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
-        let result: JSON = try await job.client.post(
-            "commit",
-            [
-                "backup": .string(backup.name), "isRepaired": .bool(isRepair),
-                "method": .string(method.rawValue),
-            ])
-        if result["prunes"] == true {
+        let commit = KeelsonV1.CommitRequest(
+            backup: backup.name, isRepaired: isRepair, method: method.rawValue)
+        if try await KeelsonV1.CommitResponse(job.client.post("commit", commit.json)).prunes {
             await job.show("removing expired backups")
             try await restic.run(["prune"])
             try await job.client.post("pruned")

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import VolumeProtocol
@@ -23,9 +24,9 @@ struct Restic: Sendable {
     let onProgress: @Sendable (_ transferredBytes: Int64) async -> Void
 
     /// Makes the repository fit for a backup, as the response to `open` asks.
-    func prepare(_ opened: JSON) async throws {
-        if opened["isInitialized"] != true { try await run(["init", "--repository-version", "2"]) }
-        if opened["needsIndex"] == true { try await run(["rebuild-index"]) }
+    func prepare(_ opened: KeelsonV1.Repository) async throws {
+        if !opened.isInitialized { try await run(["init", "--repository-version", "2"]) }
+        if opened.needsIndex { try await run(["rebuild-index"]) }
     }
 
     /// - Returns: the ID of the snapshot.

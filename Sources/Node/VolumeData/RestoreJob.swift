@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import Messages
 internal import ResourceModel
 internal import Runtimes
 internal import VolumeProtocol
@@ -22,10 +23,10 @@ struct RestoreJob: Sendable {
         {
             return "restored as of its deletion at \(Timestamp.text(seconds: deleted))"
         }
-        let opened: JSON = try await job.client.post("open-source")
-        guard let backup = VolumeBackup(name: opened["backup"].stringValue ?? "") else {
+        let opened = try await KeelsonV1.Repository(job.client.post("open-source"))
+        guard let backup = VolumeBackup(name: opened.backup) else {
             if order.mayStartEmpty { return nil }
-            throw VolumeError(opened["advice"].stringValue ?? "it has no backup")
+            throw VolumeError(opened.advice ?? "it has no backup")
         }
         if let root = job.mountPoint {
             try await restore(backup, opened, in: RestoreInPlace(root: root))
@@ -47,10 +48,12 @@ struct RestoreJob: Sendable {
     }
 
     /// A running pod could swap the directories that restic writes as root for symlinks.
-    private func restore(_ backup: VolumeBackup, _ opened: JSON, in place: RestoreInPlace)
+    private func restore(
+        _ backup: VolumeBackup, _ opened: KeelsonV1.Repository, in place: RestoreInPlace
+    )
         async throws
     {
-        guard try await job.client.post("release")["pods"] == [],
+        guard try await KeelsonV1.VolumeRelease(job.client.post("release"))[optional: \.pods] == [],
             try await !job.users.containers().contains(where: \.state.isRunning)
         else {
             await job.show("stopping its pods")
@@ -75,7 +78,9 @@ struct RestoreJob: Sendable {
         return restored[0]
     }
 
-    private func fetch(_ backup: VolumeBackup, _ opened: JSON, into staging: String) async throws {
+    private func fetch(_ backup: VolumeBackup, _ opened: KeelsonV1.Repository, into staging: String)
+        async throws
+    {
         let text: String = "restoring \(backup.summary)"
         await job.show(text)
         try await job.restic("source", opened, showing: text).restore(

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import HostSystem
 internal import Logging
+internal import Messages
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
@@ -105,7 +106,7 @@ actor RetainedVolumeGC {
     func expire() async throws {
         let settings: JSON = try await client.call(
             APIRequest("GET", VolumeKeys.route + "/settings"))
-        guard let seconds = settings["keepDeletedSeconds"].integerValue else { return }
+        guard let seconds = KeelsonV1.VolumeSettings(settings).keepDeletedSeconds else { return }
         try await kept.expire(through: HostClock.now() / 1_000_000_000 - seconds)
     }
 

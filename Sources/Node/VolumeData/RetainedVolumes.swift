@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes
@@ -105,10 +106,10 @@ package actor RetainedVolumes {
             if sizes[entry.name] == nil {
                 sizes[entry.name] = await runBlocking { VolumeTree.usedBytes(path) }
             }
-            summary[entry.volume] = [
-                "time": .string(Timestamp.text(seconds: entry.seconds)),
-                "bytes": .integer(sizes[entry.name] ?? 0),
-            ]
+            summary[entry.volume] =
+                KeelsonV1.RetainedVolume(
+                    time: Timestamp.text(seconds: entry.seconds), bytes: sizes[entry.name] ?? 0
+                ).json
         }
         return summary
     }

@@ -1,6 +1,7 @@
 package import APIClient
 internal import HostSystem
 package import Logging
+internal import Messages
 package import Mounting
 internal import Planning
 package import PodModel
@@ -107,7 +108,7 @@ package actor VolumeAgent {
         }
         var entry: Entry = entries[volume.name] ?? Entry(volume: volume)
         let isChanged: Bool =
-            entry.volume.uid != volume.uid || entry.volume.json["spec"] != json["spec"]
+            entry.volume.uid != volume.uid || entry.volume.spec.json != volume.spec.json
             || entry.volume.annotation(VolumeKeys.request) != volume.annotation(VolumeKeys.request)
         if isChanged { (entry.dueAt, entry.isCleared, entry.failures) = (.now, false, 0) }
         entry.volume = volume
@@ -184,13 +185,13 @@ package actor VolumeAgent {
     private func reconcile(
         _ volume: PersistentVolume, _ pods: @escaping @Sendable () async -> [JSON]
     ) async {
-        let claim: JSON? = volume.json["spec"]["claimRef"]
+        let claim: CoreV1.ObjectReference = volume.spec.claimRef ?? .absent
         let job: VolumeJob = VolumeJob(
             client: VolumeClient(transport: transport, volume: volume.name),
             nodeDirectory: directory,
             users: VolumeUsers(
-                namespace: claim["namespace"].stringValue ?? "",
-                claim: claim["name"].stringValue ?? "", runtime: runtime, all: pods),
+                namespace: claim.namespace,
+                claim: claim.name, runtime: runtime, all: pods),
             activity: activity)
         var delay: Duration = .seconds(2)
         do {
@@ -220,9 +221,10 @@ package actor VolumeAgent {
     }
 
     /// - Returns: the time until the server is asked again.
-    private func ask(_ job: VolumeJob, _ claim: JSON?) async throws -> Duration {
-        let state: JSON = ["hasData": .bool(await job.hasData()), "node": .string(node)]
-        return await perform(VolumeTask(try await job.client.post("order", state)), job, claim)
+    private func ask(_ job: VolumeJob, _ claim: CoreV1.ObjectReference) async throws -> Duration {
+        let state = KeelsonV1.VolumeState(hasData: await job.hasData(), node: node)
+        let task = try await KeelsonV1.VolumeTask(job.client.post("order", state.json))
+        return await perform(VolumeTask(task), job, claim)
     }
 
     /// Sets aside this node's copy of a volume that has moved, once nothing runs on it.
@@ -232,7 +234,9 @@ package actor VolumeAgent {
         forget(job.name)
     }
 
-    private func perform(_ order: VolumeTask, _ job: VolumeJob, _ claim: JSON?) async -> Duration {
+    private func perform(_ order: VolumeTask, _ job: VolumeJob, _ claim: CoreV1.ObjectReference)
+        async -> Duration
+    {
         let isRestore: Bool = order.action == .restore
         entries[job.name]?.isCleared =
             !isRestore && job.mountPoint == nil && !HostFiles.isFolder(job.path)
@@ -245,16 +249,14 @@ package actor VolumeAgent {
             return .seconds(2)
         }
         defer { activity.endJob(of: job.name) }
-        var report: JSON = [
-            "request": .string(order.request), "action": order.json["action"] ?? "",
-        ]
+        var report = KeelsonV1.VolumeReport(request: order.request, action: order.action.rawValue)
         do {
             let message: String? = try await work(order, job)
-            report["message"] = .string(message ?? "it has no backup, and starts empty")
+            report.message = message ?? "it has no backup, and starts empty"
             if isRestore {
                 await tell(
                     message == nil ? .warning : .normal,
-                    message == nil ? "VolumeNotRestored" : "VolumeRestored", report["message"],
+                    message == nil ? "VolumeNotRestored" : "VolumeRestored", report.message ?? "",
                     claim)
             }
             entries[job.name]?.isCleared = message == nil
@@ -266,12 +268,12 @@ package actor VolumeAgent {
             guard !Task.isCancelled else { return .zero }
             let text: String =
                 "\(isRestore ? "restore" : "backup") failed: \(VolumeError.text(of: error))"
-            report["error"] = .string(text)
-            report["hasData"] = .bool(await job.hasData())
+            report.error = text
+            report.hasData = await job.hasData()
             log.warning(
                 "volume job failed", metadata: ["volume": "\(job.name)", "reason": "\(text)"])
             await tell(
-                .warning, isRestore ? "VolumeRestoreFailed" : "VolumeBackupFailed", .string(text),
+                .warning, isRestore ? "VolumeRestoreFailed" : "VolumeBackupFailed", text,
                 claim)
             entries[job.name]?.failures += 1
             activity.show(text, for: job.name)
@@ -279,7 +281,7 @@ package actor VolumeAgent {
         // Unless the server hears of it, the work is repeated.
         for attempt in 0..<30 where (try? await Task.sleep(for: .seconds(min(attempt, 1)))) != nil {
             do throws(APIFailure) {
-                try await job.client.post("report", report)
+                try await job.client.post("report", report.json)
                 break
             } catch {
                 if [403, 404].contains(error.code) { break }
@@ -303,14 +305,14 @@ package actor VolumeAgent {
     }
 
     private func tell(
-        _ type: EventNote.Kind, _ reason: String, _ message: JSON?, _ claim: JSON?
+        _ type: EventNote.Kind, _ reason: String, _ message: String, _ claim: CoreV1.ObjectReference
     ) async {
         let reference: ObjectReference = ObjectReference(
-            .persistentVolumeClaim, claim["namespace"].stringValue ?? "",
-            claim["name"].stringValue ?? "")
+            .persistentVolumeClaim, claim.namespace,
+            claim.name)
         await recorder.tell(
             EventNote(
-                about: reference, uid: claim["uid"].stringValue ?? "", type: type, reason: reason,
-                message: message.stringValue ?? "", component: "volume-backup"))
+                about: reference, uid: claim.uid, type: type, reason: reason,
+                message: message, component: "volume-backup"))
     }
 }

@@ -1,5 +1,7 @@
 internal import Glibc
 internal import HostSystem
+internal import Messages
+internal import Objects
 internal import ResourceModel
 internal import Runtimes
 internal import VolumeProtocol
@@ -25,7 +27,7 @@ struct VolumeJob: Sendable {
     private func publish(_ text: String) async {
         guard mountPoint != nil else { return await client.annotate([VolumeKeys.activity: text]) }
         // A node may not write such a volume. A text that is lost is replaced by the next.
-        _ = try? await client.post("activity", ["text": .string(text)])
+        _ = try? await client.post("activity", KeelsonV1.VolumeActivity(text: text).json)
     }
 
     func hasData() async -> Bool {
@@ -49,10 +51,10 @@ struct VolumeJob: Sendable {
     /// - Parameters:
     ///   - role: `own`, or `source` for the repository that a restore reads.
     ///   - opened: the server's response to `open`.
-    func restic(_ role: String, _ opened: JSON, showing text: String) -> Restic {
+    func restic(_ role: String, _ opened: KeelsonV1.Repository, showing text: String) -> Restic {
         Restic(
             transport: client.transport, route: "\(client.route)/\(role)",
-            password: opened["password"].stringValue ?? "",
+            password: opened.password,
             directory: "\(nodeDirectory)/restic/\(name)"
         ) { bytes in
             // Not shown to the pods, where each figure would be an Event.
@@ -65,11 +67,9 @@ struct VolumeJob: Sendable {
     func stopPods() async throws {
         activity.releaseSlot(of: name)
         await show("stopping its pods")
-        let deleted: [JSON] = try await client.post("release")["pods"].arrayValue ?? []
+        let deleted: [String] = try await KeelsonV1.VolumeRelease(client.post("release")).pods
         while true {
-            let isLeft: Bool = await users.pods().contains {
-                deleted.contains($0["metadata"]["uid"] ?? .null)
-            }
+            let isLeft: Bool = await users.pods().contains { deleted.contains(Pod($0).uid) }
             if !isLeft, try await !users.containers().contains(where: \.state.isRunning) { return }
             try await Task.sleep(for: .milliseconds(250))
         }

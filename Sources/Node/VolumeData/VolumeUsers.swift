@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import Objects
 internal import PodModel
 internal import Primitives
 internal import ResourceModel
@@ -16,15 +17,14 @@ struct VolumeUsers: Sendable {
 
     func pods() async -> [JSON] {
         await all().filter {
-            $0["metadata"]["namespace"].stringValue == namespace
+            Pod($0).namespace == namespace
                 && PodReferences.claims(of: $0).contains(claim)
         }
     }
 
     func containers(of pod: JSON) async throws -> [ContainerRecord] {
         var records: [ContainerRecord] = []
-        for sandbox in try await runtime.sandboxes(ofPod: pod["metadata"]["uid"].stringValue ?? "")
-        {
+        for sandbox in try await runtime.sandboxes(ofPod: Pod(pod).uid) {
             records += try await runtime.containers(in: sandbox.id)
         }
         return records

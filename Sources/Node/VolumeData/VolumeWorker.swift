@@ -3,6 +3,7 @@ internal import ClusterConnection
 internal import Glibc
 internal import HTTPClient
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import VolumeProtocol
@@ -32,36 +33,39 @@ package struct VolumeWorker: Sendable {
             group.addTask {
                 repeat {
                     HostFiles.touch(heartbeatFile)
-                    streams.write(WorkerFrame(.emptyObject))
+                    streams.write(WorkerFrame(.init()))
                 } while (try? await Task.sleep(for: .seconds(5))) != nil
             }
             var worker: VolumeWorker?
             for await command in streams.commands() {
                 do {
-                    if command["do"] == "open" { worker = try await VolumeWorker(command, streams) }
+                    if command.do == "open" { worker = try await VolumeWorker(command, streams) }
                     streams.write(
-                        WorkerFrame(["result": try await worker?.perform(command) ?? .null]))
+                        WorkerFrame(
+                            KeelsonV1.WorkerMessage(
+                                result: try await worker?.perform(command) ?? .null)))
                 } catch {
-                    streams.write(WorkerFrame(["error": .string(VolumeError.text(of: error))]))
+                    streams.write(
+                        WorkerFrame(KeelsonV1.WorkerMessage(error: VolumeError.text(of: error))))
                 }
             }
         }
     }
 
-    private init(_ command: JSON, _ streams: WorkerStreams) async throws {
-        path = command["path"].stringValue ?? ""
+    private init(_ command: KeelsonV1.WorkerMessage, _ streams: WorkerStreams) async throws {
+        path = command.path
         restic = Restic(
-            transport: try await Self.direct(command["relay"]) ?? streams, route: "",
-            password: command["password"].stringValue ?? "", directory: "/tmp/restic"
-        ) { streams.write(WorkerFrame(["transferred": .integer($0)])) }
+            transport: try await Self.direct(command.relay) ?? streams, route: "",
+            password: command.password, directory: "/tmp/restic"
+        ) { streams.write(WorkerFrame(KeelsonV1.WorkerMessage(transferred: $0))) }
     }
 
     /// Nil where there is no recorder, or a NetworkPolicy is in the way.
-    private static func direct(_ relay: JSON?) async throws -> (any APITransport)? {
-        guard let url = relay["url"].stringValue else { return nil }
+    private static func direct(_ relay: KeelsonV1.Relay?) async throws -> (any APITransport)? {
+        guard let relay, let url = relay[optional: \.url] else { return nil }
         var endpoint = ClusterEndpoint(server: url)
-        endpoint.identity.authorities = Bytes((relay["authority"].stringValue ?? "").utf8)
-        (endpoint.identity.serverName, endpoint.proxy) = (relay["name"].stringValue, "")
+        endpoint.identity.authorities = Bytes(relay.authority.utf8)
+        (endpoint.identity.serverName, endpoint.proxy) = (relay.name, "")
         return await runBlocking { [endpoint] in
             var probe = HTTPRequest("GET", url, timeout: .seconds(3))
             probe.proxy = ""
@@ -70,22 +74,22 @@ package struct VolumeWorker: Sendable {
         }
     }
 
-    private func perform(_ command: JSON) async throws -> JSON {
+    private func perform(_ command: KeelsonV1.WorkerMessage) async throws -> JSON {
         let place = RestoreInPlace(root: path)
-        switch (command["do"].stringValue, VolumeBackup(name: command["backup"].stringValue ?? ""))
+        switch (command.do, VolumeBackup(name: command.backup))
         {
         case ("open", _):
-            var facts: JSON = ["isDirect": .bool(!(restic.transport is WorkerStreams))]
+            var facts = KeelsonV1.WorkerResult(isDirect: !(restic.transport is WorkerStreams))
             // What cannot be read must not be replaced.
-            facts["hasData"] = .bool((try? place.hasData()) ?? true)
-            facts["isPartial"] = .bool(place.isPartial)
-            facts["owner"] = VolumeFiles.firstUnreadable(in: path).map {
-                ["uid": .integer(Int64($0.st_uid)), "gid": .integer(Int64($0.st_gid))]
+            facts.hasData = (try? place.hasData()) ?? true
+            facts.isPartial = place.isPartial
+            facts.owner = VolumeFiles.firstUnreadable(in: path).map {
+                KeelsonV1.FileOwner(uid: Int($0.st_uid), gid: Int($0.st_gid))
             }
-            return facts
-        case ("prepare", _): try await restic.prepare(command)
+            return facts.json
+        case ("prepare", _): try await restic.prepare(KeelsonV1.Repository(command.json))
         case ("backup", let parent):
-            return try await backUp(after: parent, isLive: command["isLive"] == true)
+            return try await backUp(after: parent, isLive: command.isLive).json
         case ("prune", _): try await restic.run(["prune"])
         case ("owner", let backup?):
             let listing: String = try await restic.run([
@@ -95,7 +99,7 @@ package struct VolumeWorker: Sendable {
             return listing.split(separator: "\n").dropFirst().compactMap {
                 try? JSON(parsing: String($0))
             }
-            .first { $0["uid"].integerValue ?? 0 != 0 } ?? .null
+            .first { KeelsonV1.FileOwner($0).uid ?? 0 != 0 } ?? .null
         case ("fetch", let backup?):
             try await runBlocking { try VolumeFiles.remove(place.staging) }
             do {
@@ -113,7 +117,9 @@ package struct VolumeWorker: Sendable {
     }
 
     /// - Parameter isLive: files may vanish meanwhile, so the backup only serves as the parent of another.
-    private func backUp(after parent: VolumeBackup?, isLive: Bool) async throws -> JSON {
+    private func backUp(after parent: VolumeBackup?, isLive: Bool) async throws
+        -> KeelsonV1.WorkerResult
+    {
         // File times lag by up to a tick.
         let start: Int64 = HostClock.now() - 20_000_000
         // After this, a write through a mapping changes the file's time again.
@@ -125,10 +131,9 @@ package struct VolumeWorker: Sendable {
             let (bytes, dataBytes): (Int64, Int64) = try VolumeFiles.sizes(path)
             let backup = VolumeBackup(
                 milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
-            return [
-                "backup": .string(backup.name),
-                "hasChanged": .bool(try VolumeFiles.hasChanged(path, sinceNanoseconds: start)),
-            ]
+            return KeelsonV1.WorkerResult(
+                backup: backup.name,
+                hasChanged: try VolumeFiles.hasChanged(path, sinceNanoseconds: start))
         }
     }
 }

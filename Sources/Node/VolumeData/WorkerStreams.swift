@@ -2,6 +2,7 @@ internal import APIClient
 internal import Dispatch
 internal import Glibc
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -13,9 +14,9 @@ final class WorkerStreams: APITransport {
     private let output = DispatchQueue(label: "keelson.worker-output")
 
     /// To be called once.
-    func commands() -> AsyncStream<JSON> {
+    func commands() -> AsyncStream<KeelsonV1.WorkerMessage> {
         // The driver sends one at a time.
-        let (commands, sink) = AsyncStream<JSON>.makeStream()
+        let (commands, sink) = AsyncStream<KeelsonV1.WorkerMessage>.makeStream()
         DispatchQueue(label: "keelson.worker-input").async { [self] in
             var buffer: Bytes = []
             do {
@@ -24,7 +25,7 @@ final class WorkerStreams: APITransport {
                 {
                     buffer += more
                     while let frame = try WorkerFrame(taking: &buffer) {
-                        if let id = frame.head["id"].integerValue {
+                        if let id = frame.head.id {
                             pending.withLock { $0[id] }?.yield(frame)
                         } else {
                             sink.yield(frame.head)
@@ -52,13 +53,11 @@ final class WorkerStreams: APITransport {
         defer { pending.withLock { $0[id] = nil } }
         write(
             WorkerFrame(
-                [
-                    "id": .integer(id), "method": .string(request.method),
-                    "target": .string(request.target),
-                ], body: request.body))
+                KeelsonV1.WorkerMessage(id: id, method: request.method, target: request.target),
+                body: request.body))
         for await frame in responses {
             return BufferedResponse(
-                status: Int(frame.head["status"].integerValue ?? 500), frame.body)
+                status: frame.head.status ?? 500, frame.body)
         }
         throw .serviceUnavailable("the request was cancelled")
     }

@@ -1,12 +1,16 @@
 internal import Foundation
 internal import ResourceModel
 
-/// Writes the typed views from the server's schemas. `make views` runs it in the package's root.
+/// Writes the typed views from the server's schemas and from those in Schemas. `make views` runs
+/// it in the package's root.
 @main
 enum Generate {
     private static let objects: String = "Sources/API/Types/Generated"
-    private static let models: String = "Sources/Models/ModelKinds/Generated"
-    static let directories: [String] = [objects, models]
+    private static let models: String = "Sources/Models/ModelTypes/Generated"
+    private static let messages: [MessageSchema] = [
+        .keelson, .stored, .component, .external, .kserve, .serving,
+    ]
+    static let directories: [String] = [objects, models] + messages.map(\.directory)
 
     static func main() throws {
         for (path, text) in sources()
@@ -41,6 +45,7 @@ enum Generate {
 
                 """
         }
+        for schema in messages { sources[schema.path] = schema.source }
         return sources
     }
 

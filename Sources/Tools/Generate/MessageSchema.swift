@@ -6,8 +6,8 @@
 struct MessageSchema {
     let namespace: String
     let directory: String
-    /// The module that declares the fields' types.
-    var base: String = "ObjectModel"
+    /// Imports the views' protocols, and with `package` also types of fields.
+    var base: String = "internal import ObjectModel"
     let text: String
 
     var path: String { "\(directory)/\(namespace).swift" }
@@ -25,7 +25,7 @@ struct MessageSchema {
             // Generated from Sources/Tools/Generate/Schemas by `make views`. Do not edit.
             // swift-format-ignore-file
 
-            package import \(base)
+            \(base)
             package import ResourceModel
 
             package enum \(namespace) {
@@ -76,6 +76,7 @@ private struct MessageField {
         case "JSON": ""
         case "String", "Bool", "Int", "Int64": type.lowercased() + suffix
         case "[JSON]": "items: "
+        case "[Int]": "ints: "
         case "[String]": "strings: "
         default: (type.hasPrefix("[") ? "views" : "view") + suffix
         }

@@ -7,6 +7,7 @@ import FoundationEssentials
 import HostSystem
 import Joining
 import Logging
+internal import Messages
 import NodeCache
 import Planning
 import Reconciliation
@@ -73,8 +74,8 @@ struct NodeSimulator: AsyncParsableCommand {
             .join(as: .agent, [("name", name)], nodeSecret: JoinToken.randomHex(64)) { _ in }
             transport = FailoverTransport(
                 servers: [server], authority: authority,
-                certificate: answer["certificate"].stringValue ?? "",
-                key: answer["key"].stringValue ?? "")
+                certificate: KeelsonV1.CheckInResponse(answer).certificate ?? "",
+                key: KeelsonV1.CheckInResponse(answer).key ?? "")
         } else {
             guard let authority = try CertificateAuthority.load(clientCA) else {
                 throw ValidationError("give --token, or --client-ca and --server-ca")

@@ -1,6 +1,7 @@
 import APIClient
 import Joining
 import Logging
+internal import Messages
 import NetworkAgent
 import NodeAgent
 import NodeCache
@@ -36,23 +37,31 @@ struct SimulatedNode: Sendable {
         do throws(APIFailure) {
             if let known { node = known } else { node = try await client.get(place) }
         } catch  where error.reason == .notFound {
-            let labels: JSON = ["kubernetes.io/hostname": .string(name)]
             node = try await client.create(
-                [
-                    "apiVersion": "v1", "kind": "Node",
-                    "metadata": ["name": .string(name), "labels": labels],
-                ],
+                Node.named(name) { $0.metadata.labels = ["kubernetes.io/hostname": name] },
                 at: ObjectClient.Address(.node))
         }
-        guard node["status"]["conditions"][0]["status"] != "True" else { return node }
+        var ready = Node(node)
+        guard !ready.isReady else { return node }
         let room: JSON = ["cpu": "8", "memory": "32Gi", "pods": "110"]
-        node["status"] = [
-            "capacity": room, "allocatable": room,
-            "conditions": [["type": "Ready", "status": "True"]],
-            "addresses": [["type": "InternalIP", "address": .string(address)]],
-        ]
+        ready.status = NodeStatus.with {
+            $0.capacity = ResourceAmounts(room)
+            $0.allocatable = ResourceAmounts(room)
+            $0.conditions = [
+                .with {
+                    $0.type = "Ready"
+                    $0.status = "True"
+                }
+            ]
+            $0.addresses = [
+                .with {
+                    $0.type = "InternalIP"
+                    $0.address = address
+                }
+            ]
+        }
         place.subresource = "status"
-        return try await client.update(node, at: place)
+        return try await client.update(ready.json, at: place)
     }
 
     /// Heartbeats with usage reports, and check-ins, at an agent's rates.
@@ -65,11 +74,10 @@ struct SimulatedNode: Sendable {
                 ["name": "c", "usage": amounts]
             ]
         }
-        let way: JSON = [
-            "address": .string(address + ":10250"), "authority": .string(transport.authority),
-            "token": .string(name),
-            "credentials": ["authorities": .string(JoinToken.hash(transport.authority))],
-        ]
+        let way: JSON = KeelsonV1.CheckIn(
+            address: address + ":10250", authority: transport.authority, token: name,
+            credentials: .init(authorities: JoinToken.hash(transport.authority))
+        ).json
         await clockwork.pause(milliseconds: delay)
         for round in number... where !Task.isCancelled {
             do throws(APIFailure) {
@@ -133,22 +141,29 @@ struct SimulatedNode: Sendable {
     private func follow(_ path: String) async throws(APIFailure) {
         let empty: JSON = try await client.call(
             APIRequest("GET", path + "?fieldSelector=metadata.namespace%3D-"))
-        let version: String = empty["metadata"]["resourceVersion"].stringValue ?? ""
+        let version: String = Resource(empty).resourceVersion
         let events: any APIAnswer = try await cache.send(
             APIRequest("GET", path + "?watch=true&resourceVersion=" + version))
         while try await events.next() != nil {}
     }
 
     private func report(_ pod: Resource, at address: String) async {
-        let status: JSON = [
-            "phase": "Running", "podIP": .string(address), "podIPs": [["ip": .string(address)]],
-            "conditions": [["type": "Ready", "status": "True"]],
-        ]
+        let status = PodStatus.with {
+            $0.phase = .running
+            $0.podIP = address
+            $0.podIPs = [.with { $0.ip = address }]
+            $0.conditions = [
+                .with {
+                    $0.type = "Ready"
+                    $0.status = "True"
+                }
+            ]
+        }
         let place: ObjectClient.Address = ObjectClient.Address(
             .pod, namespace: pod.namespace, name: pod.name, subresource: "status")
         while !Task.isCancelled {
             do throws(APIFailure) {
-                _ = try await client.patch(place, ["status": status])
+                _ = try await client.patch(place, Pod.patch { $0.status = status })
                 return
             } catch {
                 log.warning("a status failed", metadata: ["reason": "\(error.message)"])

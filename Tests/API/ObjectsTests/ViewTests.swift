@@ -1,4 +1,5 @@
 import Foundation
+import Messages
 import Objects
 import ResourceModel
 import TestSupport
@@ -31,6 +32,21 @@ import Testing
         pod[optional: \.metadata.namespace] = nil
         pod.spec[optional: \.hostPID] = false
         #expect(pod.json == ["spec": ["hostPID": false, "future": true]])
+    }
+
+    @Test func `a message has only the fields that it is given, in the order of its schema`() {
+        let request = KeelsonV1.ClaimRequest(overwrite: false, seconds: 7, node: nil)
+        #expect(request.json.encodedText == #"{"overwrite":false,"seconds":7}"#)
+        #expect(KeelsonV1.ClaimStatus(outcome: .absent).json == .emptyObject)
+    }
+
+    @Test func `a manifest names its kind, and a patch does not`() {
+        #expect(
+            Node.named("a") == ["apiVersion": "v1", "kind": "Node", "metadata": ["name": "a"]])
+        #expect(Node.patch { $0.spec.unschedulable = false } == ["spec": ["unschedulable": false]])
+        #expect(
+            Resource.annotationPatch(["a": nil, "b": "1"])
+                == ["metadata": ["annotations": ["a": .null, "b": "1"]]])
     }
 
     @Test func `a write makes the objects on its path, and keeps unknown fields`() {

@@ -78,7 +78,7 @@ import Testing
         let revision = APIRestore.outgoingRevision(
             ["status": ["currentRevision": "old", "updateRevision": "new"]],
             ObjectName(kind: "statefulsets.apps", namespace: "a", name: "db"), over: present)
-        #expect(revision.stringValue == (resumes ? "old" : nil))
+        #expect(revision == (resumes ? "old" : nil))
     }
 
     @Test func `what controllers need goes back before what makes them act`() async throws {

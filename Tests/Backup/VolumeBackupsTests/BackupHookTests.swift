@@ -71,7 +71,9 @@ import VolumeProtocol
 
     @Test func `a frame is taken only when it is whole`() throws {
         var (buffer, bodies) = ([UInt8](), [[UInt8]]())
-        for byte in WorkerFrame(["id": 1], body: [10, 0, 10]).encoded + WorkerFrame([:]).encoded {
+        for byte in WorkerFrame(.init(id: 1), body: [10, 0, 10]).encoded
+            + WorkerFrame(.init()).encoded
+        {
             buffer.append(byte)
             if let frame = try WorkerFrame(taking: &buffer) { bodies.append(frame.body) }
         }

@@ -24,8 +24,8 @@ import VolumeProtocol
         var settings = VolumeKeys.patch(policy)
         settings["spec"] = ["location": "s3://bucket/prefix"]
         return VolumeBackupState(
-            volume: object, identity: try #require(ClaimIdentity(parsing: "shop/data/1")),
-            claim: VolumeKeys.patch(claim), policy: BackupPolicy(settings), request: request,
+            volume: .init(object), identity: try #require(ClaimIdentity(parsing: "shop/data/1")),
+            claim: .init(VolumeKeys.patch(claim)), policy: BackupPolicy(settings), request: request,
             nowSeconds: 10 * Self.day)
     }
 
@@ -57,9 +57,9 @@ import VolumeProtocol
 
     @Test func `an annotation reaches no earlier namespace of the same name`() throws {
         var situation = try situation(claim: [VolumeKeys.restoreSource: "shop/old/2"])
-        situation.namespace = [
+        situation.namespace = .init([
             "metadata": ["uid": "new", "creationTimestamp": .string(Timestamp.text(seconds: 5))]
-        ]
+        ])
         func allows(_ uid: String?, seconds: Int64) throws -> Bool {
             let backup = VolumeBackup(
                 milliseconds: seconds * 1_000, snapshot: "", bytes: 0, dataBytes: 0)
@@ -109,11 +109,11 @@ import VolumeProtocol
         var situation = try situation()
         #expect(situation.order(hasData: true).action == .backup)
         #expect(situation.problem?.contains("overdue") == true)
-        situation.namespace = VolumeKeys.patch([VolumeKeys.enabled: "false"])
+        situation.namespace = .init(VolumeKeys.patch([VolumeKeys.enabled: "false"]))
         #expect(situation.order(hasData: true).action == .idle && situation.problem == nil)
-        situation.claim = VolumeKeys.patch([VolumeKeys.enabled: "true"])
+        situation.claim = .init(VolumeKeys.patch([VolumeKeys.enabled: "true"]))
         #expect(situation.order(hasData: true).action == .backup)
-        situation.claim = VolumeKeys.patch([VolumeKeys.enabled: "no"])
+        situation.claim = .init(VolumeKeys.patch([VolumeKeys.enabled: "no"]))
         #expect(situation.problem?.contains("expected true or false") == true)
     }
 
@@ -139,25 +139,25 @@ import VolumeProtocol
         let recent = Timestamp.text(seconds: 10 * Self.day)
         var situation = try situation(volume: [VolumeKeys.lastBackup: recent])
         #expect(situation.problem == nil && situation.order(hasData: true).action == .idle)
-        situation.volume["metadata"]["annotations"][VolumeBackupState.place] =
+        situation.volume.json["metadata"]["annotations"][VolumeBackupState.place] =
             "0123456789ab/volumes"
         #expect(situation.problem?.contains("location has changed") == true)
         #expect(situation.order(hasData: true).action == .backup)
-        situation.volume["spec"] = ["hostPath": ["path": "/files"]]
+        situation.volume.json["spec"] = ["hostPath": ["path": "/files"]]
         #expect(situation.problem?.contains("nothing backs up") == true)
-        situation.claim = VolumeKeys.patch([VolumeKeys.enabled: "false"])
+        situation.claim = .init(VolumeKeys.patch([VolumeKeys.enabled: "false"]))
         #expect(situation.problem == nil)
     }
 
     @Test func `mounted storage follows its claim's restore, and not the cluster's`() throws {
         let restored = [BackupPolicy.restoredToAnnotation: Timestamp.text(seconds: 5 * Self.day)]
         var situation = try situation(volume: [VolumeBackupState.backupNode: "b"], policy: restored)
-        situation.volume["spec"] = ["csi": ["driver": "disks"]]
+        situation.volume.json["spec"] = ["csi": ["driver": "disks"]]
         #expect(situation.node == "b" && situation.order(hasData: false).action == .idle)
         #expect(situation.problem?.contains("only while a pod mounts it") == true)
-        situation.claim = VolumeKeys.patch([VolumeKeys.restoreSource: "shop/data/1"])
+        situation.claim = .init(VolumeKeys.patch([VolumeKeys.restoreSource: "shop/data/1"]))
         #expect(situation.order(hasData: false).action == .restore)
-        situation.volume["spec"]["volumeMode"] = "Block"
+        situation.volume.json["spec"]["volumeMode"] = "Block"
         #expect(situation.problem?.contains("nothing backs up") == true)
     }
 }

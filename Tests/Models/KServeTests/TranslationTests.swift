@@ -68,16 +68,16 @@ import Testing
             "runtimeVersion": "2", "args": ["-v"], "storageUri": "oci+native://r.test/m:1",
         ]
         let spec = try predictor(model, [runtime("kserve-mlserver", priority: 1)]).spec
-        let server = spec["template"]["spec"]["containers"][0]
+        let server = spec.json["template"]["spec"]["containers"][0]
         #expect(server["image"] == "r.test:5000/server:2")
         #expect(server["args"] == ["iris", "mlserver_xgboost.XGBoostModel", "-v"])
         #expect(server["env"][1] == ["name": "MLSERVER_MODEL_URI", "value": "/mnt/models"])
-        #expect(spec["model"]["uri"] == "oci://r.test/m:1")
+        #expect(spec.json["model"]["uri"] == "oci://r.test/m:1")
     }
 
     @Test func `a claim's directory is mounted, its file copied, and an archive unpacked`() throws {
         func spec(_ uri: JSON) throws -> JSON {
-            try predictor(["storageUri": uri], [runtime("r", priority: 1)]).spec
+            try predictor(["storageUri": uri], [runtime("r", priority: 1)]).spec.json
         }
         #expect(
             try spec("pvc://c/llama-3.1")["template"]["spec"]["containers"][0]["volumeMounts"][0][

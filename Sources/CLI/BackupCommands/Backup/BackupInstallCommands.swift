@@ -6,6 +6,7 @@ internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import InstalledRecorder
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import Recording
@@ -109,7 +110,7 @@ struct BackupInstallCommand: ClusterCommand {
                     "invalid --service-account-annotation \(GoText.quoted(pair)): expected KEY=VALUE"
                 )
             }
-            result.accountAnnotations[parts[0]] = parts[1].isEmpty ? nil : .string(parts[1])
+            result.accountAnnotations[parts[0]] = parts[1].isEmpty ? nil : parts[1]
         }
         if (options.backupInterval ?? options.backupSchedule) != nil {
             (result.flags["backup-interval"], result.flags["backup-schedule"]) = (nil, nil)
@@ -217,10 +218,11 @@ struct BackupInstallCommand: ClusterCommand {
                 return "the earlier recorder has not ended"
             }
             do {
-                let policy: JSON? = try ClaimVolume.list(
-                    session.client, in: RecorderInstallation.namespace)["policy"]
-                return policy["lastSnapshotTime"] == nil
-                    ? policy["problems"][0].stringValue ?? "the recorder has no snapshot yet" : nil
+                let policy: KeelsonV1.PolicySummary = try ClaimVolume.list(
+                    session.client, in: RecorderInstallation.namespace
+                ).policy
+                return policy.lastSnapshotTime == nil
+                    ? policy.problems.first ?? "the recorder has no snapshot yet" : nil
             } catch let failure as APIFailure {
                 return problem ?? failure.message
             }
@@ -270,24 +272,27 @@ extension Session {
         var result: RecorderInstallation =
             RecorderInstallation(try object("deployments", "recorder", api: "/apis/apps/v1"))
             ?? RecorderInstallation()
-        for member in try object("secrets", "recorder")["data"].objectValue?.members ?? [] {
-            result.variables[member.name] = member.value.stringValue.flatMap(Base64.decode).map {
+        for (name, value) in CoreV1.Secret(try object("secrets", "recorder") ?? .null).data.entries
+        {
+            result.variables[name] = Base64.decode(value).map {
                 String(decoding: $0, as: UTF8.self)
             }
         }
-        if let bytes = try object("secrets", "recorder-key")["data"]["key"].stringValue.flatMap(
-            Base64.decode)
+        if let bytes = CoreV1.Secret(try object("secrets", "recorder-key") ?? .null).data["key"]
+            .flatMap(Base64.decode)
         {
             result.keys = try BackupKeys(parsing: bytes, path: "the Secret recorder-key").text
         }
-        result.accountAnnotations =
-            try object("serviceaccounts", "recorder")["metadata"]["annotations"] ?? .emptyObject
+        let account = CoreV1.ServiceAccount(try object("serviceaccounts", "recorder") ?? .null)
+        if !account.metadata.annotations.isAbsent {
+            result.accountAnnotations = account.metadata.annotations
+        }
         result.accountAnnotations["kubectl.kubernetes.io/last-applied-configuration"] = nil
         if let binding = try object(
             "rolebindings", RecorderInstallation.users, api: "/apis/rbac.authorization.k8s.io/v1")
         {
-            result.groups = (binding["subjects"].arrayValue ?? []).filter { $0["kind"] == "Group" }
-                .compactMap { $0["name"].stringValue }
+            result.groups = RbacV1.RoleBinding(binding).subjects.filter { $0.kind == "Group" }.map(
+                \.name)
         }
         return result
     }

@@ -2,6 +2,7 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import InstalledRecorder
+internal import Messages
 internal import ResourceModel
 internal import Restoring
 internal import VolumeBackups
@@ -12,13 +13,13 @@ final class ClaimImporter: VolumeFiller {
     private let claims: SavedClaims
     private let source: SavedVolumes
     private let session: Session
-    private var awaited: [ObjectName: JSON] = [:]
+    private var awaited: [ObjectName: KeelsonV1.RestoredVolume] = [:]
 
     init(_ claims: SavedClaims, from source: SavedVolumes, _ session: Session) {
         (self.claims, self.source, self.session) = (claims, source, session)
     }
 
-    var volumes: [JSON] { Array(awaited.values) }
+    var volumes: [KeelsonV1.RestoredVolume] { Array(awaited.values) }
 
     func plan(
         _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
@@ -36,8 +37,9 @@ final class ClaimImporter: VolumeFiller {
                 })
         else { return [:] }
         guard
-            try session.client.callIfFound("GET", VolumeKeys.route + "/settings")["takesImports"]
-                == true
+            try KeelsonV1.VolumeSettings(
+                session.client.callIfFound("GET", VolumeKeys.route + "/settings") ?? .null
+            ).takesImports
         else {
             throw VolumeError(
                 "its data can only be brought by a member of system:masters, to a server of this release. "
@@ -53,10 +55,9 @@ final class ClaimImporter: VolumeFiller {
                     "GET", ClusterClient.path("namespaces", in: nil, name.namespace)))
             try session.apply(secret, at: session.place(of: secret), manager: "keelson-restore")
         }
-        awaited[name] = [
-            "namespace": .string(name.namespace ?? ""), "name": .string(name.name),
-            "id": .string("\(origin)@\(backup.time)"), "overwrites": .bool(present != nil),
-        ]
+        awaited[name] = KeelsonV1.RestoredVolume(
+            namespace: name.namespace ?? "", name: name.name, id: "\(origin)@\(backup.time)",
+            overwrites: present != nil)
         return present == nil
             ? [VolumeKeys.restoreSource: origin.description, VolumeKeys.restoreTime: backup.time]
             : [:]
@@ -64,10 +65,9 @@ final class ClaimImporter: VolumeFiller {
 
     func fill(_ names: [ObjectName]) -> [ObjectName: String] {
         var errors: [ObjectName: String] = [:]
-        for name in names where awaited[name]["overwrites"] == true {
+        for name in names where awaited[name]?.overwrites == true {
             do {
-                awaited[name]["id"] = try ClaimVolume(session, name).post("/import", .emptyObject)[
-                    "request"]
+                awaited[name]?.id = try ClaimVolume(session, name).post("/import").request
             } catch {
                 (awaited[name], errors[name]) = (nil, session.describe(error))
             }

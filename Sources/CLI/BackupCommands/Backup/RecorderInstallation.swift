@@ -20,26 +20,27 @@ struct RecorderInstallation {
     /// Those of `RecordingOptions`, by name.
     var flags: [String: String] = [:]
     var groups: [String] = ["system:authenticated"]
-    var accountAnnotations: JSON = .emptyObject
+    var accountAnnotations: StringMap = [:]
     /// The variables of the Secret `recorder`: `LOCATION`, and its credentials.
     var variables: [String: String] = [:]
     var keys: String = ""
     private(set) var isFromManifest: Bool = false
-    private var resources: JSON = [
-        "requests": ["cpu": "50m", "memory": "128Mi"], "limits": ["memory": "1Gi"],
-    ]
+    private var resources = ResourceRequirements.with {
+        $0.requests = ResourceAmounts(["cpu": "50m", "memory": "128Mi"])
+        $0.limits = ResourceAmounts(["memory": "1Gi"])
+    }
 
     init() {}
 
     /// What its Deployment says.
     init?(_ deployment: JSON?) {
-        guard let pod = deployment["spec"]["template"]["spec"], let container = pod["containers"][0]
-        else { return nil }
+        let pod: PodSpec = Deployment(deployment ?? .null).spec.template.spec
+        guard let container = pod.containers.first else { return nil }
         image = RecorderImage(
-            name: container["image"].stringValue ?? "",
-            pullSecret: pod["imagePullSecrets"][0]["name"].stringValue)
-        for word in container["args"].arrayValue ?? [] {
-            let parts: [Substring] = (word.stringValue ?? "").trimmingPrefix("--").split(
+            name: container.image,
+            pullSecret: pod.imagePullSecrets.first?.name)
+        for word in container.args {
+            let parts: [Substring] = word.trimmingPrefix("--").split(
                 separator: "=", maxSplits: 1)
             if parts.count == 2 { flags[String(parts[0])] = String(parts[1]) }
         }
@@ -48,72 +49,71 @@ struct RecorderInstallation {
         flags = flags.filter {
             ["backup-", "include-", "exclude-"].contains(where: $0.key.hasPrefix)
         }
-        resources = container["resources"] ?? resources
+        if !container.resources.isAbsent { resources = container.resources }
     }
 
     /// In the order in which they are applied. No restore brings them to another cluster.
     var objects: [JSON] {
-        let space: JSON = [
-            "metadata": ["labels": ["pod-security.kubernetes.io/enforce": "restricted"]]
-        ]
-        let service: JSON = [
-            "spec": ["selector": Self.labels, "ports": [["port": .integer(Int64(Self.port))]]]
-        ]
         let parts: [JSON] = [
-            GroupVersionKind(group: "", version: "v1", kind: "Namespace").object(
-                Self.namespace, space),
-            GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount").object(
-                "recorder", in: Self.namespace, ["metadata": ["annotations": accountAnnotations]]),
+            CoreV1.Namespace.named(Self.namespace) {
+                $0.metadata.labels = ["pod-security.kubernetes.io/enforce": "restricted"]
+            },
+            CoreV1.ServiceAccount.named("recorder", in: Self.namespace) {
+                $0.metadata.annotations = accountAnnotations
+            },
             Self.secret("recorder", variables), Self.secret("recorder-key", ["key": keys]),
-            GroupVersionKind(group: "", version: "v1", kind: "Service").object(
-                "recorder", in: Self.namespace, service),
+            CoreV1.Service.named("recorder", in: Self.namespace) {
+                $0.spec.selector = Self.labels
+                $0.spec.ports = [.with { $0.port = Self.port }]
+            },
         ]
         // The Deployment is recorded: it names the image to a restore from the bucket alone.
         return (parts + access).map { part in
-            var object: JSON = part
-            object["metadata"]["labels"][Resource.backupExclusion] = "true"
-            return object
+            var object = Resource(part)
+            object.metadata.labels[Resource.backupExclusion] = "true"
+            return object.json
         } + [workload]
     }
 
-    private static let labels: JSON = ["app": .string(namespace)]
+    private static let labels: StringMap = ["app": namespace]
 
     private static func secret(_ name: String, _ values: [String: String]) -> JSON {
-        var data: JSON = .emptyObject
-        for (key, text) in values.sorted(by: <) { data[key] = .string(Base64.encode(text.utf8)) }
-        return GroupVersionKind(group: "", version: "v1", kind: "Secret").object(
-            name, in: namespace, ["data": data])
+        var data: StringMap = [:]
+        for (key, text) in values.sorted(by: <) { data[key] = Base64.encode(text.utf8) }
+        return CoreV1.Secret.named(name, in: namespace) { $0.data = data }
     }
 
     private var access: [JSON] {
-        func grant(_ kind: String, _ name: String, _ rules: [JSON], to subjects: [JSON]) -> [JSON] {
-            var binding: JSON = Access.binding(kind, name, in: Self.namespace)
-            binding["subjects"] = .array(subjects)
+        func grant(
+            _ kind: String, _ name: String, _ rules: [RbacV1.PolicyRule],
+            to subjects: [RbacV1.Subject]
+        ) -> [JSON] {
             let place: String? = kind == "Role" ? Self.namespace : nil
             return [
-                GroupVersionKind.rbac(kind).object(name, in: place, ["rules": .array(rules)]),
-                GroupVersionKind.rbac(kind + "Binding").object(name, in: place, binding),
+                Access.role(name, in: place, rules), Access.binding(name, in: place, to: subjects),
             ]
         }
-        let recorder: [JSON] = [
-            ["kind": "ServiceAccount", "name": "recorder", "namespace": .string(Self.namespace)]
-        ]
-        let people: [JSON] = groups.map {
-            ["apiGroup": "rbac.authorization.k8s.io", "kind": "Group", "name": .string($0)]
+        let recorder: [RbacV1.Subject] = [Access.account("recorder", in: Self.namespace)]
+        let people: [RbacV1.Subject] = groups.map { group in
+            RbacV1.Subject.with {
+                $0.apiGroup = "rbac.authorization.k8s.io"
+                $0.kind = "Group"
+                $0.name = group
+            }
         }
         // Without `get` on everything, which would also open nodes/proxy.
-        let reading: [JSON] = [
+        let reading: [RbacV1.PolicyRule] = [
             Access.rule("list watch", "*", in: "*"),
             Access.rule("get", "namespaces persistentvolumeclaims persistentvolumes"),
             Access.rule("create", "subjectaccessreviews", in: "authorization.k8s.io"),
         ]
-        let volumes: [JSON] = [
+        let volumes: [RbacV1.PolicyRule] = [
             Access.rule("get create delete", "pods persistentvolumeclaims"),
             Access.rule("get create", "pods/exec"), Access.rule("patch", "persistentvolumes"),
             Access.rule("get create delete", "volumesnapshots", in: ClaimSnapshot.group),
             Access.rule("patch delete", "volumesnapshotcontents", in: ClaimSnapshot.group),
         ]
-        let election: [JSON] = [
+        let election: [RbacV1.PolicyRule] = [
             Access.rule("create", "leases", in: "coordination.k8s.io"),
             Access.rule("get update", "leases", in: "coordination.k8s.io", named: "recorder"),
         ]
@@ -130,7 +130,7 @@ struct RecorderInstallation {
                 to: people)
     }
 
-    private var container: JSON {
+    private var container: Container {
         var all: [String: String] = [
             "to": "$(LOCATION)", "encryption-key-file": "/etc/recorder/key",
             "leader-elect": Self.namespace + "/recorder", "metrics-listen": ":8080",
@@ -139,72 +139,100 @@ struct RecorderInstallation {
         if backsUpVolumes {
             (all["volume-image"], all["image-pull-secret"]) = (image.name, image.pullSecret)
         }
-        var environment: [JSON] = [
-            ["name": "TMPDIR", "value": "/scratch"],
-            ["name": "POD_IP", "valueFrom": ["fieldRef": ["fieldPath": "status.podIP"]]],
+        var environment: [CoreV1.EnvVar] = [
+            CoreV1.EnvVar("TMPDIR", "/scratch"), CoreV1.EnvVar("POD_IP", field: "status.podIP"),
         ]
         if variables[BackupSecret.authorities] != nil {
-            environment.append(["name": "AWS_CA_BUNDLE", "value": "/etc/location/ca.crt"])
+            environment.append(CoreV1.EnvVar("AWS_CA_BUNDLE", "/etc/location/ca.crt"))
         }
         let arguments: [String] =
             ["backup", "run"] + all.merging(flags) { $1 }.map { "--\($0)=\($1)" }.sorted()
-        return [
-            "name": "recorder", "image": .string(image.name),
-            "args": .array(arguments.map(JSON.string)), "env": .array(environment),
-            "envFrom": [["secretRef": ["name": "recorder"]]],
-            "ports": [["name": "metrics", "containerPort": 8_080]],
-            "livenessProbe": [
-                "httpGet": ["path": "/healthz", "port": "metrics"], "timeoutSeconds": 10,
-            ],
-            "resources": resources, "terminationMessagePolicy": "FallbackToLogsOnError",
-            "securityContext": [
-                "allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true,
-                "capabilities": ["drop": ["ALL"]],
-            ],
-            "volumeMounts": [
-                ["name": "key", "mountPath": "/etc/recorder"],
-                ["name": "location", "mountPath": "/etc/location"],
-                ["name": "scratch", "mountPath": "/scratch"],
-            ],
-        ]
+        return Container.with {
+            $0.name = "recorder"
+            $0.image = image.name
+            $0.args = arguments
+            $0.env = environment
+            $0.envFrom = [.with { $0.secretRef = .with { $0.name = "recorder" } }]
+            $0.ports = [
+                .with {
+                    $0.name = "metrics"
+                    $0.containerPort = 8_080
+                }
+            ]
+            $0.livenessProbe = .with {
+                $0.httpGet = .with {
+                    $0.path = "/healthz"
+                    $0.port = "metrics"
+                }
+                $0.timeoutSeconds = 10
+            }
+            $0.resources = resources
+            $0.terminationMessagePolicy = "FallbackToLogsOnError"
+            $0.securityContext = .with {
+                $0.allowPrivilegeEscalation = false
+                $0.readOnlyRootFilesystem = true
+                $0.capabilities = .with { $0.drop = ["ALL"] }
+            }
+            $0.volumeMounts = [
+                .init("key", at: "/etc/recorder"), .init("location", at: "/etc/location"),
+                .init("scratch", at: "/scratch"),
+            ]
+        }
     }
 
     /// One replica: after a restart its watches resume where they were.
     private var workload: JSON {
         var digest = Digest()
-        digest.update(Self.secret("", variables).encoded + accountAnnotations.encoded + keys.utf8)
-        var metadata: JSON = [
-            "labels": Self.labels,
-            "annotations": ["backup.keelson.dev/settings": .string(String(digest.text.prefix(16)))],
-        ]
-        if accountAnnotations["azure.workload.identity/client-id"] != nil {
-            metadata["labels"]["azure.workload.identity/use"] = "true"
+        digest.update(
+            Self.secret("", variables).encoded + accountAnnotations.json.encoded + keys.utf8)
+        var metadata = MetaV1.ObjectMeta.with {
+            $0.labels = Self.labels
+            $0.annotations = ["backup.keelson.dev/settings": String(digest.text.prefix(16))]
         }
-        let tolerations: [JSON] = ["not-ready", "unreachable"].map {
-            [
-                "key": .string("node.kubernetes.io/" + $0), "operator": "Exists",
-                "effect": "NoExecute", "tolerationSeconds": 30,
+        if accountAnnotations["azure.workload.identity/client-id"] != nil {
+            metadata.labels["azure.workload.identity/use"] = "true"
+        }
+        let tolerations: [Toleration] = ["not-ready", "unreachable"].map { state in
+            Toleration.with {
+                $0.key = "node.kubernetes.io/" + state
+                $0.operator = "Exists"
+                $0.effect = .noExecute
+                $0.tolerationSeconds = 30
+            }
+        }
+        let pod = PodSpec.with {
+            $0.serviceAccountName = "recorder"
+            $0.enableServiceLinks = false
+            $0.containers = [container]
+            $0.imagePullSecrets = image.pullSecrets
+            $0.tolerations = tolerations
+            $0.securityContext = .with {
+                $0.runAsNonRoot = true
+                $0.runAsUser = 65_532
+                $0.fsGroup = 65_532
+                $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
+            }
+            $0.volumes = [
+                .with {
+                    $0.name = "key"
+                    $0.secret = .with { $0.secretName = "recorder-key" }
+                },
+                .with {
+                    $0.name = "location"
+                    $0.secret = .with { $0.secretName = "recorder" }
+                },
+                .with {
+                    $0.name = "scratch"
+                    $0.emptyDir = .init(.emptyObject)
+                },
             ]
         }
-        let pod: JSON = [
-            "serviceAccountName": "recorder", "enableServiceLinks": false,
-            "containers": [container], "imagePullSecrets": image.pullSecrets,
-            "tolerations": .array(tolerations),
-            "securityContext": [
-                "runAsNonRoot": true, "runAsUser": 65_532, "fsGroup": 65_532,
-                "seccompProfile": ["type": "RuntimeDefault"],
-            ],
-            "volumes": [
-                ["name": "key", "secret": ["secretName": "recorder-key"]],
-                ["name": "location", "secret": ["secretName": "recorder"]],
-                ["name": "scratch", "emptyDir": .emptyObject],
-            ],
-        ]
-        let spec: JSON = [
-            "replicas": 1, "selector": ["matchLabels": Self.labels],
-            "template": ["metadata": metadata, "spec": pod],
-        ]
-        return GroupVersionKind(group: "apps", version: "v1", kind: "Deployment").object(
-            "recorder", in: Self.namespace, ["spec": spec])
+        let spec = DeploymentSpec.with {
+            $0.replicas = 1
+            $0.selector = .with { $0.matchLabels = Self.labels }
+            $0.template.metadata = metadata
+            $0.template.spec = pod
+        }
+        return Deployment.named("recorder", in: Self.namespace) { $0.spec = spec }
     }
 }

@@ -3,6 +3,7 @@ internal import Backups
 internal import CommandSupport
 internal import Encryption
 internal import HostSystem
+internal import Messages
 internal import Recording
 internal import ResourceModel
 internal import StoreCommands
@@ -11,9 +12,9 @@ internal import VolumeProtocol
 
 /// `keelson backup status --from`.
 enum RecordingReport {
-    private static func line(_ claim: JSON) -> String {
-        let method: String = BackupMethod(rawValue: claim["method"].stringValue ?? "")?.text ?? ""
-        return "Claim \(claim["namespace"].stringValue ?? "")/\(claim["name"].stringValue ?? ""): "
+    private static func line(_ claim: KeelsonV1.ClaimStatus) -> String {
+        let method: String = BackupMethod(rawValue: claim.method ?? "")?.text ?? ""
+        return "Claim \(claim.namespace)/\(claim.name): "
             + (ClaimVolume.age(claim).map { "backup \($0), \(method)" } ?? "no backup")
     }
 
@@ -34,7 +35,7 @@ enum RecordingReport {
             var item: JSON = status.json
             item["oldestTime"] = timeline.map { .string(ArchiveTime.text($0.oldestMilliseconds)) }
             // Only a recorder that was installed has them, and opening its objects takes a while.
-            let claims: [JSON] =
+            let claims: [KeelsonV1.ClaimStatus] =
                 timeline == nil || !status.backsUpVolumes
                 ? []
                 : try SavedVolumes.rows(
@@ -42,7 +43,7 @@ enum RecordingReport {
                         location, at: nil, cluster: status.cluster, keys: keys,
                         providers: ProviderKeys()
                     ).objects)
-            if status.backsUpVolumes { item["claims"] = .array(claims) }
+            if status.backsUpVolumes { item["claims"] = .array(claims.map(\.json)) }
             problems += ClaimVolume.problems(in: claims)
             items.append(item)
             problems += own

@@ -5,6 +5,7 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import ModelKinds
 internal import ObjectHistory
 internal import Primitives
@@ -76,14 +77,15 @@ package struct HistoryCommand: ClusterCommand {
 
     private func restore(to moment: Moment, _ session: Session) throws {
         let query: [(name: String, value: String)] = try selection(session)
-        let items: [JSON] = try HistoryRequests.objects(query, at: moment, session)
+        let items: [KeelsonV1.HistoryObject] = try HistoryRequests.objects(
+            query, at: moment, session)
         guard !items.isEmpty else {
             throw CommandFailure("nothing to restore: no such object existed at \(moment)")
         }
         var selection: RestoreSelection = RestoreSelection()
         selection.addedKinds = ModelAPI.kinds
         selection.namespace =
-            items.lazy.compactMap { $0["object"]["metadata"]["namespace"].stringValue }.first
+            items.lazy.compactMap { $0.object[optional: \.metadata.namespace] }.first
         selection.includesOwned = query.contains { $0.name == "name" && !$0.value.isEmpty }
         try session.perform { [selection] in
             var engine: RestoreEngine = RestoreEngine(
@@ -139,7 +141,9 @@ package struct HistoryCommand: ClusterCommand {
         var next: String? = try until.map { "\(try HistoryRequests.moment($0, flag: "until"))" }
         let (selection, wanted): ([(name: String, value: String)], Int) =
             (try selection(session), limit ?? 100)
-        var (changes, gaps, page): ([JSON], [JSON], JSON) = ([], [], .null)
+        var changes: [KeelsonV1.Change] = []
+        var gaps: [KeelsonV1.RevisionRange] = []
+        var page = KeelsonV1.ChangeList()
         repeat {
             var request: ClusterClient.Request = ClusterClient.Request(
                 "GET", HistoryRequests.root + "/changes")
@@ -148,24 +152,27 @@ package struct HistoryCommand: ClusterCommand {
                     ("after", after ?? ""), ("until", next ?? ""),
                     ("limit", "\(noControllers ? 1_000 : min(1_000, wanted - changes.count))"),
                 ]
-            page = try session.client.json(request)
-            changes += (page["items"].arrayValue ?? []).filter {
-                !noControllers || $0["byController"] != true
+            page.json = try session.client.json(request)
+            changes += page.items.filter {
+                !noControllers || !$0.byController
             }
-            gaps += page["gaps"].arrayValue ?? []
-            next = page["next"].stringValue
+            gaps += page.gaps
+            next = page.next
         } while next != nil && changes.count < wanted
-        if let warning = page["warning"].stringValue { Standard.complain("Warning: " + warning) }
+        let history = KeelsonV1.History(page.json)
+        if let warning = history.warning { Standard.complain("Warning: " + warning) }
         for gap in gaps {
             Standard.complain(
-                "Warning: the backup lacks r\(gap["first"].integerValue ?? 0) to "
-                    + "r\(gap["last"].integerValue ?? 0)")
+                "Warning: the backup lacks r\(gap.first) to "
+                    + "r\(gap.last)")
         }
         let isCut: Bool = noControllers && changes.count > wanted
         if isCut { changes.removeLast(changes.count - wanted) }
         changes.reverse()
         if output != nil {
-            let result: JSON = ["oldest": page["oldest"] ?? .null, "items": .array(changes)]
+            let result: JSON = [
+                "oldest": history.oldest.json, "items": .array(changes.map(\.json)),
+            ]
             return Standard.write(try ObjectOutput("json").checkedText(of: result, nil))
         }
         let names: [String] = ["TIME", "REVISION", "USER", "CHANGE", "OBJECT", "MANAGER", "FIELDS"]
@@ -175,20 +182,17 @@ package struct HistoryCommand: ClusterCommand {
         Standard.complain(
             (changes.isEmpty ? "No changes found. " : "")
                 + (next == nil && !isCut ? "" : "There may be earlier changes: raise --limit. ")
-                + "History reaches back to \(page["oldest"]["time"].stringValue ?? "").")
+                + "History reaches back to \(history.oldest.time).")
     }
 
-    private func row(_ change: JSON) -> [String] {
-        func text(_ name: String) -> String { change[name].stringValue ?? "" }
-        let fields: [String] = (change["fields"].arrayValue ?? []).compactMap(\.stringValue)
-        let place: String =
-            allNamespaces && change["namespace"] != nil ? " in " + text("namespace") : ""
+    private func row(_ change: KeelsonV1.Change) -> [String] {
+        let fields: [String] = change.fields
+        let place: String = allNamespaces ? change.namespace.map { " in " + $0 } ?? "" : ""
         return [
-            text("time"), "r\(change["revision"].integerValue ?? 0)",
-            change["user"].stringValue ?? (change["byController"] == true ? "<controller>" : "-"),
-            text("type").lowercased(),
-            text("kind").lowercased() + "/" + text("name") + place,
-            change["manager"].stringValue ?? "-",
+            change.time, "r\(change.revision)",
+            change.user ?? (change.byController ? "<controller>" : "-"),
+            change.type.lowercased(), change.kind.lowercased() + "/" + change.name + place,
+            change.manager ?? "-",
             fields.prefix(3).joined(separator: ",") + (fields.count > 3 ? ",..." : ""),
         ].map(PlainText.line)
     }

@@ -1,6 +1,7 @@
 internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
+internal import Messages
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
@@ -15,7 +16,7 @@ final class ClusterRestore: RestoreDestination {
     let isExact: Bool
     var options: RestoreOptions
     var allowsDataLoss: Bool = false
-    private(set) var volumes: [JSON] = []
+    private(set) var volumes: [KeelsonV1.RestoredVolume] = []
     private let session: Session
     private let selection: RestoreSelection
     private var rest: APIDestination?
@@ -25,22 +26,22 @@ final class ClusterRestore: RestoreDestination {
         var request: ClusterClient.Request = ClusterClient.Request(
             "GET", HistoryRequests.root + "/moment")
         request.query = [("at", moment.description)]
-        let found: JSON
+        let found: KeelsonV1.HistoryMoment
         do {
-            found = try session.client.json(request)
+            found = try KeelsonV1.HistoryMoment(session.client.json(request))
         } catch let failure as APIFailure where [403, 404].contains(failure.code) {
             throw CommandFailure(
                 "this server keeps no history: give --from with a recording or an etcd snapshot")
         }
-        guard let revision = found["revision"].integerValue,
-            case .time(let time)? = Moment(found["time"].stringValue ?? "")
+        guard let revision = found.revision,
+            case .time(let time)? = Moment(found.time)
         else { throw CommandFailure("the server has named no revision for \(moment)") }
-        (self.session, self.selection, isExact) = (session, selection, found["isExact"] == true)
+        (self.session, self.selection, isExact) = (session, selection, found.isExact)
         state = DatedRevision(Revision(revision), milliseconds: time)
         options = RestoreOptions(state)
         if case .time(let asked) = moment { options.milliseconds = asked }
         (options.namespace, options.objects) = (selection.namespace, selection.objects)
-        if selection.filter != RestoreFilter() { options.filter = selection.filter.json }
+        if selection.filter != RestoreFilter() { options.filter = selection.filter.message }
     }
 
     func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
@@ -52,18 +53,20 @@ final class ClusterRestore: RestoreDestination {
             var request: ClusterClient.Request = ClusterClient.Request(
                 "POST", HistoryRequests.root + "/restore")
             request.body = options.json.encoded
-            let page: JSON = try ClaimVolume.plainly { try session.client.json(request) }
-            guard options.filter == nil || page["hasFilters"] == true else {
+            let page: KeelsonV1.RestoreResponse = try ClaimVolume.plainly {
+                try session.client.json(request)
+            }
+            guard options.filter == nil || page.hasFilters else {
                 throw CommandFailure("the server is too old for a restore with filters: upgrade it")
             }
-            hasFilters = page["hasFilters"] == true
-            isComplete = page["isComplete"] == true
-            for record in (page["items"].arrayValue ?? []).map(RestoreRecord.init) {
+            hasFilters = page.hasFilters
+            isComplete = page.isComplete
+            for record in page.items.map(RestoreRecord.init) {
                 if isComplete || record.action == .create { report(record) }
                 if !isComplete { claims[record.name] = record }
             }
-            volumes += page["volumes"].arrayValue ?? []
-            options.after = page["next"].stringValue
+            volumes += page.volumes
+            options.after = page.next
         } while options.after != nil
         guard !isComplete else { return }
         let rest: APIDestination =
@@ -93,9 +96,9 @@ final class ClusterRestore: RestoreDestination {
     /// For a restore point; nil if the server is too old to undo a restore.
     func presentRevision() throws -> Revision? {
         guard hasFilters else { return nil }
-        return try session.client.json(ClusterClient.Request("GET", HistoryRequests.root))[
-            "revision"
-        ].integerValue.map { Revision($0) }
+        return try KeelsonV1.History(
+            session.client.json(ClusterClient.Request("GET", HistoryRequests.root))
+        ).revision.map { Revision($0) }
     }
 
     func pruning() throws -> RestorePruner {
@@ -116,13 +119,15 @@ final class ClusterRestore: RestoreDestination {
     /// The claims whose directories a node keeps after their deletion.
     /// - Parameter needsArchive: no backup has these claims yet, so only a continuous one will.
     func keptClaims(needsArchive: Bool) throws -> Set<ObjectName> {
-        let found: JSON = try ClaimVolume.list(session.client, in: selection.namespace)
-        guard found["policy"]["keepsDeleted"] != false,
-            !needsArchive || found["policy"]["isContinuous"] == true
+        let found: KeelsonV1.ClaimList = try ClaimVolume.list(
+            session.client, in: selection.namespace)
+        guard found.policy.keepsDeleted != false,
+            !needsArchive || found.policy.isContinuous
         else { return [] }
         return Set(
-            (found["items"].arrayValue ?? []).filter { $0["node"] != nil }.map(
-                ObjectName.init(claim:)))
+            found.items.filter { $0.node != nil }.map {
+                ObjectName(kind: ObjectName.claims, namespace: $0.namespace, name: $0.name)
+            })
     }
 
     private func objects(at moment: Moment?) throws -> ObjectList {
@@ -131,7 +136,7 @@ final class ClusterRestore: RestoreDestination {
             return APIRestore.objects(try HistoryRequests.objects([place], at: moment, session))
         }
         return APIRestore.objects(
-            try selection.objects.flatMap { kind, name -> [JSON] in
+            try selection.objects.flatMap { kind, name -> [KeelsonV1.HistoryObject] in
                 // A kind that is not served has no objects now, and none that the API could take.
                 guard let served = try? session.directory.kind(named: kind) else { return [] }
                 return try HistoryRequests.objects(

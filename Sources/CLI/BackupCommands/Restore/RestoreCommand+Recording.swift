@@ -6,6 +6,7 @@ internal import CommandSupport
 internal import FoundationEssentials
 internal import HostSystem
 internal import InstalledRecorder
+internal import Messages
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
@@ -21,21 +22,20 @@ extension RestoreCommand {
         -> OpenedBackup?
     {
         guard try session.recorder() != nil else { return nil }
-        let found: JSON = try ClaimVolume.plainly {
+        let found: KeelsonV1.RecordedObjects = try ClaimVolume.plainly {
             try session.client.call(
                 "POST", RecorderLink.route + "/objects",
-                [
-                    "at": .string(moment.description),
-                    "namespace": selection.namespace.map(JSON.string) ?? .null,
-                ])
+                KeelsonV1.RecordedObjectsRequest(
+                    at: moment.description, namespace: selection.namespace
+                ).json)
         }
-        for warning in found["warnings"].arrayValue ?? [] {
-            Standard.complain(PlainText.line("Warning: " + (warning.stringValue ?? "")))
+        for warning in found.warnings {
+            Standard.complain(PlainText.line("Warning: " + warning))
         }
-        if found["isComplete"] != true {
+        if !found.isComplete {
             Standard.complain("Only the objects that this user may list are restored.")
         }
-        let entries: [KeyValue] = (found["items"].arrayValue ?? []).map {
+        let entries: [KeyValue] = found.items.map {
             KeyValue(
                 key: Bytes(($0[0].stringValue ?? "").utf8),
                 value: Bytes(($0[1].stringValue ?? "").utf8), createRevision: .zero,
@@ -44,9 +44,9 @@ extension RestoreCommand {
         return OpenedBackup(
             recorded: ObjectList(entries),
             at: DatedRevision(
-                Revision(found["revision"].integerValue ?? 0),
-                milliseconds: found["milliseconds"].integerValue ?? 0),
-            newSinceSeconds: found["newSinceSeconds"].integerValue)
+                Revision(found.revision),
+                milliseconds: found.milliseconds),
+            newSinceSeconds: found.newSinceSeconds)
     }
 
     /// Has the restore fill its claims; nil for a backup that can have no volumes.
@@ -96,9 +96,9 @@ extension RestoreCommand {
 
 extension Session {
     /// What the recorder of a stock Kubernetes says of itself; nil if there is none.
-    func recorder() throws -> JSON? {
+    func recorder() throws -> KeelsonV1.Recorder? {
         try client.detour?(ClusterClient.Request("GET", RecorderLink.route), client).map {
-            try JSON(parsing: $0)
+            try KeelsonV1.Recorder(JSON(parsing: $0))
         }
     }
 }

@@ -209,7 +209,7 @@ package struct RestoreCommand: ClusterCommand {
         guard output != nil else { return }
         var document: JSON = head
         document["dryRun"] = .bool(dryRun != .none)
-        document["items"] = .array(records.map(\.json))
+        document["items"] = .array(records.map(\.message.json))
         Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
         if records.contains(where: { $0.error != nil }) { throw CommandFailure.told }
     }

@@ -2,6 +2,7 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 
@@ -17,8 +18,8 @@ struct RestoreWait {
     let isQuiet: Bool
 
     /// - Parameter volumes: claims with the `id` of the outcome that they await.
-    func run(_ records: [RestoreRecord], volumes: [JSON]) throws {
-        var claims: [JSON] = volumes
+    func run(_ records: [RestoreRecord], volumes: [KeelsonV1.RestoredVolume]) throws {
+        var claims: [KeelsonV1.RestoredVolume] = volumes
         var workloads: [ObjectName] = records.filter {
             $0.action != .skip && $0.action != .delete && $0.error == nil
                 && $0.expectation != .unready
@@ -32,7 +33,7 @@ struct RestoreWait {
             var state: String? = try check(&claims, line)
             if state == nil { state = try check(&workloads, line) }
             if state == nil {
-                state = try startingPod(on: volumes.filter { $0["overwrites"] == true })
+                state = try startingPod(on: volumes.filter { $0.overwrites })
             }
             guard let state else { break }
             guard !waiting.isOver else {
@@ -50,15 +51,15 @@ struct RestoreWait {
     }
 
     /// The pods of an overwritten volume start again, also if their workload is not restored.
-    private func startingPod(on claims: [JSON]) throws -> String? {
+    private func startingPod(on claims: [KeelsonV1.RestoredVolume]) throws -> String? {
         for claim in claims {
             let pods: [JSON] = try session.list(
                 try session.directory.kind(named: "pods"),
-                namespace: claim["namespace"].stringValue ?? "", fields: "status.phase=Pending"
+                namespace: claim.namespace, fields: "status.phase=Pending"
             ).items
             for pod in pods
-            where (pod["spec"]["volumes"].arrayValue ?? []).contains(where: {
-                $0["persistentVolumeClaim"]["claimName"] == claim["name"]
+            where Pod(pod).spec.volumes.contains(where: {
+                $0.persistentVolumeClaim?.claimName == claim.name
             }) {
                 return Self.label(claim) + "waiting for pod " + Resource(pod).name
             }
@@ -72,31 +73,34 @@ struct RestoreWait {
             name: name.name)
     }
 
-    private static func label(_ claim: JSON) -> String {
-        "volume \(claim["namespace"].stringValue ?? "")/\(claim["name"].stringValue ?? ""): "
+    private static func label(_ claim: KeelsonV1.RestoredVolume) -> String {
+        "volume \(claim.namespace)/\(claim.name): "
     }
 
     /// Leaves those that are not done. One without a volume waits for a pod, and is not waited for.
     /// - Returns: the state of one that is waited for.
-    private func check(_ claims: inout [JSON], _ line: LiveLine?) throws -> String? {
-        let rows: [JSON] = try Set(claims.compactMap { $0["namespace"].stringValue })
+    private func check(_ claims: inout [KeelsonV1.RestoredVolume], _ line: LiveLine?) throws
+        -> String?
+    {
+        let rows: [KeelsonV1.ClaimStatus] = try Set(claims.map(\.namespace))
             .flatMap { try ClaimVolume.rows(session.client, in: $0) }
         var state: String?
         claims.removeAll { claim in
-            let row: JSON? = rows.first {
-                $0["namespace"] == claim["namespace"] && $0["name"] == claim["name"]
-            }
-            let isOver: Bool = row["outcome"]["id"] == claim["id"]
-            if isOver, let error = row["outcome"]["error"].stringValue {
+            let row: KeelsonV1.ClaimStatus =
+                rows.first {
+                    $0.namespace == claim.namespace && $0.name == claim.name
+                } ?? .absent
+            let isOver: Bool = row.outcome.id == claim.id
+            if isOver, let error = row.outcome.error {
                 session.tell(PlainText.line("error: " + Self.label(claim) + error))
-            } else if isOver || row["settled"] == claim["id"] {
-                let message: String? = isOver ? row["outcome"]["message"].stringValue : nil
+            } else if isOver || row.settled == claim.id {
+                let message: String? = isOver ? row.outcome.message : nil
                 line?.end(PlainText.line(Self.label(claim) + (message ?? "has its data")))
             } else {
-                if let node = row["node"].stringValue {
+                if let node = row.node {
                     state =
                         state ?? Self.label(claim)
-                        + (row["activity"].stringValue ?? "waiting for node \(node)")
+                        + (row.activity ?? "waiting for node \(node)")
                 }
                 return false
             }

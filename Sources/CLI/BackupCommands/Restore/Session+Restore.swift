@@ -4,6 +4,7 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import NIOCore
 internal import Objects
 internal import Primitives
@@ -61,17 +62,17 @@ extension Session {
     func backUp(_ claim: ObjectName, isRestorePoint: Bool, isQuiet: Bool) throws -> String? {
         do {
             let volume: ClaimVolume = try ClaimVolume(self, claim)
-            let row: JSON = try volume.get()
-            if row["action"] == "restore" {
+            let row: KeelsonV1.ClaimStatus = try volume.get()
+            if row.action == "restore" {
                 // A node repeats a failed restore only while the volume lacks its data.
-                if row["outcome"]["id"] == row["request"] { return nil }
+                if row.outcome.id == row.request { return nil }
                 // That of an interrupted run, whose failure leaves the volume as it was.
-                try? volume.follow(row, isQuiet: isQuiet)
+                try? volume.follow(row.request, isQuiet: isQuiet)
             }
             try volume.follow(
-                try volume.post("/backup", ["isRestorePoint": .bool(isRestorePoint)]),
+                try volume.post("/backup", .init(isRestorePoint: isRestorePoint)).request,
                 isQuiet: isQuiet)
-            return try volume.get()["lastBackup"].stringValue
+            return try volume.get().lastBackup
         } catch {
             guard describe(error).hasPrefix(VolumeKeys.noDirectory) else {
                 throw BackupError(description: describe(error))

@@ -3,6 +3,7 @@ internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import InstalledRecorder
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
@@ -20,7 +21,7 @@ final class VolumeDestination: RestoreDestination {
     private(set) var backups: [ObjectName: VolumeBackup] = [:]
     private let session: Session
     private let moments: [ObjectName: Int64?]
-    private var requests: [JSON] = []
+    private var requests: [KeelsonV1.RestoredVolume] = []
     /// On a stock Kubernetes.
     private var filler: ClaimFiller?
 
@@ -29,19 +30,22 @@ final class VolumeDestination: RestoreDestination {
         (self.moments, self.session) = (moments, session)
     }
 
-    var volumes: [JSON] { (filler?.volumes ?? requests) + (objects?.volumes ?? []) }
+    var volumes: [KeelsonV1.RestoredVolume] {
+        (filler?.volumes ?? requests) + (objects?.volumes ?? [])
+    }
 
     func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
         var sources: [ObjectName: String] = [:]
         requests = []
         // The node's outcome is the read-back of a volume.
         for (name, moment) in moments where pass != .readBack {
-            var body: JSON = ["overwrite": .bool(overwrites), "dryRun": .bool(pass != .write)]
-            body["seconds"] = (backups[name]?.seconds ?? moment).map(JSON.integer)
-            let accepted: JSON =
+            let body = KeelsonV1.ClaimRequest(
+                overwrite: overwrites, dryRun: pass != .write,
+                seconds: backups[name]?.seconds ?? moment)
+            let accepted: KeelsonV1.ClaimResponse =
                 try await planFill(of: name, at: moment)
                 ?? ClaimVolume(session, name).post("/restore", body)
-            guard let backup = VolumeBackup(name: accepted["backup"].stringValue ?? ""),
+            guard let backup = VolumeBackup(name: accepted.backup),
                 !isExact || backup.seconds == moment
             else {
                 throw CommandFailure(
@@ -50,10 +54,10 @@ final class VolumeDestination: RestoreDestination {
             }
             backups[name] = backup
             sources[name] = "volume \(name.namespace ?? "")/\(name.name): from \(backup.summary)"
-            requests.append([
-                "namespace": .string(name.namespace ?? ""), "name": .string(name.name),
-                "id": accepted["request"] ?? "", "overwrites": .bool(overwrites),
-            ])
+            requests.append(
+                KeelsonV1.RestoredVolume(
+                    namespace: name.namespace ?? "", name: name.name, id: accepted.request ?? "",
+                    overwrites: overwrites))
         }
         if pass == .write, let (name, error) = await filler?.fill(Array(moments.keys)).first {
             throw CommandFailure(PlainText.line("\(name): \(error)"))
@@ -70,7 +74,9 @@ final class VolumeDestination: RestoreDestination {
     }
 
     /// Nil unless the cluster has a recorder.
-    private func planFill(of name: ObjectName, at seconds: Int64?) async throws -> JSON? {
+    private func planFill(of name: ObjectName, at seconds: Int64?) async throws -> KeelsonV1
+        .ClaimResponse?
+    {
         filler =
             try filler
             ?? session.recorder().map {
@@ -94,7 +100,7 @@ final class VolumeDestination: RestoreDestination {
         guard let backup = filler.claims.chosen[name]?.backup else {
             throw CommandFailure("claim \(name.name) has no backup at or before that time")
         }
-        return ["backup": .string(backup.name)]
+        return KeelsonV1.ClaimResponse(backup: backup.name)
     }
 
     func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {

@@ -3,6 +3,7 @@ internal import BackupArchive
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import Printing
 internal import ResourceModel
@@ -67,7 +68,8 @@ struct BackupStatusCommand: ClusterCommand {
         guard fromCluster == nil, encryptionKeyFile == nil else {
             throw CommandFailure("--from-cluster and --encryption-key-file need --from")
         }
-        let (namespaces, report): ([JSON], JSON)
+        let namespaces: [JSON]
+        let report: KeelsonV1.ClaimList
         do {
             (namespaces, report) = try read(session)
         } catch let failure as APIFailure
@@ -77,42 +79,39 @@ struct BackupStatusCommand: ClusterCommand {
                 "this server keeps no backups: give --from with the location of a recording, or run keelson backup install"
             )
         }
-        let (policy, claims): (JSON?, [JSON]) = (report["policy"], report["items"].arrayValue ?? [])
-        let byNamespace: [String?: [JSON]] = Dictionary(grouping: claims) {
-            $0["namespace"].stringValue
-        }
-        let items: [JSON] = namespaces.flatMap { namespace in
+        let policy: KeelsonV1.PolicySummary = report.policy
+        let claims: [KeelsonV1.ClaimStatus] = report.items
+        let byNamespace: [String: [KeelsonV1.ClaimStatus]] = Dictionary(
+            grouping: claims, by: \.namespace)
+        let items: [KeelsonV1.Coverage] = namespaces.flatMap { namespace in
             [Self.objects(of: namespace, policy)]
                 + (byNamespace[namespace.objectName] ?? []).map { Self.volume($0, policy) }
         }
-        var problems: [String] = (policy["problems"].arrayValue ?? []).compactMap(\.stringValue)
-        if policy == nil {
+        var problems: [String] = policy.problems
+        if policy.isAbsent {
             problems.append("the cluster has no backups: create backuppolicy/default")
         }
         problems += ClaimVolume.problems(in: claims)
         var uncovered: [String] = [
             "container images and model files", "the backups' key and S3 credentials",
         ]
-        if policy["isRemote"] == false {
+        if policy.isRemote == false {
             uncovered.append("the loss of the disk with the backup directory")
         }
         guard output == nil else {
-            var document: JSON = [
-                "items": .array(items), "notCovered": .array(uncovered.map(JSON.string)),
-                "problems": .array(problems.map(JSON.string)),
-            ]
-            (document["location"], document["remarks"]) = (policy["location"], policy["remarks"])
-            Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
+            let document = KeelsonV1.CoverageReport(
+                items: items, notCovered: uncovered, problems: problems, location: policy.location,
+                remarks: policy[optional: \.remarks])
+            Standard.write(try ObjectOutput("json").checkedText(of: document.json, nil))
             if !problems.isEmpty { throw CommandFailure.told }
             return
         }
-        if let location = policy["location"].stringValue {
+        if let location = policy.location {
             Standard.say(["Location " + PlainText.line(location), ""])
         }
         let names: [String] = ["NAMESPACE", "WHAT", "BACKUP", "DRILL", "COMES BACK"]
         Standard.say(PrintedTable(names: names, rows: items.map(Self.row)).lines)
-        Standard.say(
-            (policy["remarks"].arrayValue ?? []).map { PlainText.line($0.stringValue ?? "") })
+        Standard.say(policy.remarks.map { PlainText.line($0) })
         Standard.say(["", "Not covered: " + uncovered.joined(separator: "; ") + "."])
         guard !problems.isEmpty else { return }
         Standard.say([
@@ -123,10 +122,13 @@ struct BackupStatusCommand: ClusterCommand {
     }
 
     /// All namespaces, unless one is given or the user may see only its own.
-    private func read(_ session: Session) throws -> (namespaces: [JSON], report: JSON) {
-        func report(_ suffix: String) throws -> JSON {
-            try session.client.json(
-                ClusterClient.Request("GET", VolumeKeys.route + "/claims" + suffix))
+    private func read(_ session: Session) throws -> (
+        namespaces: [JSON], report: KeelsonV1.ClaimList
+    ) {
+        func report(_ suffix: String) throws -> KeelsonV1.ClaimList {
+            try KeelsonV1.ClaimList(
+                session.client.json(
+                    ClusterClient.Request("GET", VolumeKeys.route + "/claims" + suffix)))
         }
         let kind: ResourceKind = try session.directory.kind(named: "namespaces")
         if !session.namespaceIsGiven {
@@ -139,66 +141,68 @@ struct BackupStatusCommand: ClusterCommand {
         return ([namespace], try report("/" + namespace.objectName))
     }
 
-    private static func objects(of namespace: JSON, _ policy: JSON?) -> JSON {
-        var item: JSON = ["namespace": .string(namespace.objectName)]
-        guard policy["unrecorded"].arrayValue?.contains(.string(namespace.objectName)) != true
-        else {
-            item["restores"] = "nothing: it is not recorded"
+    private static func objects(of namespace: JSON, _ policy: KeelsonV1.PolicySummary)
+        -> KeelsonV1.Coverage
+    {
+        var item = KeelsonV1.Coverage(namespace: namespace.objectName)
+        guard !policy.unrecorded.contains(namespace.objectName) else {
+            item.restores = "nothing: it is not recorded"
             return item
         }
-        let created: String = namespace["metadata"]["creationTimestamp"].stringValue ?? ""
-        let snapshot: String = policy["lastSnapshotTime"].stringValue ?? ""
+        let created: String = Timestamp.text(seconds: Resource(namespace).creation.seconds)
+        let snapshot: String = policy.lastSnapshotTime ?? ""
         let isCurrent: Bool =
-            policy["isContinuous"] == true && policy["problems"] == [] && !snapshot.isEmpty
+            policy.isContinuous && policy.problems == [] && !snapshot.isEmpty
         guard isCurrent || snapshot >= created else {
-            item["restores"] =
-                policy == nil ? "nothing" : "nothing: it is newer than the last snapshot"
+            item.restores =
+                policy.isAbsent ? "nothing" : "nothing: it is newer than the last snapshot"
             return item
         }
-        item["restores"] = .string(
+        item.restores =
             (isCurrent ? "every change" : "the last snapshot")
-                + (Resource(namespace).isExcludedFromBackup ? "; not with --all" : ""))
-        item["backupTime"] = .string(
-            isCurrent ? Timestamp.text(seconds: Standard.nowSeconds) : snapshot)
-        if policy["provenTime"].stringValue ?? "" > created {
-            item["drillTime"] = policy["provenTime"]
+            + (Resource(namespace).isExcludedFromBackup ? "; not with --all" : "")
+        item.backupTime = isCurrent ? Timestamp.text(seconds: Standard.nowSeconds) : snapshot
+        if policy.provenTime ?? "" > created {
+            item.drillTime = policy.provenTime
         }
         return item
     }
 
-    private static func volume(_ claim: JSON, _ policy: JSON?) -> JSON {
-        var item: JSON = ["namespace": claim["namespace"] ?? "", "claim": claim["name"] ?? ""]
-        let reason: String? = claim["exemption"].stringValue
-        guard let time = claim["lastBackup"] else {
-            item["restores"] = .string("no data: " + (reason ?? "no backup yet"))
+    private static func volume(_ claim: KeelsonV1.ClaimStatus, _ policy: KeelsonV1.PolicySummary)
+        -> KeelsonV1.Coverage
+    {
+        var item = KeelsonV1.Coverage(namespace: claim.namespace, claim: claim.name)
+        let reason: String? = claim.exemption
+        guard let time = claim.lastBackup else {
+            item.restores = "no data: " + (reason ?? "no backup yet")
             return item
         }
-        item["restores"] = .string(
-            VolumeKeys.size(claim["bytes"].integerValue ?? 0)
-                + (BackupMethod(rawValue: claim["method"].stringValue ?? "").map { " " + $0.text }
-                    ?? "")
-                + (reason.map { "; no later backups: " + $0 } ?? ""))
-        (item["backupTime"], item["method"], item["drillTime"]) = (
-            time, claim["method"], claim["lastDrill"]
-        )
-        if reason == nil, let first = claim["firstBackup"].stringValue,
-            policy["provenTime"].stringValue ?? "" > first
+        item.restores =
+            VolumeKeys.size(claim.bytes ?? 0)
+            + (BackupMethod(rawValue: claim.method ?? "").map { " " + $0.text }
+                ?? "")
+            + (reason.map { "; no later backups: " + $0 } ?? "")
+        item.backupTime = time
+        item.method = claim.method
+        item.drillTime = claim.lastDrill
+        if reason == nil, let first = claim.firstBackup,
+            policy.provenTime ?? "" > first
         {
-            item["drillTime"] = policy["provenTime"]
+            item.drillTime = policy.provenTime
         }
         return item
     }
 
-    private static func row(_ item: JSON) -> [String] {
-        func age(_ field: String) -> String {
-            item[field].stringValue.map {
+    private static func row(_ item: KeelsonV1.Coverage) -> [String] {
+        func age(_ time: String?) -> String {
+            time.map {
                 HumanDuration.age($0, nowSeconds: Standard.nowSeconds) + " ago"
             } ?? "<none>"
         }
         return [
-            item["namespace"].stringValue ?? "",
-            item["claim"].stringValue.map { "pvc/" + $0 } ?? "objects",
-            age("backupTime"), age("drillTime"), item["restores"].stringValue ?? "",
+            item.namespace,
+            item.claim.map { "pvc/" + $0 } ?? "objects",
+            age(item.backupTime), age(item.drillTime), item.restores,
         ].map { PlainText.line($0) }
     }
 }

@@ -4,6 +4,7 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
@@ -36,9 +37,8 @@ struct VolumeListCommand: ClusterCommand {
     func run(_ session: Session) throws {
         guard let claim else { return try listClaims(session) }
         guard !allNamespaces else { throw CommandFailure("a claim's name cannot go with -A") }
-        let names: [JSON] =
-            try ClaimVolume(session, name: claim).get("/backups")["items"].arrayValue ?? []
-        let rows: [[String]] = names.compactMap { VolumeBackup(name: $0.stringValue ?? "") }.map {
+        let names: [String] = try ClaimVolume(session, name: claim).backups().items
+        let rows: [[String]] = names.compactMap { VolumeBackup(name: $0) }.map {
             [
                 $0.time, HumanDuration.age($0.time, nowSeconds: Standard.nowSeconds),
                 VolumeKeys.size($0.dataBytes), String($0.snapshot.prefix(8)),
@@ -50,16 +50,16 @@ struct VolumeListCommand: ClusterCommand {
 
     private func listClaims(_ session: Session) throws {
         let skipped: Int = allNamespaces ? 0 : 1
-        let list: JSON = try ClaimVolume.list(
+        let list: KeelsonV1.ClaimList = try ClaimVolume.list(
             session.client, in: allNamespaces ? nil : session.namespace)
-        defer { showUnclaimed(list["unclaimed"].arrayValue ?? []) }
-        let rows: [[String]] = (list["items"].arrayValue ?? []).map { row in
-            let state: JSON? = row["activity"] ?? row["problem"] ?? row["exemption"]
+        defer { showUnclaimed(list.unclaimed) }
+        let rows: [[String]] = list.items.map { row in
+            let state: String? = row.activity ?? row.problem ?? row.exemption
             return [
-                row["namespace"].stringValue ?? "", row["name"].stringValue ?? "",
-                row["node"].stringValue ?? "<none>", ClaimVolume.age(row) ?? "<none>",
-                row["bytes"].integerValue.map(VolumeKeys.size) ?? "",
-                state.stringValue ?? (ClaimVolume.age(row) == nil ? "no backup yet" : "ok"),
+                row.namespace, row.name,
+                row.node ?? "<none>", ClaimVolume.age(row) ?? "<none>",
+                row.bytes.map(VolumeKeys.size) ?? "",
+                state ?? (ClaimVolume.age(row) == nil ? "no backup yet" : "ok"),
             ].dropFirst(skipped).map { PlainText.line($0) }
         }
         guard !rows.isEmpty else { return Standard.complain("No claims found.") }
@@ -67,10 +67,10 @@ struct VolumeListCommand: ClusterCommand {
         Standard.say(PrintedTable(names: Array(names.dropFirst(skipped)), rows: rows).lines)
     }
 
-    private func showUnclaimed(_ directories: [JSON]) {
+    private func showUnclaimed(_ directories: [KeelsonV1.UnclaimedVolume]) {
         guard !directories.isEmpty else { return }
         let rows: [[String]] = directories.map { row in
-            ["volume", "node", "state"].map { PlainText.line(row[$0].stringValue ?? "") }
+            [row.volume, row.node, row.state].map { PlainText.line($0) }
         }
         Standard.say(
             [""]
@@ -89,7 +89,7 @@ struct VolumeBackupCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
-        try volume.follow(try volume.post("/backup", .emptyObject))
+        try volume.follow(try volume.post("/backup").request)
     }
 }
 
@@ -145,7 +145,7 @@ struct VolumeRestoreCommand: ClusterCommand {
             } report: { _ in
             } settle: { _ in
                 for request in destination.volumes {
-                    try volume.follow(["request": request["id"] ?? ""])
+                    try volume.follow(request.id ?? "")
                 }
             }.findings
             session.show(findings)
@@ -188,19 +188,20 @@ struct VolumeMoveCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
-        func begin(_ node: String?) throws -> JSON {
-            let accepted: JSON = try volume.post("/move", ["node": node.map(JSON.string) ?? .null])
-            let backup: VolumeBackup? = VolumeBackup(name: accepted["backup"].stringValue ?? "")
+        func begin(_ node: String?) throws -> KeelsonV1.ClaimResponse {
+            let accepted: KeelsonV1.ClaimResponse = try volume.post(
+                "/move", KeelsonV1.ClaimRequest(node: node))
+            let backup: VolumeBackup? = VolumeBackup(name: accepted.backup)
             Standard.say(
-                "moving \(volume.label) to node \(accepted["node"].stringValue ?? "")"
+                "moving \(volume.label) to node \(accepted.node ?? "")"
                     + (backup.map { ", as of \($0.summary)" } ?? ""))
-            if let warning = accepted["warning"].stringValue {
+            if let warning = accepted.warning {
                 Standard.complain("Warning: " + PlainText.line(warning))
             }
             return accepted
         }
-        let accepted: JSON = try begin(to)
+        let accepted: KeelsonV1.ClaimResponse = try begin(to)
         // A node that has just failed counts as ready for a while.
-        try volume.follow(accepted) { try begin(accepted["node"].stringValue) }
+        try volume.follow(accepted.request) { try begin(accepted.node) }
     }
 }

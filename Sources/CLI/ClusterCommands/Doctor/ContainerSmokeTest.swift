@@ -38,7 +38,7 @@ struct ContainerSmokeTest {
             let owner: JSON = try create(job, in: Self.jobs)
             let service: JSON = try create(self.service(of: owner), in: Self.core + "/services")
             let pod: String = try runningPod()
-            let address: String = service["spec"]["clusterIP"].stringValue ?? ""
+            let address: String = CoreV1.Service(service).spec.clusterIP
             var (outside, inside): (String?, String?) = (nil, nil)
             _ = try Interruption.wait(Self.reachTimeout) { () -> Bool? in
                 outside = SmokeTestServer.failure(toReach: address, expecting: name)
@@ -60,22 +60,24 @@ struct ContainerSmokeTest {
         var trouble: String = "no pod was created; see: keelson events -n kube-system"
         var troubledSince: ContinuousClock.Instant?
         let found: String?? = try Interruption.wait(Self.startTimeout) { () -> String?? in
-            guard let pod = try list("pods", "labelSelector", "app=" + name).first else {
+            guard let pod = try list("pods", "labelSelector", "app=" + name).first.map(Pod.init)
+            else {
                 return nil
             }
-            if pod["status"]["phase"] == "Running" { return .some(pod.objectName) }
+            if pod.phase == .running { return .some(pod.name) }
             let warning: String? = try list(
-                "events", "fieldSelector", "involvedObject.name=" + pod.objectName
+                "events", "fieldSelector", "involvedObject.name=" + pod.name
             )
-            .last { $0["type"] == "Warning" }?["message"].stringValue
+            .map(CoreV1.Event.init).last { $0.type == "Warning" }?.message
             let reason: String? =
                 warning
-                ?? Pod(pod).status.containerStatuses.compactMap { $0.state.waiting?.message }.first
-            { !$0.isEmpty }
+                ?? pod.status.containerStatuses.compactMap { $0.state.waiting?.message }.first {
+                    !$0.isEmpty
+                }
             trouble =
-                reason ?? "its pod is still \(pod["status"]["phase"].stringValue ?? "Pending")"
-            if pod["status"]["phase"] == "Failed" {
-                trouble += ((try? lastLine(of: pod.objectName)) ?? nil).map { ": " + $0 } ?? ""
+                reason ?? "its pod is still \(pod.phase.rawValue)"
+            if pod.phase == .failed {
+                trouble += ((try? lastLine(of: pod.name)) ?? nil).map { ": " + $0 } ?? ""
                 return .some(nil)
             }
             // A node that has just started passes through these, slowly on a slow machine.
@@ -104,46 +106,54 @@ struct ContainerSmokeTest {
     }
 
     private var job: JSON {
-        var container: JSON = [
-            "name": "doctor", "image": "host", "command": [.string(LocalNode.program)],
-            "args": [.string(SmokeTestServer.verb), .string(name), "$(POD_IP)"],
-            "env": [["name": "POD_IP", "valueFrom": ["fieldRef": ["fieldPath": "status.podIP"]]]],
-            "resources": ["requests": ["memory": "0"], "limits": ["memory": "256Mi"]],
-        ]
-        var spec: JSON = [
-            "nodeName": .string(node.objectName), "restartPolicy": "Never",
-            "terminationGracePeriodSeconds": 0, "automountServiceAccountToken": false,
-            "tolerations": [["operator": "Exists"]],
-        ]
+        var container = Container.with {
+            $0.name = "doctor"
+            $0.image = "host"
+            $0.command = [LocalNode.program]
+            $0.args = [SmokeTestServer.verb, name, "$(POD_IP)"]
+            $0.env = [CoreV1.EnvVar("POD_IP", field: "status.podIP")]
+            $0.resources.requests = ResourceAmounts(["memory": "0"])
+            $0.resources.limits = ResourceAmounts(["memory": "256Mi"])
+        }
+        var spec = PodSpec.with {
+            $0.nodeName = node.objectName
+            $0.restartPolicy = "Never"
+            $0.terminationGracePeriodSeconds = 0
+            $0.automountServiceAccountToken = false
+            $0.tolerations = [.with { $0.operator = "Exists" }]
+        }
         if LocalNode.runsImages(node) {
             let files: [(source: String, target: String)] = Self.programFiles()
-            container["image"] = .string(PauseImage.name)
-            container["imagePullPolicy"] = "Never"
-            container["command"] = ["/keelson"]
-            container["args"]?.withItems { $0.append(.string(name + ".kube-system.svc")) }
-            container["env"]?.withItems {
-                $0.append(["name": "LD_LIBRARY_PATH", "value": "/libraries"])
+            container.image = PauseImage.name
+            container.imagePullPolicy = "Never"
+            container.command = ["/keelson"]
+            container.args.append(name + ".kube-system.svc")
+            container.env.append(CoreV1.EnvVar("LD_LIBRARY_PATH", "/libraries"))
+            container.securityContext = CoreV1.SecurityContext.with {
+                $0.runAsUser = 0
+                $0.capabilities = .with {
+                    $0.drop = ["ALL"]
+                    $0.add = ["DAC_OVERRIDE"]
+                }
             }
-            container["securityContext"] = [
-                "runAsUser": 0, "capabilities": ["drop": ["ALL"], "add": ["DAC_OVERRIDE"]],
-            ]
-            container["volumeMounts"] = .array(
-                files.enumerated().map {
-                    ["name": .string("f\($0)"), "mountPath": .string($1.target), "readOnly": true]
-                })
-            spec["volumes"] = .array(
-                files.enumerated().map {
-                    ["name": .string("f\($0)"), "hostPath": ["path": .string($1.source)]]
-                })
+            for (index, file) in files.enumerated() {
+                container.volumeMounts.append(.init("f\(index)", at: file.target, readOnly: true))
+                spec.volumes.append(
+                    .with {
+                        $0.name = "f\(index)"
+                        $0.hostPath = .with { $0.path = file.source }
+                    })
+            }
         }
-        spec["containers"] = [container]
-        return [
-            "apiVersion": "batch/v1", "kind": "Job", "metadata": ["name": .string(name)],
-            "spec": [
-                "backoffLimit": 0, "activeDeadlineSeconds": 600, "ttlSecondsAfterFinished": 30,
-                "template": ["metadata": ["labels": ["app": .string(name)]], "spec": spec],
-            ],
-        ]
+        spec.containers = [container]
+        return Job.with {
+            $0.metadata.name = name
+            $0.spec.backoffLimit = 0
+            $0.spec.activeDeadlineSeconds = 600
+            $0.spec.ttlSecondsAfterFinished = 30
+            $0.spec.template.metadata.labels = ["app": name]
+            $0.spec.template.spec = spec
+        }.json
     }
 
     /// This program, its loader and its libraries, as the loader lists them.
@@ -168,24 +178,26 @@ struct ContainerSmokeTest {
     }
 
     private func service(of job: JSON) -> JSON {
-        let owner: JSON = [
-            "apiVersion": "batch/v1", "kind": "Job", "name": .string(name),
-            "uid": job["metadata"]["uid"] ?? "",
-        ]
-        return [
-            "apiVersion": "v1", "kind": "Service",
-            "metadata": ["name": .string(name), "ownerReferences": [owner]],
-            "spec": [
-                "selector": ["app": .string(name)],
-                "ports": [["port": .integer(Int64(SmokeTestServer.port))]],
-            ],
-        ]
+        let owner = MetaV1.OwnerReference.with {
+            $0.apiVersion = "batch/v1"
+            $0.kind = "Job"
+            $0.name = name
+            $0.uid = Job(job).uid
+        }
+        return CoreV1.Service.with {
+            $0.metadata.name = name
+            $0.metadata.ownerReferences = [owner]
+            $0.spec.selector = ["app": name]
+            $0.spec.ports = [.with { $0.port = Int(SmokeTestServer.port) }]
+        }.json
     }
 
     /// What is not deleted here expires with the Job.
     private func remove() {
         _ = try? send("DELETE", "\(Self.core)/services/\(name)")
-        _ = try? send("DELETE", "\(Self.jobs)/\(name)", ["propagationPolicy": "Background"])
+        _ = try? send(
+            "DELETE", "\(Self.jobs)/\(name)",
+            MetaV1.DeleteOptions.with { $0.propagationPolicy = "Background" }.json)
         _ = try? Interruption.wait(.seconds(10)) {
             try list("pods", "labelSelector", "app=" + name).isEmpty ? true : nil
         }

@@ -1,6 +1,7 @@
 internal import HostNetwork
 internal import HostSystem
 internal import MachineChecks
+internal import Objects
 internal import ResourceModel
 internal import Runtimes
 internal import ServiceRules
@@ -11,11 +12,11 @@ enum LocalNode {
     static func find(among nodes: [JSON]) -> JSON? {
         let addresses: String? = try? HostCommand.run(["ip", "-4", "-o", "address", "show"])
         let candidates: [JSON] = nodes.filter { node in
-            node["status"]["nodeInfo"]["bootID"].stringValue == kernelValue("random/boot_id")
+            Node(node).status.nodeInfo.bootID == kernelValue("random/boot_id")
         }
         let reachable: [JSON] = candidates.filter { node in
-            (node["status"]["addresses"].arrayValue ?? []).contains {
-                addresses?.contains(" inet \($0["address"].stringValue ?? "")/") ?? true
+            Node(node).status.addresses.contains {
+                addresses?.contains(" inet \($0.address)/") ?? true
             }
         }
         let name: String = NodeName.ofHost(kernelValue("hostname"))
@@ -25,7 +26,7 @@ enum LocalNode {
     }
 
     static func runsImages(_ node: JSON) -> Bool {
-        node["status"]["nodeInfo"]["containerRuntimeVersion"].stringValue?.hasPrefix("process")
+        Node(node).status.nodeInfo[optional: \.containerRuntimeVersion]?.hasPrefix("process")
             == false
     }
 

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Printing
 internal import ResourceModel
 
@@ -17,21 +18,25 @@ package struct CertificateCommand: ParsableCommand {
     package init() {}
 
     /// Asks each server, which has it take up a rotation at once.
-    private static func items(_ session: Session, _ cluster: ClusterOptions) throws -> [JSON] {
-        let first: JSON = try session.client.json(ClusterClient.Request("GET", path))
-        var items: [JSON] = (first["cluster"].arrayValue ?? []) + (first["server"].arrayValue ?? [])
-        let servers: JSON = try session.client.json(
-            ClusterClient.Request("GET", "/keelson/v1/servers"))
+    private static func items(_ session: Session, _ cluster: ClusterOptions) throws -> [KeelsonV1
+        .Certificate]
+    {
+        let first = try KeelsonV1.CertificateList(
+            session.client.json(ClusterClient.Request("GET", path)))
+        var items: [KeelsonV1.Certificate] = first.cluster + first.server
+        let servers = try KeelsonV1.ServerList(
+            session.client.json(ClusterClient.Request("GET", "/keelson/v1/servers")))
         var options: ClusterOptions = cluster
         options.requestTimeout = cluster.requestTimeout ?? "10s"
-        for server in (servers["items"].arrayValue ?? []).dropFirst() {
-            options.server = server["url"].stringValue
+        for server in servers.items.dropFirst() {
+            options.server = server.url
             do {
                 let client: ClusterClient = try options.session(warns: false).client
                 items +=
-                    try client.json(ClusterClient.Request("GET", path))["server"].arrayValue ?? []
+                    try KeelsonV1.CertificateList(client.json(ClusterClient.Request("GET", path)))
+                    .server
             } catch {
-                let name: String = (server["node"] ?? server["url"]).stringValue ?? ""
+                let name: String = server.node ?? server.url ?? ""
                 Standard.complain(
                     PlainText.line(
                         "Warning: server \(name): \(session.text(error).trimmingPrefix("error: "))")
@@ -51,16 +56,16 @@ package struct CertificateCommand: ParsableCommand {
 
         func run(_ session: Session) throws {
             let rows: [[String]] = try items(session, cluster).map { item in
-                let expiry: String? = item["expires"].stringValue
+                let expiry: String? = item.expires
                 let left: Int64? = expiry.flatMap(Timestamp.seconds).map {
                     $0 - Standard.nowSeconds
                 }
-                let node: String = item["node"].stringValue ?? ""
+                let node: String = item.node
                 return [
-                    node.isEmpty ? "(cluster)" : node, item["name"].stringValue ?? "",
+                    node.isEmpty ? "(cluster)" : node, item.name,
                     expiry ?? "-",
                     left.map { $0 > 0 ? "\($0 / 86_400)d" : "expired" } ?? "-",
-                    item["note"].stringValue ?? "",
+                    item.note,
                 ].map { PlainText.line($0) }
             }
             Standard.say(
@@ -94,7 +99,7 @@ package struct CertificateCommand: ParsableCommand {
             guard finish || !force else { throw CommandFailure("--force needs --finish") }
             var request: ClusterClient.Request = ClusterClient.Request(
                 "POST", path + "/" + credential)
-            request.body = (["finish": .bool(finish), "force": .bool(force)] as JSON).encoded
+            request.body = KeelsonV1.RotationRequest(finish: finish, force: force).json.encoded
             _ = try session.client.json(request)
             // Servers look every ten seconds anyway, and this user's certificate may just have been retired.
             _ = try? items(session, cluster)

@@ -27,7 +27,7 @@ struct NodeOptions: ParsableArguments {
             try selector.map { try session.list(kind, namespace: "", labels: $0).items }
             ?? names.map { try session.get(place($0)) }
         for node in nodes {
-            let isSame: Bool = (node["spec"]["unschedulable"] == true) == isOn
+            let isSame: Bool = Node(node).spec.unschedulable == isOn
             if !isSame, dryRun != .client {
                 _ = try session.patch(
                     place(node.objectName), ["spec": ["unschedulable": isOn ? true : .null]],
@@ -116,8 +116,7 @@ package struct DrainCommand: ClusterCommand {
             ),
             (
                 leaving.filter {
-                    $0.json["spec"]["volumes"].arrayValue?.contains { $0["emptyDir"] != nil }
-                        == true
+                    $0.spec.volumes.contains { $0.emptyDir != nil }
                 },
                 deleteEmptydirData,
                 "Pods with local storage (use --delete-emptydir-data to override)",
@@ -200,17 +199,18 @@ struct NodePods {
     func evict(
         _ pod: Pod, graceSeconds: Int64? = nil, deletes: Bool = false, isDryRun: Bool = false
     ) throws -> String? {
-        var options: JSON = ["preconditions": ["uid": .string(pod.uid)]]
-        options["gracePeriodSeconds"] = graceSeconds.map(JSON.integer)
-        if isDryRun { options["dryRun"] = ["All"] }
-        let eviction: JSON = [
-            "apiVersion": "policy/v1", "kind": "Eviction", "deleteOptions": options,
-            "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
-        ]
+        var options = MetaV1.DeleteOptions.with { $0.preconditions.uid = pod.uid }
+        options.gracePeriodSeconds = graceSeconds.map { Seconds(integerLiteral: Int($0)) }
+        if isDryRun { options.dryRun = ["All"] }
+        let eviction = PolicyV1.Eviction.with {
+            $0.deleteOptions = options
+            $0.metadata.name = pod.name
+            $0.metadata.namespace = pod.namespace
+        }
         var request: ClusterClient.Request = ClusterClient.Request(
             deletes ? "DELETE" : "POST",
             "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)" + (deletes ? "" : "/eviction"))
-        request.body = (deletes ? options : eviction).encoded
+        request.body = (deletes ? options.json : eviction.json).encoded
         do {
             try client.json(request)
         } catch let failure as APIFailure where [404, 409, 429].contains(failure.code) {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 
@@ -59,17 +60,17 @@ struct NodeRemoveCommand: ClusterCommand {
         var removal: ClusterClient.Request = ClusterClient.Request(
             "DELETE", "/keelson/v1/nodes/" + name)
         removal.query = [("dryRun", "All")]
-        let planned: JSON = try client.json(removal)
+        let planned = try KeelsonV1.NodeRemoval(client.json(removal))
         Standard.say(try ClaimVolume.advice(onLosing: name, client))
         if try send(ClusterClient.Request("GET", nodePath), client) != nil {
             try drain(client, until: .now + waitTimeout)
-        } else if planned == .emptyObject {
+        } else if planned.json == .emptyObject {
             throw APIFailure.notFound(GroupName("nodes", group: ""), name)
         }
         removal.query = []
         // The store refuses while its members are not all connected, and may lose its leader.
-        let result: JSON = try retrying { try client.json(removal) }
-        if let member = (result["member"] ?? planned["member"]).stringValue {
+        let result = try KeelsonV1.NodeRemoval(retrying { try client.json(removal) })
+        if let member = result.member ?? planned.member {
             Standard.say("member \(member) removed")
         }
         try retrying {
@@ -84,15 +85,15 @@ struct NodeRemoveCommand: ClusterCommand {
 
     /// A server stops when its member is removed, so another one has to finish the job.
     private func otherServer(_ session: Session) throws -> Session {
-        let servers: [JSON] =
-            try session.client.json(ClusterClient.Request("GET", "/keelson/v1/servers"))["items"]
-            .arrayValue ?? []
-        guard (servers.first["node"] ?? servers.first["name"]).stringValue == name else {
+        let servers: [KeelsonV1.Server] = try KeelsonV1.ServerList(
+            session.client.json(ClusterClient.Request("GET", "/keelson/v1/servers"))
+        ).items
+        guard servers.first?.node ?? servers.first?.name == name else {
             return session
         }
         for server in servers.dropFirst() {
             var options: ClusterOptions = cluster
-            options.server = server["url"].stringValue
+            options.server = server.url
             let other: Session = try options.session()
             if (try? other.client.bytes(ClusterClient.Request("GET", "/readyz"))) != nil {
                 return other
@@ -104,7 +105,7 @@ struct NodeRemoveCommand: ClusterCommand {
     private func drain(_ client: ClusterClient, until deadline: ContinuousClock.Instant) throws {
         var cordon: ClusterClient.Request = ClusterClient.Request("PATCH", nodePath)
         cordon.contentType = "application/merge-patch+json"
-        cordon.body = Array(#"{"spec":{"unschedulable":true}}"#.utf8)
+        cordon.body = Node.patch { $0.spec.unschedulable = true }.encoded
         _ = try client.json(cordon)
         Standard.say("node/\(name) cordoned")
         let pods: NodePods = NodePods(node: name, client: client)

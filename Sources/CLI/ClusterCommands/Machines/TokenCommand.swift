@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Printing
 internal import ResourceModel
 
@@ -25,32 +26,31 @@ package struct TokenCommand: ParsableCommand {
 
         func run(_ session: Session) throws {
             let seconds: Int64 = try ShortDuration.parse(ttl, flag: "ttl")?.components.seconds ?? 0
-            var made: JSON = .null
+            var made = KeelsonV1.TokenResponse()
             for role in role.map({ [$0] }) ?? ["server", "agent"] {
                 var request: ClusterClient.Request = ClusterClient.Request("POST", path)
-                let body: JSON = ["role": .string(role), "ttlSeconds": .integer(seconds)]
-                request.body = body.encoded
+                request.body = KeelsonV1.TokenRequest(role: role, ttlSeconds: seconds).json.encoded
                 do {
-                    made = try session.client.json(request)
+                    made.json = try session.client.json(request)
                 } catch let failure as APIFailure
                     where self.role == nil && failure.message.hasSuffix("--store-endpoints")
                 {
                     continue
                 }
-                var line: String = "keelson \(role) --join \(made["url"].stringValue ?? "")"
-                line += " --token \(made["token"].stringValue ?? "")"
-                Standard.say(line + (made["networkMode"] == "pod" ? " --runtime containerd" : ""))
+                var line: String = "keelson \(role) --join \(made.url)"
+                line += " --token \(made.token)"
+                Standard.say(line + (made.networkMode == "pod" ? " --runtime containerd" : ""))
             }
-            Standard.complain("Valid until \(made["expires"].stringValue ?? "").")
-            if made["isEncrypted"] == true, role != "agent" {
+            Standard.complain("Valid until \(made.expires).")
+            if made.isEncrypted, role != "agent" {
                 Standard.complain(
                     "A server also needs this cluster's --encryption-provider-config.")
             }
-            if made["url"].stringValue?.hasPrefix("https://127.") == true {
+            if made.url.hasPrefix("https://127.") {
                 Standard.complain(
                     "Warning: other machines cannot reach this server; start it with "
                         + "--api-listen 0.0.0.0:6443")
-            } else if made["networkMode"] != "pod" {
+            } else if made.networkMode != "pod" {
                 Standard.complain(
                     "Warning: in loopback mode, pods and Services are reachable only on their own "
                         + "node; use --runtime containerd")
@@ -66,10 +66,9 @@ package struct TokenCommand: ParsableCommand {
         @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
         func run(_ session: Session) throws {
-            let list: JSON = try session.client.json(ClusterClient.Request("GET", path))
-            let rows: [[String]] = (list["items"].arrayValue ?? []).map { token in
-                ["id", "role", "expires"].map { token[$0].stringValue ?? "" }
-            }
+            let list = try KeelsonV1.TokenList(
+                session.client.json(ClusterClient.Request("GET", path)))
+            let rows: [[String]] = list.items.map { [$0.id, $0.role, $0.expires] }
             guard !rows.isEmpty else { return Standard.complain("No tokens found.") }
             Standard.say(PrintedTable(names: ["ID", "ROLE", "EXPIRES"], rows: rows).lines)
         }

@@ -1,6 +1,7 @@
 internal import BackupPolicies
 internal import ClusterAccess
 internal import CommandSupport
+internal import Objects
 internal import ResourceModel
 
 /// Backups as `status` shows them, from the policy and the servers' ConfigMaps in kube-system.
@@ -25,18 +26,19 @@ struct BackupOverview {
             // Not everyone who may see the cluster may read kube-system.
             return
         }
-        for data in reports.map({ $0["data"] }) where data["mode"] != "standby" {
-            let member: String = data["member"].stringValue ?? ""
+        for data in reports.map({ CoreV1.ConfigMap($0).data as StringMap })
+        where data["mode"] != "standby" {
+            let member: String = data["member"] ?? ""
             let last: String =
-                data["lastSnapshotTime"].stringValue.map {
+                data["lastSnapshotTime"].map {
                     HumanDuration.age($0, nowSeconds: nowSeconds) + " ago"
                 } ?? "none"
             rows.append([
-                member, data["mode"].stringValue ?? "", data["location"].stringValue ?? "", last,
-                data["lastSnapshotRevision"].stringValue ?? "",
+                member, data["mode"] ?? "", data["location"] ?? "", last,
+                data["lastSnapshotRevision"] ?? "",
             ])
             for job in ["snapshot", "segment", "retention"] {
-                guard let error = data[job + "Error"].stringValue else { continue }
+                guard let error = data[job + "Error"] else { continue }
                 problems.append("backup of member \(member): \(job) failed: \(error)")
             }
         }
@@ -49,10 +51,10 @@ struct BackupOverview {
         }
         problems += policy.problems(nowMilliseconds: nowSeconds * 1_000)
             .filter { !problems.contains($0) }
-        let last: JSON? = policy.object["status"]["lastDrill"]
-        guard last["passed"] == true, let time = last["time"].stringValue else { return }
+        let last: BackupV1alpha1.DrillResult = policy.object.status.lastDrill
+        guard last.passed, let time = last[optional: \.time] else { return }
         drill =
             "Last drill passed \(HumanDuration.age(time, nowSeconds: nowSeconds)) ago: "
-            + (last["message"].stringValue ?? "")
+            + last.message
     }
 }

@@ -3,6 +3,7 @@ internal import ClusterRecords
 internal import CommandSupport
 internal import HostSystem
 internal import MachineChecks
+internal import Messages
 internal import ResourceModel
 
 /// What each server of a Keelson cluster says of itself and of its store member.
@@ -26,58 +27,60 @@ struct ServerReports {
     init(_ given: ClusterOptions) {
         var options: ClusterOptions = given
         options.requestTimeout = given.requestTimeout ?? "10s"
-        var servers: [JSON] = []
+        var servers: [KeelsonV1.Server] = []
         do {
-            servers = try Self.request("servers", options)["items"].arrayValue ?? []
+            servers = try KeelsonV1.ServerList(Self.request("servers", options)).items
         } catch {
             isForeign =
                 error is APIFailure && (try? options.session(warns: false).isKeelson()) == false
             isForbidden = !isForeign && (error as? APIFailure)?.reason == .forbidden
         }
         count = servers.count
-        if servers.count(where: { $0["member"] != nil }) == 2 {
+        if servers.count(where: { $0.member != nil }) == 2 {
             warnings.insert(ServerCount.warningForTwo)
         }
         var divergences: Set<String> = []
         var unreachable: [(name: String, member: String)] = []
         var skews: [(name: String, skew: ClockSkew)] = []
         for (index, server) in servers.enumerated() {
-            let url: String = server["url"].stringValue ?? ""
-            let name: String = (server["node"] ?? server["name"]).stringValue ?? url
-            let title: String = server["name"].stringValue ?? name
+            let url: String = server.url ?? ""
+            let name: String = server.node ?? server.name ?? url
+            let title: String = server.name ?? name
             // The first is the one that the kubeconfig leads to.
             if index > 0 { options.server = url }
-            guard let report = Self.get("status", options) else {
+            guard let report = Self.get("status", options).map(KeelsonV1.ServerStatus.init) else {
                 unreachableURLs.append(url)
                 store.rows.append([title, "does not answer", url, "", ""])
                 unreachable.append((name, title))
                 continue
             }
             let sent: Int64 = Standard.nowSeconds
-            if let time = Timestamp.seconds(Self.get("time", options)["time"].stringValue ?? "") {
+            if let time = Timestamp.seconds(
+                KeelsonV1.ServerTime(Self.get("time", options) ?? .null).time)
+            {
                 let skew: ClockSkew = ClockSkew(
                     sent: sent, remote: time, received: Standard.nowSeconds)
                 skews.append((name, skew))
             }
-            for problem in report["problems"].arrayValue ?? [] {
-                let message: String = problem["message"].stringValue ?? ""
-                switch problem["reason"].stringValue {
+            for problem in report.problems {
+                let message: String = problem.message
+                switch problem.reason {
                 case "LoopbackNetwork": warnings.insert(message)
                 case "MemberDiverged": divergences.insert(message)
                 case "NoLeader": store.problems.append("server \(name): \(message)")
                 default: problems.append("server \(name): \(message)")
                 }
             }
-            if let egress = report["rehearsal"]["allowsEgress"].boolValue {
+            if let egress = report.rehearsal?.allowsEgress {
                 rehearsal =
                     "This cluster is a rehearsal: it writes no backups, and its pods have \(egress ? "" : "no ")egress."
             }
-            guard let member = report["member"] else { continue }
-            appliedIndexes[title] = member["appliedIndex"].integerValue
+            guard let member = report.member else { continue }
+            appliedIndexes[title] = member.appliedIndex
             store.rows.append([
-                title, member["isLeader"] == true ? "leader" : "follower", url,
-                StoreOverview.size(member["sizeBytes"].integerValue ?? 0),
-                "\(member["term"].integerValue ?? 0)",
+                title, member.isLeader ? "leader" : "follower", url,
+                StoreOverview.size(member.sizeBytes),
+                "\(member.term)",
             ])
         }
         // A diverged server has stopped itself, so starting it would not help.

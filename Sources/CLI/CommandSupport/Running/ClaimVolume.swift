@@ -1,6 +1,8 @@
 package import Backups
 package import ClusterAccess
 internal import HostSystem
+package import Messages
+package import Objects
 package import ResourceModel
 internal import VolumeProtocol
 
@@ -33,17 +35,21 @@ package struct ClaimVolume {
         try self.init(session, name: claim.name, namespace: claim.namespace)
     }
 
-    package static func list(_ client: ClusterClient, in namespace: String?) throws -> JSON {
+    package static func list(_ client: ClusterClient, in namespace: String?) throws
+        -> KeelsonV1.ClaimList
+    {
         let path: String = VolumeKeys.route + "/claims" + (namespace.map { "/" + $0 } ?? "")
         return try plainly { try client.json(ClusterClient.Request("GET", path)) }
     }
 
-    package static func rows(_ client: ClusterClient, in namespace: String?) throws -> [JSON] {
-        try list(client, in: namespace)["items"].arrayValue ?? []
+    package static func rows(_ client: ClusterClient, in namespace: String?) throws -> [KeelsonV1
+        .ClaimStatus]
+    {
+        try list(client, in: namespace).items
     }
 
     /// The rows of all claims; none where the server is older, or the user may not list claims.
-    private static func visibleRows(_ client: ClusterClient) throws -> [JSON] {
+    private static func visibleRows(_ client: ClusterClient) throws -> [KeelsonV1.ClaimStatus] {
         do {
             return try rows(client, in: nil)
         } catch let failure as APIFailure where [403, 404].contains(failure.code) {
@@ -55,71 +61,71 @@ package struct ClaimVolume {
     package static func problems(_ client: ClusterClient, in namespace: String?) throws -> [String]
     {
         do {
-            let report: JSON = try list(client, in: namespace)
+            let report: KeelsonV1.ClaimList = try list(client, in: namespace)
             // Those of a BackupPolicy are shown with it.
-            let recorders: [JSON] =
-                report["policy"]["remarks"] == nil
-                ? [] : report["policy"]["problems"].arrayValue ?? []
-            return recorders.compactMap(\.stringValue)
-                + problems(in: report["items"].arrayValue ?? [])
+            let recorders: [String] =
+                report.policy[optional: \.remarks] == nil ? [] : report.policy.problems
+            return recorders + problems(in: report.items)
         } catch let failure as APIFailure where [403, 404].contains(failure.code) {
             return []
         }
     }
 
-    package static func problems(in rows: [JSON]) -> [String] {
+    package static func problems(in rows: [KeelsonV1.ClaimStatus]) -> [String] {
         rows.compactMap { row in
-            row["problem"].stringValue.map {
-                "persistentvolumeclaim/\(row["name"].stringValue ?? "") in "
-                    + "\(row["namespace"].stringValue ?? ""): \($0)"
+            row.problem.map {
+                "persistentvolumeclaim/\(row.name) in "
+                    + "\(row.namespace): \($0)"
             }
         }
     }
 
     /// For `keelson node remove`: what goes with a node, and how to bring it up on another.
     package static func advice(onLosing node: String, _ client: ClusterClient) throws -> [String] {
-        try visibleRows(client).filter { $0["node"].stringValue == node }.map { row in
-            let (namespace, name): (String, String) = (
-                row["namespace"].stringValue ?? "", row["name"].stringValue ?? ""
-            )
-            let start: String = "volume of claim \(namespace)/\(name) goes with the node; "
+        try visibleRows(client).filter { $0.node == node }.map { row in
+            let start: String = "volume of claim \(row.namespace)/\(row.name) goes with the node; "
             guard let age = age(row) else {
                 return start + "it has no backup: its data is only in the node's data directory"
             }
             return start + "last backup \(age). To bring it up on another node: "
-                + "keelson volume move \(name) -n \(namespace)"
+                + "keelson volume move \(row.name) -n \(row.namespace)"
         }
     }
 
-    package static func age(_ row: JSON) -> String? {
-        row["lastBackup"].stringValue.map {
+    package static func age(_ row: KeelsonV1.ClaimStatus) -> String? {
+        row.lastBackup.map {
             HumanDuration.age($0, nowSeconds: Standard.nowSeconds) + " ago"
         }
     }
 
-    package func get(_ suffix: String = "") throws -> JSON {
-        try Self.plainly { try client.json(ClusterClient.Request("GET", path + suffix)) }
+    package func get() throws -> KeelsonV1.ClaimStatus {
+        try Self.plainly { try client.json(ClusterClient.Request("GET", path)) }
     }
 
-    package func post(_ suffix: String, _ body: JSON) throws -> JSON {
+    package func backups() throws -> KeelsonV1.BackupList {
+        try Self.plainly { try client.json(ClusterClient.Request("GET", path + "/backups")) }
+    }
+
+    package func post(_ suffix: String, _ body: KeelsonV1.ClaimRequest = .init()) throws
+        -> KeelsonV1.ClaimResponse
+    {
         var request: ClusterClient.Request = ClusterClient.Request("POST", path + suffix)
-        request.body = body.encoded
+        request.body = body.json.encoded
         return try Self.plainly { try client.json(request) }
     }
 
     /// Shows the progress of an accepted request until it ends.
     /// - Parameter takeOver: makes a new request if the node is lost before it has handed over.
     package func follow(
-        _ accepted: JSON, isQuiet: Bool = false, takeOver: (() throws -> JSON)? = nil
-    )
-        throws
-    {
+        _ request: String?, isQuiet: Bool = false,
+        takeOver: (() throws -> KeelsonV1.ClaimResponse)? = nil
+    ) throws {
         let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
-        var id: JSON? = accepted["request"]
+        var id: String? = request
         var seen: ContinuousClock.Instant = .now
         while true {
             Standard.pause(.milliseconds(100))
-            let row: JSON
+            let row: KeelsonV1.ClaimStatus
             do {
                 row = try get()
             } catch {
@@ -129,36 +135,36 @@ package struct ClaimVolume {
                 guard !isFinal, seen.duration(to: .now) < Self.serverTimeout else { throw error }
                 continue
             }
-            if row["outcome"]["id"] == id {
-                if let error = row["outcome"]["error"].stringValue {
+            if row.outcome.id == id {
+                if let error = row.outcome.error {
                     line?.end()
                     throw CommandFailure(PlainText.line(error))
                 }
-                line?.end("\(label) " + PlainText.line(row["outcome"]["message"].stringValue ?? ""))
+                line?.end("\(label) " + PlainText.line(row.outcome.message ?? ""))
                 return
             }
             // The outcome is written just after the request is removed.
-            if row["request"] == id { seen = .now }
-            guard row["request"] ?? id == id, seen.duration(to: .now) < Self.serverTimeout else {
+            if row.request == id { seen = .now }
+            guard row.request ?? id == id, seen.duration(to: .now) < Self.serverTimeout else {
                 throw CommandFailure("another request for \(label) has replaced this one")
             }
-            if row["isNodeReady"] == false {
-                guard let takeOver, row["action"] == "handOver" else {
+            if row.isNodeReady == false {
+                guard let takeOver, row.action == "handOver" else {
                     throw CommandFailure(
-                        "interrupted: node \(row["node"].stringValue ?? "") is not ready. It starts "
+                        "interrupted: node \(row.node ?? "") is not ready. It starts "
                             + "over when the node is back; the volume and its backups are unchanged"
                     )
                 }
-                id = try takeOver()["request"]
+                id = try takeOver().request
             }
-            if let activity = row["activity"].stringValue { line?.show(PlainText.line(activity)) }
+            if let activity = row.activity { line?.show(PlainText.line(activity)) }
         }
     }
 
     /// What the volume's state refuses needs no prefix of a Status.
-    package static func plainly(_ call: () throws -> JSON) throws -> JSON {
+    package static func plainly<Response: JSONView>(_ call: () throws -> JSON) throws -> Response {
         do {
-            return try call()
+            return try Response(call())
         } catch {
             guard let failure = error as? APIFailure, failure.code == 424 else { throw error }
             throw CommandFailure(PlainText.line(failure.message))

@@ -1,7 +1,8 @@
 internal import ClusterAccess
 internal import HostSystem
+package import Messages
 package import ObjectHistory
-package import ResourceModel
+internal import ResourceModel
 
 /// Requests to the history API (docs/reference/HISTORY.md).
 package enum HistoryRequests {
@@ -27,10 +28,10 @@ package enum HistoryRequests {
     /// - Parameter moment: nil for the present.
     package static func objects(
         _ query: [(name: String, value: String)], at moment: Moment?, _ session: Session
-    ) throws -> [JSON] {
+    ) throws -> [KeelsonV1.HistoryObject] {
         var request: ClusterClient.Request = ClusterClient.Request("GET", root + "/objects")
         request.query = query + [("at", moment?.description ?? "")]
-        return try session.client.json(request)["items"].arrayValue ?? []
+        return try KeelsonV1.HistoryObjectList(session.client.json(request)).items
     }
 
     /// Tells a server without the API from an object that did not exist.

@@ -22,9 +22,9 @@ package enum InstalledImage {
     {
         try session.list(try session.directory.kind(named: "pods"), namespace: namespace)
             .items.lazy.compactMap { pod in
-                let status: JSON? = pod["status"]["containerStatuses"][0]
-                return status["lastState"]["terminated"]["message"].stringValue
-                    ?? status["state"]["waiting"]["message"].stringValue
+                let status: ContainerStatus? = Pod(pod).status.containerStatuses.first
+                return status?.lastState.terminated?[optional: \.message] ?? status?.state.waiting?[
+                    optional: \.message]
                     ?? Conditions(of: pod)["PodScheduled"]["message"].stringValue
             }.first
     }

@@ -1,5 +1,6 @@
 internal import ClusterAccess
-package import ResourceModel
+package import ModelKinds
+internal import ResourceModel
 
 /// Finds the objects of the model API.
 package enum ModelObjects {
@@ -17,9 +18,9 @@ package enum ModelObjects {
 
     /// The Models that share a name.
     package static func versions(of name: String, in namespace: String, _ session: Session) throws
-        -> [JSON]
+        -> [ModelsV1alpha1.Model]
     {
         try session.list(try place("Model", name, session).kind, namespace: namespace)
-            .items.filter { $0["spec"]["modelName"].stringValue ?? $0.objectName == name }
+            .items.map(ModelsV1alpha1.Model.init).filter { $0.modelName == name }
     }
 }

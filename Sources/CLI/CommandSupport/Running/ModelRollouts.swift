@@ -43,39 +43,43 @@ package enum ModelRollouts {
     }
 
     /// The ControllerRevisions, oldest first.
-    private static func history(of object: JSON, _ place: ObjectPlace, _ session: Session) throws
-        -> [JSON]
+    private static func history(
+        of object: ModelsV1alpha1.ModelDeployment, _ place: ObjectPlace, _ session: Session
+    ) throws
+        -> [ControllerRevision]
     {
         try session.list(
             try session.directory.kind(named: "controllerrevisions.apps"),
             namespace: place.namespace,
             labels: "\(GatewayContract.deploymentLabel)=\(place.name)"
-        ).items.filter { Resource($0).controller?.uid == Resource(object).uid }
-            .sorted { $0["revision"].integerValue ?? 0 < $1["revision"].integerValue ?? 0 }
+        ).items.map(ControllerRevision.init).filter { $0.controller?.uid == object.uid }
+            .sorted { $0.revision < $1.revision }
     }
 
     package static func showHistory(_ place: ObjectPlace, revision: Int, _ session: Session) throws
     {
-        let object: JSON = try session.get(place)
-        let entries: [JSON] = try history(of: object, place, session).filter {
-            revision == 0 || $0["revision"].integerValue == Int64(revision)
+        let object = try ModelsV1alpha1.ModelDeployment(session.get(place))
+        let entries: [ControllerRevision] = try history(of: object, place, session).filter {
+            revision == 0 || $0.revision == revision
         }
         guard revision == 0 || !entries.isEmpty else {
             throw CommandFailure("unable to find the specified revision")
         }
-        let traffic: [JSON] = object["status"]["traffic"].arrayValue ?? []
+        let traffic: [ModelsV1alpha1.TrafficTarget] = object.status.traffic
         let rows: [[String]] = entries.map { entry in
-            let model: JSON? = entry["data"]["spec"]["model"]
+            let model: ModelsV1alpha1.ModelDeploymentModel = entry.model.spec.model
             let source: String =
-                model["name"].stringValue
-                ?? ModelVolume(uri: model["uri"].stringValue ?? "").shortURI
-            let share: JSON? = traffic.first { $0["revisionName"].stringValue == entry.objectName }
+                model[optional: \.name]
+                ?? ModelVolume(uri: model.uri).shortURI
+            let share: ModelsV1alpha1.TrafficTarget? = traffic.first {
+                $0.revisionName == entry.name
+            }
             return [
-                "\(entry["revision"].integerValue ?? 0)", entry.objectName,
-                source + (model["version"].stringValue.map { ":" + $0 } ?? ""),
-                "\(share["percent"].integerValue ?? 0)%",
-                Resource(entry).annotation(ModelDeploymentPlanner.outcomeAnnotation) ?? "<none>",
-                Resource(entry).annotation("kubernetes.io/change-cause") ?? "<none>",
+                "\(entry.revision)", entry.name,
+                source + (model[optional: \.version].map { ":" + $0 } ?? ""),
+                "\(share?.percent ?? 0)%",
+                entry.annotation(ModelDeploymentPlanner.outcomeAnnotation) ?? "<none>",
+                entry.annotation("kubernetes.io/change-cause") ?? "<none>",
             ]
         }
         let names: [String] = ["REVISION", "NAME", "MODEL", "TRAFFIC", "OUTCOME", "CHANGE-CAUSE"]
@@ -87,18 +91,18 @@ package enum ModelRollouts {
     package static func undo(
         _ place: ObjectPlace, to number: Int, _ change: ChangeOptions, _ session: Session
     ) throws {
-        let object: JSON = try session.get(place)
-        let entries: [JSON] = try history(of: object, place, session)
-        let status: JSON? = object["status"]
-        let stable: String? = status["latestReadyRevision"].stringValue
+        let object = try ModelsV1alpha1.ModelDeployment(session.get(place))
+        let entries: [ControllerRevision] = try history(of: object, place, session)
+        let status: ModelsV1alpha1.ModelDeploymentStatus = object.status
+        let stable: String = status.latestReadyRevision
         let isSettled: Bool =
-            stable == status["latestCreatedRevision"].stringValue
-            && status["modelStatus"]["transitionStatus"] != "InvalidSpec"
-        let wanted: JSON? = entries.last { entry in
-            guard number == 0 else { return entry["revision"].integerValue == Int64(number) }
-            guard isSettled else { return entry.objectName == stable }
-            return entry.objectName != stable
-                && Resource(entry).annotation(ModelDeploymentPlanner.outcomeAnnotation)
+            stable == status.latestCreatedRevision
+            && status.modelStatus.transitionStatus != "InvalidSpec"
+        let wanted: ControllerRevision? = entries.last { entry in
+            guard number == 0 else { return entry.revision == number }
+            guard isSettled else { return entry.name == stable }
+            return entry.name != stable
+                && entry.annotation(ModelDeploymentPlanner.outcomeAnnotation)
                     == "Promoted"
         }
         guard let wanted else {
@@ -107,44 +111,50 @@ package enum ModelRollouts {
                     ? "no earlier revision of \(place.printed) has served"
                     : "unable to find specified revision \(number) in history")
         }
-        let model: JSON? = wanted["data"]["spec"]["model"]
-        if let name = model["name"].stringValue,
+        let model: ModelsV1alpha1.ModelDeploymentModel = wanted.model.spec.model
+        if let name = model[optional: \.name],
             !(try ModelObjects.versions(of: name, in: place.namespace, session)).contains(where: {
-                $0["spec"]["version"] == model["version"]
+                $0.spec.version == model.version
             })
         {
             throw CommandFailure(
-                "revision \(wanted.objectName) needs version \(model["version"].stringValue ?? "") of model \(name), "
+                "revision \(wanted.name) needs version \(model.version) of model \(name), "
                     + "which has been deleted: restore its Model, or serve its file again")
         }
-        var spec: JSON = object["spec"] ?? .emptyObject
+        var spec: ModelsV1alpha1.ModelDeploymentSpec = object.spec
         for field in ModelDeploymentPlanner.revisionFields {
-            spec[field] = wanted["data"]["spec"][field]
+            spec.json[field] = wanted.model.spec.json[field]
         }
-        spec["canaryTrafficPercent"] = nil
+        spec.canaryTrafficPercent = nil
         // An earlier release has recorded neither runtimes nor checks.
-        if wanted["data"]["runtime"] != nil {
-            let latest: JSON? = status["latestCreatedRevision"]
+        if wanted.model.runtime != nil {
+            let latest: String = status.latestCreatedRevision
             // After a rollback, the revision that was undone still stands for the stored runtime.
-            let undone: JSON? = spec["rollback"]["to"] == latest ? spec["rollback"]["from"] : latest
-            spec["rollback"] = undone.map { ["to": .string(wanted.objectName), "from": $0] }
+            let undone: String = spec.rollback.to == latest ? spec.rollback.from : latest
+            spec.rollback = .absent
+            if !undone.isEmpty {
+                spec.rollback.to = wanted.name
+                spec.rollback.from = undone
+            }
         }
-        var annotations: JSON = object["metadata"]["annotations"] ?? .emptyObject
-        if let text = Resource(wanted).annotation(ModelDeploymentPlanner.checksAnnotation) {
-            let checks = try JSON(parsing: text)
-            spec["rollout"]["checks"] =
-                checks == [] || spec["rollout"]["strategy"] == "Recreate" ? nil : checks
+        var annotations: StringMap =
+            object.metadata.annotations.isAbsent ? [:] : object.metadata.annotations
+        if let text = wanted.annotation(ModelDeploymentPlanner.checksAnnotation) {
+            let checks: [JSON] = try JSON(parsing: text).arrayValue ?? []
+            spec.rollout[optional: \.checks] =
+                checks.isEmpty || spec.rollout.strategy == "Recreate"
+                ? nil : checks.map { .init($0) }
             for key in [ModelAPI.exampleAnnotation, ModelAPI.exampleChecksAnnotation] {
-                annotations[key] = wanted["metadata"]["annotations"][key]
+                annotations[key] = wanted.metadata.annotations[key]
             }
         }
         let steps: JSON = [
             [
                 "op": "test", "path": "/metadata/generation",
-                "value": .integer(Resource(object).generation),
+                "value": .integer(object.generation),
             ],
-            ["op": "replace", "path": "/spec", "value": spec],
-            ["op": "add", "path": "/metadata/annotations", "value": annotations],
+            ["op": "replace", "path": "/spec", "value": spec.json],
+            ["op": "add", "path": "/metadata/annotations", "value": annotations.json],
         ]
         let outcome: JSON = try change.patch(place, steps, type: .json, verb: "rollout", session)
         try change.say("rolled back", place, outcome, session)
@@ -153,10 +163,13 @@ package enum ModelRollouts {
     package static func restart(_ place: ObjectPlace, _ change: ChangeOptions, _ session: Session)
         throws
     {
-        var time: JSON { .string(Timestamp.text(seconds: Standard.nowSeconds)) }
-        if try session.get(place)["spec"]["restartedAt"] == time { Standard.pause(.seconds(1)) }
+        var time: String { Timestamp.text(seconds: Standard.nowSeconds) }
+        if try ModelsV1alpha1.ModelDeployment(session.get(place)).spec.restartedAt == time {
+            Standard.pause(.seconds(1))
+        }
         let outcome: JSON = try change.patch(
-            place, ["spec": ["restartedAt": time]], type: .merge, verb: "rollout", session)
+            place, ModelsV1alpha1.ModelDeployment.patch { $0.spec.restartedAt = time },
+            type: .merge, verb: "rollout", session)
         try change.say("restarted", place, outcome, session)
     }
 
@@ -173,24 +186,26 @@ package enum ModelRollouts {
         _ = try Waiting(session, timeout: .seconds(30)).follow(place) { object in
             found = object
             guard let object else { return true }
-            let status: JSON? = object["status"]
-            return status["observedGeneration"].integerValue ?? 0 >= Resource(object).generation
-                && (status["rollout"] == nil || status["rollout"]["id"] != nil)
+            let status: ModelsV1alpha1.ModelDeploymentStatus = ModelsV1alpha1.ModelDeployment(
+                object
+            ).status
+            return status.observedGeneration >= Resource(object).generation
+                && (status.rollout.isAbsent || !status.rollout.id.isEmpty)
         }
-        let object: JSON = try found ?? session.get(place)
-        let rollout: JSON? = object["status"]["rollout"]
-        guard let id = rollout["id"] else {
+        let object = try ModelsV1alpha1.ModelDeployment(found ?? session.get(place))
+        let rollout: ModelsV1alpha1.ModelRolloutStatus = object.status.rollout
+        guard let id = rollout[optional: \.id] else {
             throw CommandFailure("\(place.printed) has no rollout under way")
         }
-        guard rollout["phase"] != "RolledBack" else {
+        guard rollout.phase != "RolledBack" else {
             throw CommandFailure(
                 "\(place.printed) was rolled back; 'keelson rollout restart' tries again")
         }
         let key: String =
             promotes
             ? ModelDeploymentPlanner.promoteAnnotation : ModelDeploymentPlanner.abortAnnotation
-        var patch: JSON = ["metadata": ["annotations": [key: id]]]
-        if promotes, object["spec"]["canaryTrafficPercent"] != nil {
+        var patch: JSON = Resource.annotationPatch([key: id])
+        if promotes, object.spec.canaryTrafficPercent != nil {
             patch["spec"] = ["canaryTrafficPercent": .null, "model": ["stableVersion": .null]]
         }
         let outcome: JSON = try change.patch(place, patch, type: .merge, verb: "rollout", session)

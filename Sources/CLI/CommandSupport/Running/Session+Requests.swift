@@ -1,5 +1,6 @@
 package import ClusterAccess
 internal import HostSystem
+package import Objects
 package import ResourceModel
 
 extension Session {
@@ -25,13 +26,12 @@ extension Session {
     }
 
     /// Creates an object that the server answers and does not store.
-    package func review(_ group: String, _ kind: String, spec: JSON? = nil) throws -> JSON {
-        var request: ClusterClient.Request = ClusterClient.Request(
-            "POST", "/apis/\(group).k8s.io/v1/\(kind.lowercased())s")
-        var review: JSON = ["apiVersion": .string("\(group).k8s.io/v1"), "kind": .string(kind)]
-        review["spec"] = spec
-        request.body = review.encoded
-        return try client.json(request)
+    package func review<Review: BuiltInKind>(_ review: Review) throws -> Review {
+        let kind: GroupVersionKind = Review.groupVersionKind
+        var request = ClusterClient.Request(
+            "POST", "/apis/\(kind.groupVersion)/\(kind.kind.lowercased())s")
+        request.body = review.json.encoded
+        return try Review(client.json(request))
     }
 
     package func place(of object: JSON) throws -> ObjectPlace {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import Printing
 internal import ResourceModel
 
@@ -42,20 +43,21 @@ struct CanICommand: ClusterCommand {
             throw CommandFailure(
                 "you must specify two arguments: verb resource or verb resource/resourceName")
         }
-        let status: JSON? = try session.review(
-            "authorization", "SelfSubjectAccessReview", spec: spec(session))["status"]
-        let isAllowed: Bool = status["allowed"] == true
-        let reasons: [String] = ["reason", "evaluationError"].compactMap { status[$0].stringValue }
-            .filter { !$0.isEmpty }
+        let status: AuthorizationV1.SubjectAccessReviewStatus = try session.review(
+            AuthorizationV1.SelfSubjectAccessReview.with { $0.spec = spec(session) }
+        ).status
+        let isAllowed: Bool = status.allowed
+        let reasons: [String] = [status.reason, status.evaluationError].filter { !$0.isEmpty }
         if !quiet { Standard.say(isAllowed ? "yes" : (["no"] + reasons).joined(separator: " - ")) }
         if !isAllowed { throw ExitCode(1) }
     }
 
-    private func spec(_ session: Session) -> JSON {
+    private func spec(_ session: Session) -> AuthorizationV1.SelfSubjectAccessReviewSpec {
         guard !words[1].hasPrefix("/") else {
-            return [
-                "nonResourceAttributes": ["verb": .string(words[0]), "path": .string(words[1])]
-            ]
+            return AuthorizationV1.SelfSubjectAccessReviewSpec.with {
+                $0.nonResourceAttributes.verb = words[0]
+                $0.nonResourceAttributes.path = words[1]
+            }
         }
         let type: String = String(words[1].prefix { $0 != "/" })
         // RBAC can name resources that the server does not have.
@@ -63,50 +65,47 @@ struct CanICommand: ClusterCommand {
         if kind == nil, !["*", "users", "groups"].contains(type) {
             Standard.complain("Warning: the server doesn't have a resource type '\(type)'")
         }
-        return [
-            "resourceAttributes": [
-                "verb": .string(words[0]), "group": .string(kind?.group ?? ""),
-                "resource": .string(kind?.resource ?? type), "subresource": .string(subresource),
-                "name": .string(String(words[1].dropFirst(type.count + 1))),
-                "namespace": .string(
-                    allNamespaces || kind?.isNamespaced == false ? "" : session.namespace),
-            ]
-        ]
+        return AuthorizationV1.SelfSubjectAccessReviewSpec.with {
+            $0.resourceAttributes.verb = words[0]
+            $0.resourceAttributes.group = kind?.group ?? ""
+            $0.resourceAttributes.resource = kind?.resource ?? type
+            $0.resourceAttributes.subresource = subresource
+            $0.resourceAttributes.name = String(words[1].dropFirst(type.count + 1))
+            $0.resourceAttributes.namespace =
+                allNamespaces || kind?.isNamespaced == false ? "" : session.namespace
+        }
     }
 
     private func listRules(_ session: Session) throws {
-        let status: JSON? = try session.review(
-            "authorization", "SelfSubjectRulesReview",
-            spec: ["namespace": .string(session.namespace)])["status"]
-        if status["incomplete"] == true {
+        let status: AuthorizationV1.SubjectRulesReviewStatus = try session.review(
+            AuthorizationV1.SelfSubjectRulesReview.with { $0.spec.namespace = session.namespace }
+        ).status
+        if status.incomplete {
             Standard.complain(
-                "Warning: the list may be incomplete: \(status["evaluationError"].stringValue ?? "")"
+                "Warning: the list may be incomplete: \(status.evaluationError)"
             )
         }
-        func texts(_ rule: JSON, _ field: String) -> [String] {
-            (rule[field].arrayValue ?? []).compactMap(\.stringValue)
-        }
         var verbs: [[String]: [String]] = [:]
-        func add(_ rule: JSON, to row: [String]) {
-            verbs[row, default: []] += texts(rule, "verbs").filter {
+        func add(_ allowed: [String], to row: [String]) {
+            verbs[row, default: []] += allowed.filter {
                 verbs[row]?.contains($0) != true
             }
         }
-        for rule in status["resourceRules"].arrayValue ?? [] {
-            let names: [String] = texts(rule, "resourceNames")
-            for group in texts(rule, "apiGroups") {
-                for resource in texts(rule, "resources") {
+        for rule in status.resourceRules {
+            let names: [String] = rule.resourceNames
+            for group in rule.apiGroups {
+                for resource in rule.resources {
                     let type: Substring = resource.prefix { $0 != "/" }
                     let shown: String =
                         "\(type)\(group.isEmpty ? "" : "." + group)\(resource.dropFirst(type.count))"
                     for name in names.isEmpty ? [""] : names {
-                        add(rule, to: [shown, "[]", "[\(name)]"])
+                        add(rule.verbs, to: [shown, "[]", "[\(name)]"])
                     }
                 }
             }
         }
-        for rule in status["nonResourceRules"].arrayValue ?? [] {
-            for path in texts(rule, "nonResourceURLs") { add(rule, to: ["", "[\(path)]", "[]"]) }
+        for rule in status.nonResourceRules {
+            for path in rule.nonResourceURLs { add(rule.verbs, to: ["", "[\(path)]", "[]"]) }
         }
         let rows: [[String]] = verbs.map { $0.key + ["[\($0.value.joined(separator: " "))]"] }
             .sorted { $0.lexicographicallyPrecedes($1) }
@@ -130,17 +129,21 @@ struct WhoAmICommand: ClusterCommand {
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
-        let review: JSON = try session.review("authentication", "SelfSubjectReview")
+        let review: AuthenticationV1.SelfSubjectReview = try session.review(.with { _ in })
         guard output == nil else {
             return Standard.write(
-                try ObjectOutput(output, allowsTable: false).text(of: review, nil))
+                try ObjectOutput(output, allowsTable: false).text(of: review.json, nil))
         }
-        let user: JSON? = review["status"]["userInfo"]
-        let extra: [(String, JSON?)] = (user["extra"]?.sorted.objectValue?.members ?? []).map {
+        let user: AuthenticationV1.UserInfo = review.status.userInfo
+        let extra: [(String, JSON?)] = (user.extra?.sorted.objectValue?.members ?? []).map {
             ("Extra: " + $0.name, $0.value)
         }
         let rows: [[String]] =
-            ([("Username", user["username"]), ("UID", user["uid"]), ("Groups", user["groups"])]
+            ([
+                ("Username", user[optional: \.username].map(JSON.string)),
+                ("UID", user[optional: \.uid].map(JSON.string)),
+                ("Groups", user[optional: \.groups].map { JSON.array($0.map(JSON.string)) }),
+            ]
             + extra)
             .compactMap { name, value in
                 let text: String? = value.arrayValue.map {

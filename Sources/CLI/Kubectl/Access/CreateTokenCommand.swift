@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 struct CreateTokenCommand: ClusterCommand {
@@ -28,29 +29,29 @@ struct CreateTokenCommand: ClusterCommand {
             throw CommandFailure(
                 "--bound-object-kind and --bound-object-name must be given together")
         }
-        var spec: JSON = ["audiences": .array(audience.map(JSON.string))]
+        var spec = AuthenticationV1.TokenRequestSpec.with { $0.audiences = audience }
         if let duration, let time = try ShortDuration.parse(duration, flag: "duration") {
-            spec["expirationSeconds"] = .integer(time.components.seconds)
+            spec.expirationSeconds = Seconds(integerLiteral: Int(time.components.seconds))
         }
         if let boundObjectKind, let boundObjectName {
-            spec["boundObjectRef"] = [
-                "apiVersion": "v1", "kind": .string(boundObjectKind),
-                "name": .string(boundObjectName),
-            ]
-            spec["boundObjectRef"]["uid"] = boundObjectUid.map(JSON.string)
+            spec.boundObjectRef = AuthenticationV1.BoundObjectReference.with {
+                $0.apiVersion = "v1"
+                $0.kind = boundObjectKind
+                $0.name = boundObjectName
+            }
+            spec.boundObjectRef[optional: \.uid] = boundObjectUid
         }
         let account: ObjectPlace = ObjectPlace(
             try session.directory.kind(named: "serviceaccounts"), namespace: session.namespace,
             name: name)
         var request: ClusterClient.Request = ClusterClient.Request(
             "POST", try account.path("token"))
-        request.body =
-            (["apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec]
-            as JSON).encoded
+        request.body = AuthenticationV1.TokenRequest.with { $0.spec = spec }.json.encoded
         do {
             let issued: JSON = try session.client.json(request)
             let token: String =
-                (issued["status"]["token"].stringValue ?? "") + (Standard.isTerminal ? "\n" : "")
+                AuthenticationV1.TokenRequest(issued).status.token
+                + (Standard.isTerminal ? "\n" : "")
             Standard.write(format?.text(of: issued, nil) ?? token)
         } catch let failure as APIFailure {
             throw CommandFailure("failed to create token: " + failure.message)

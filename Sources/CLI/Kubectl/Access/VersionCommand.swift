@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 package struct VersionCommand: LocalCommand {
@@ -64,10 +65,10 @@ package struct ClusterInfoCommand: ClusterCommand {
         Standard.say("Kubernetes control plane is running at \(server)")
         for service in services {
             let title: String =
-                service["metadata"]["labels"]["kubernetes.io/name"].stringValue
+                CoreV1.Service(service).metadata.labels["kubernetes.io/name"]
                 ?? service.objectName
             let port: String =
-                service["spec"]["ports"][0]["name"].stringValue.map { ":" + $0 } ?? ""
+                CoreV1.Service(service).spec.ports.first?[optional: \.name].map { ":" + $0 } ?? ""
             Standard.say(
                 "\(title) is running at \(server)/api/v1/namespaces/\(namespace)/services/\(service.objectName)\(port)/proxy"
             )

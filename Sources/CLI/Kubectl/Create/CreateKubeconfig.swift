@@ -4,6 +4,7 @@ internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import Manifests
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -53,33 +54,37 @@ struct CreateKubeconfigCommand: ClusterCommand {
 
     /// In Base64, as the status has it.
     private func certificate(for pem: String, _ session: Session) throws -> JSON {
-        let request: JSON = [
-            "apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest",
-            "metadata": ["generateName": "kubeconfig-"],
-            "spec": [
-                "request": .string(Base64.encode(pem.utf8)),
-                "signerName": "kubernetes.io/kube-apiserver-client",
-                "usages": ["digital signature", "client auth"],
-                "expirationSeconds": .integer(try seconds()),
-            ],
-        ]
+        let lifetime = Seconds(integerLiteral: Int(try seconds()))
+        let request: JSON = CertificatesV1.CertificateSigningRequest.with {
+            $0.metadata.generateName = "kubeconfig-"
+            $0.spec.request = Base64.encode(pem.utf8)
+            $0.spec.signerName = "kubernetes.io/kube-apiserver-client"
+            $0.spec.usages = ["digital signature", "client auth"]
+            $0.spec.expirationSeconds = lifetime
+        }.json
         var place: ObjectPlace = try session.place(of: request)
         place.name = try Creation.create(
             request, place, manager: "keelson", validation: .strict, dryRun: .none, session
         ).objectName
         // The server removes a request that is left.
         defer { try? session.delete(place) }
-        let approval: JSON = ["type": "Approved", "status": "True", "reason": "CreateKubeconfig"]
+        let approval = CertificatesV1.CertificateSigningRequestCondition.with {
+            $0.type = "Approved"
+            $0.status = "True"
+            $0.reason = "CreateKubeconfig"
+        }
         _ = try session.patch(
-            place, ["status": ["conditions": [approval]]], type: .merge, manager: "keelson",
+            place,
+            CertificatesV1.CertificateSigningRequest.patch { $0.status.conditions = [approval] },
+            type: .merge, manager: "keelson",
             subresource: "approval")
         var issued: JSON?
         _ = try Waiting(session, timeout: .seconds(60)).follow(place) { object in
-            let conditions: [JSON] = object["status"]["conditions"].arrayValue ?? []
-            if let failure = conditions.first(where: { $0["type"] == "Failed" }) {
-                throw CommandFailure("not signed: \(failure["message"].stringValue ?? "")")
+            let signing = CertificatesV1.CertificateSigningRequest(object ?? .null)
+            if let failure = signing.status.conditions.first(where: { $0.type == "Failed" }) {
+                throw CommandFailure("not signed: \(failure.message)")
             }
-            issued = object["status"]["certificate"]
+            issued = signing.status[optional: \.certificate].map(JSON.string)
             return issued != nil
         }
         guard let issued else {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 /// The flags of the commands that start a container and may stay with it.
@@ -22,51 +23,52 @@ struct AttachOptions: ParsableArguments {
 
     var isAttached: Bool { attach ?? stdin }
 
-    func container(named name: String) throws -> JSON {
+    func container(named name: String) throws -> Container {
         guard stdin || !tty else {
             throw CommandFailure("-i/--stdin is required for containers with -t/--tty=true")
         }
-        var container: JSON = ["name": .string(name), "image": .string(image), "resources": [:]]
-        container["imagePullPolicy"] = imagePullPolicy.map(JSON.string)
-        if !env.isEmpty {
-            container["env"] = .array(
-                try env.pairs("--env").map {
-                    JSON.variable($0.key, $0.value)
-                })
+        var container = Container.with {
+            $0.name = name
+            $0.image = image
+            $0.resources = .init(.emptyObject)
         }
-        if stdin { container["stdin"] = true }
-        if tty { container["tty"] = true }
+        container[optional: \.imagePullPolicy] = imagePullPolicy
+        if !env.isEmpty {
+            container.env = try env.pairs("--env").map { .variable($0.key, $0.value) }
+        }
+        if stdin { container.stdin = true }
+        if tty { container.tty = true }
         return container
     }
 
     /// Stays with a container until it ends or the user leaves it.
     /// - Returns: its exit code; nil if it still runs.
     func follow(_ container: String, in place: ObjectPlace, _ session: Session) throws -> Int32? {
-        var pod: JSON = .null
-        func status() -> JSON? {
-            ["containerStatuses", "ephemeralContainerStatuses"].flatMap {
-                pod["status"][$0].arrayValue ?? []
+        var pod: Pod = .absent
+        func status() -> ContainerStatus? {
+            (pod.status.containerStatuses + pod.status.ephemeralContainerStatuses).first {
+                $0.name == container
             }
-            .first { $0["name"] == .string(container) }
         }
-        func end() -> JSON? {
-            status()["state"]["terminated"] ?? status()["lastState"]["terminated"]
+        func end() -> CoreV1.ContainerStateTerminated? {
+            status()?.state.terminated ?? status()?.lastState.terminated
         }
         func wait(_ time: Duration?, until holds: @escaping () -> Bool) throws -> Bool {
             try Waiting(session, timeout: time).follow(place) { found in
                 guard let found else { throw CommandFailure("\(place.printed) was deleted") }
-                pod = found
+                pod.json = found
                 return holds()
             }
         }
         let waitTimeout: Duration? = try ShortDuration.parse(
             podRunningTimeout, flag: "pod-running-timeout")
-        guard try wait(waitTimeout, until: { status()["state"]["running"] != nil || end() != nil })
+        guard try wait(waitTimeout, until: { status()?.state.running != nil || end() != nil })
         else {
-            let cause: JSON? =
-                status()["state"]["waiting"]
-                ?? pod["status"]["conditions"].arrayValue?.first { $0["status"] == "False" }
-            let words: [String] = ["reason", "message"].compactMap { cause[$0].stringValue }
+            let unmet: CoreV1.PodCondition? = pod.status.conditions.first { $0.status == "False" }
+            let cause: [String]? =
+                status()?.state.waiting.map { [$0.reason, $0.message] }
+                ?? unmet.map { [$0.reason, $0.message] }
+            let words: [String] = (cause ?? []).filter { !$0.isEmpty }
             throw CommandFailure(
                 (["container \(container) did not start in time"] + words).joined(separator: ": "))
         }
@@ -79,7 +81,7 @@ struct AttachOptions: ParsableArguments {
                 Standard.complain("If you don't see a command prompt, try pressing enter.")
             }
             var process = ContainerProcess(
-                pod: pod, container: container, input: 0, wantsTerminal: tty, isQuiet: quiet)
+                pod: pod.json, container: container, input: 0, wantsTerminal: tty, isQuiet: quiet)
             process.output = {
                 isOutputShown = isOutputShown || !$0.isEmpty
                 Standard.write($0)
@@ -100,7 +102,7 @@ struct AttachOptions: ParsableArguments {
             try log.showRest(following: true, session.client)
             _ = try wait(.seconds(10)) { end() != nil }
         }
-        return end()["exitCode"].integerValue.map { Int32(clamping: $0) }
+        return end().map { Int32(clamping: $0.exitCode) }
     }
 }
 
@@ -124,10 +126,10 @@ private struct ContainerLog {
     }
 }
 
-extension JSON {
+extension CoreV1.EnvVar {
     /// An entry of a container's `env`, which omits an empty value.
-    static func variable(_ name: String, _ value: String) -> JSON {
-        value.isEmpty ? ["name": .string(name)] : ["name": .string(name), "value": .string(value)]
+    static func variable(_ name: String, _ value: String) -> CoreV1.EnvVar {
+        value.isEmpty ? .with { $0.name = name } : CoreV1.EnvVar(name, value)
     }
 }
 
@@ -144,9 +146,9 @@ extension [String] {
     }
 
     /// The same as an object; nil if there are none.
-    func object(_ flag: String) throws -> JSON? {
+    func object(_ flag: String) throws -> StringMap? {
         isEmpty
             ? nil
-            : try pairs(flag).reduce(into: JSON.emptyObject) { $0[$1.key] = .string($1.value) }
+            : try pairs(flag).reduce(into: StringMap(.emptyObject)) { $0[$1.key] = $1.value }
     }
 }

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 package struct DebugCommand: ClusterCommand {
@@ -25,18 +26,23 @@ package struct DebugCommand: ClusterCommand {
     enum Profile: String, ExpressibleByArgument, CaseIterable {
         case general, baseline, restricted, netadmin, sysadmin
 
-        var securityContext: JSON? {
+        var securityContext: CoreV1.SecurityContext? {
             switch self {
-            case .general: ["capabilities": ["add": ["SYS_PTRACE"]]]
+            case .general:
+                CoreV1.SecurityContext.with { $0.capabilities = .with { $0.add = ["SYS_PTRACE"] } }
             case .baseline: nil
             case .restricted:
-                [
-                    "allowPrivilegeEscalation": false, "capabilities": ["drop": ["ALL"]],
-                    "runAsNonRoot": true,
-                    "seccompProfile": ["type": "RuntimeDefault"],
-                ]
-            case .netadmin: ["capabilities": ["add": ["NET_ADMIN", "NET_RAW"]]]
-            case .sysadmin: ["privileged": true]
+                CoreV1.SecurityContext.with {
+                    $0.allowPrivilegeEscalation = false
+                    $0.capabilities = .with { $0.drop = ["ALL"] }
+                    $0.runAsNonRoot = true
+                    $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
+                }
+            case .netadmin:
+                CoreV1.SecurityContext.with {
+                    $0.capabilities = .with { $0.add = ["NET_ADMIN", "NET_RAW"] }
+                }
+            case .sysadmin: CoreV1.SecurityContext.with { $0.privileged = true }
             }
         }
     }
@@ -44,35 +50,35 @@ package struct DebugCommand: ClusterCommand {
     package init() {}
 
     func run(_ session: Session) throws {
-        let found: JSON = try PodChoice.pod(pod, session)
+        let found = Pod(try PodChoice.pod(pod, session))
         let place: ObjectPlace = ObjectPlace(
-            try session.directory.kind(named: "pods"), namespace: found.objectNamespace,
-            name: found.objectName)
+            try session.directory.kind(named: "pods"), namespace: found.namespace,
+            name: found.name)
         let name: String =
             container ?? "debugger-" + String(UInt32.random(in: 1_679_616..<60_466_176), radix: 36)
         if container == nil, !attachment.quiet {
             Standard.complain("Defaulting debug container name to \(name).")
         }
-        var added: JSON = try attachment.container(named: name)
-        added["targetContainerName"] = target.map(JSON.string)
-        if !command.isEmpty { added["command"] = .array(command.map(JSON.string)) }
+        var added = CoreV1.EphemeralContainer(try attachment.container(named: name).json)
+        added[optional: \.targetContainerName] = target
+        if !command.isEmpty { added.command = command }
         let profiles: [Profile] = profile.map { [$0] } ?? [.general, .baseline, .restricted]
         for tried in profiles {
-            added["securityContext"] = tried.securityContext
+            added.securityContext = tried.securityContext
             if profile == nil, tried == .restricted,
-                found["spec"]["securityContext"]["runAsUser"] == nil
+                found.spec.securityContext?.runAsUser == nil
             {
                 // Images for debugging run as root, and would never start.
-                added["securityContext"]["runAsUser"] =
-                    found["spec"]["containers"][0]["securityContext"]["runAsUser"] ?? 65_534
+                added.securityContext?.runAsUser =
+                    found.spec.containers.first?.securityContext?.runAsUser ?? 65_534
             }
             do {
                 // Without an order, a new item would come first.
-                let order: [JSON] =
-                    ((found["spec"]["ephemeralContainers"].arrayValue ?? []) + [added])
-                    .map { ["name": $0["name"] ?? ""] }
+                let order: [JSON] = (found.spec.ephemeralContainers + [added]).map {
+                    ["name": .string($0.name)]
+                }
                 let spec: JSON = [
-                    "ephemeralContainers": [added],
+                    "ephemeralContainers": [added.json],
                     "$setElementOrder/ephemeralContainers": .array(order),
                 ]
                 _ = try session.patch(

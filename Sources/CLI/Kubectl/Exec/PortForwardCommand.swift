@@ -28,9 +28,9 @@ package struct PortForwardCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let pod: JSON = try PodChoice.pod(target, session)
-        guard let phase = pod["status"]["phase"].stringValue, phase == "Running" else {
+        guard Pod(pod).phase == .running else {
             throw CommandFailure(
-                "unable to forward port because pod is not running. Current status=\(pod["status"]["phase"].stringValue ?? "")"
+                "unable to forward port because pod is not running. Current status=\(Pod(pod).status.phase?.rawValue ?? "")"
             )
         }
         let named: ObjectPlace? =
@@ -67,17 +67,17 @@ package struct PortForwardCommand: ClusterCommand {
         var usual: Int?
         if let service {
             guard
-                let port = service["spec"]["ports"].arrayValue?.first(where: {
-                    [$0["port"], $0["name"]].contains(wanted)
+                let port = CoreV1.Service(service).spec.ports.first(where: {
+                    wanted == .integer(Int64($0.port))
+                        || wanted.stringValue == $0.name && !$0.name.isEmpty
                 })
             else {
                 throw CommandFailure(
                     "Service \(service.objectName) does not have a service port \(parts[parts.count - 1])"
                 )
             }
-            (wanted, usual) = (
-                port["targetPort"] ?? wanted, port["port"].integerValue.map(Int.init)
-            )
+            wanted = port.targetPort ?? wanted
+            usual = port.port
         }
         guard
             let remote = wanted.integerValue.map(Int.init)

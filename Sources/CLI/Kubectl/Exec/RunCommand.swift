@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 package struct RunCommand: ClusterCommand {
@@ -46,7 +47,7 @@ package struct RunCommand: ClusterCommand {
         guard attachment.isAttached else { return try change.say("created", place, pod, session) }
         defer { if rm { session.attempt { try remove(place, session) } } }
         if let code = try attachment.follow(
-            pod["spec"]["containers"][0]["name"].stringValue ?? name, in: place, session),
+            Pod(pod).spec.containers.first?.name ?? name, in: place, session),
             code != 0, restart == "Never"
         {
             Standard.complain("pod \(place.namespace)/\(name) terminated (Error)")
@@ -58,24 +59,26 @@ package struct RunCommand: ClusterCommand {
         guard ["Always", "OnFailure", "Never"].contains(restart) else {
             throw CommandFailure("invalid restart policy: \(restart)")
         }
-        var container: JSON = try attachment.container(named: name)
-        if attachment.stdin { container["stdinOnce"] = true }
+        var container: Container = try attachment.container(named: name)
+        if attachment.stdin { container.stdinOnce = true }
         if !arguments.isEmpty {
-            container[command ? "command" : "args"] = .array(arguments.map(JSON.string))
+            if command { container.command = arguments } else { container.args = arguments }
         }
-        if let port { container["ports"] = [["containerPort": .integer(Int64(port))]] }
-        var pod: JSON = [
-            "apiVersion": "v1", "kind": "Pod", "metadata": ["name": .string(name)], "status": [:],
-            "spec": [
-                "containers": [container], "dnsPolicy": "ClusterFirst",
-                "restartPolicy": .string(restart),
-            ],
-        ]
-        pod["metadata"]["labels"] = try [labels ?? "run=" + name].apart.object("--labels")
-        pod["metadata"]["annotations"] = try annotations.object("--annotations")
-        if session.namespaceIsGiven { pod["metadata"]["namespace"] = .string(session.namespace) }
-        return try overrides.map { try kind.applying(try JSON(parsing: $0), type: .merge, to: pod) }
-            ?? pod
+        if let port { container.ports = [.with { $0.containerPort = port }] }
+        var pod = Pod.with {
+            $0.metadata.name = name
+            $0.status = .init(.emptyObject)
+            $0.spec.containers = [container]
+            $0.spec.dnsPolicy = "ClusterFirst"
+            $0.spec.restartPolicy = restart
+        }
+        pod.metadata.labels = try [labels ?? "run=" + name].apart.object("--labels") ?? .absent
+        pod.metadata.annotations = try annotations.object("--annotations") ?? .absent
+        if session.namespaceIsGiven { pod.metadata.namespace = session.namespace }
+        return try overrides.map {
+            try kind.applying(try JSON(parsing: $0), type: .merge, to: pod.json)
+        }
+            ?? pod.json
     }
 
     private func remove(_ place: ObjectPlace, _ session: Session) throws {

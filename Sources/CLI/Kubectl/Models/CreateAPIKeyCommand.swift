@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import ModelKinds
 internal import ModelPlanning
 internal import ModelRouting
 internal import Planning
@@ -33,31 +34,34 @@ struct CreateAPIKeyCommand: ClusterCommand {
         // Swift's default generator is the kernel's.
         let key: String =
             "sk-" + (0..<48).map { _ in String(Int.random(in: 0..<16), radix: 16) }.joined()
-        var secret: JSON = [
-            "apiVersion": "v1", "kind": "Secret", "type": .string(APIKey.secretType),
-            "metadata": ["name": .string(name)],
-        ]
+        var secret = CoreV1.Secret.with {
+            $0.type = APIKey.secretType
+            $0.metadata.name = name
+        }
         let entries: [(String, String?)] = [
             ("key", key), ("models", model.isEmpty ? nil : model.joined(separator: "\n")),
             ("requestsPerMinute", requestsPerMinute.map { String($0) }),
             ("tokensPerMinute", tokensPerMinute.map { String($0) }),
         ]
         for (field, text) in entries {
-            secret["data"][field] = text.map { .string(Base64.encode($0.utf8)) }
+            secret.data[field] = text.map { Base64.encode($0.utf8) }
         }
-        if let problem = APIKeySecret(Resource(secret))?.problem { throw CommandFailure(problem) }
-        if session.namespaceIsGiven { secret["metadata"]["namespace"] = .string(session.namespace) }
-        if draft.saveConfig { ClientSideApply.noteDown(&secret) }
+        if let problem = APIKeySecret(Resource(secret.json))?.problem {
+            throw CommandFailure(problem)
+        }
+        if session.namespaceIsGiven { secret.metadata.namespace = session.namespace }
+        if draft.saveConfig { ClientSideApply.noteDown(&secret.json) }
         let place: ObjectPlace = ObjectPlace(
             try session.directory.kind(named: "secrets"), namespace: session.namespace, name: name)
         if draft.change.dryRun != .client {
-            secret = try Creation.create(
-                secret, place, manager: draft.change.manager("create"), validation: draft.validate,
+            secret.json = try Creation.create(
+                secret.json, place, manager: draft.change.manager("create"),
+                validation: draft.validate,
                 dryRun: draft.change.dryRun, session)
             warnOfIdleNames(session)
         }
         guard draft.change.output == nil, draft.change.dryRun == .none else {
-            return try draft.change.say("created", place, secret, session)
+            return try draft.change.say("created", place, secret.json, session)
         }
         Standard.complain("\(place.printed) created")
         Standard.say(key)
@@ -72,7 +76,9 @@ struct CreateAPIKeyCommand: ClusterCommand {
             let named: [JSON] = all.filter { APIKeySecret.isName(name, of: $0) }
             if named.isEmpty {
                 Standard.complain("Warning: no ModelDeployment serves \(GoText.quoted(name)) yet")
-            } else if named.contains(where: { $0["spec"]["apiKeys"] == "Disabled" }) {
+            } else if named.contains(where: {
+                ModelsV1alpha1.ModelDeployment($0).spec.apiKeys == "Disabled"
+            }) {
                 Standard.complain("Warning: \(GoText.quoted(name)) has spec.apiKeys: Disabled")
             }
         }

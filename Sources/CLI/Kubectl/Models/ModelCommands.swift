@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
+internal import ModelKinds
 internal import ResourceModel
 
 struct RolloutPromoteCommand: ClusterCommand {
@@ -64,32 +65,31 @@ struct CreateModelDeploymentCommand: DraftCommand {
     }
 
     func object(_ name: String, _ session: Session) throws -> JSON {
-        var source: JSON = .emptyObject
+        var source = ModelsV1alpha1.ModelDeploymentModel(.emptyObject)
         if let model {
             guard uri == nil, format == nil, digest == nil else {
                 throw CommandFailure("--model cannot be combined with --uri, --format or --sha256")
             }
             let modelName: Substring = model.prefix { $0 != ":" && $0 != "@" }
             let rest: Substring = model.dropFirst(modelName.count)
-            source["name"] = .string(String(modelName))
+            source.name = String(modelName)
             if let mark = rest.first {
-                source[mark == ":" ? "version" : "alias"] = .string(String(rest.dropFirst()))
+                let value = String(rest.dropFirst())
+                if mark == ":" { source.version = value } else { source.alias = value }
             }
         }
-        source["uri"] = uri.map(JSON.string)
-        source["format"] = format.map { ["name": .string($0)] }
-        source["sha256"] = digest.map(JSON.string)
-        source["secretName"] = secret.map(JSON.string)
-        if !include.isEmpty { source["include"] = .array(include.apart.map(JSON.string)) }
-        var spec: JSON = ["model": source]
-        spec["runtime"] = runtime.map(JSON.string)
-        spec["replicas"] = replicas.map(JSON.integer)
-        spec["minReplicas"] = minReplicas.map(JSON.integer)
-        spec["maxReplicas"] = maxReplicas.map(JSON.integer)
-        if !arguments.isEmpty { spec["args"] = .array(arguments.map(JSON.string)) }
-        return [
-            "apiVersion": "models.keelson.dev/v1alpha1", "kind": "ModelDeployment",
-            "metadata": ["name": .string(name)], "spec": spec,
-        ]
+        source[optional: \.uri] = uri
+        source[optional: \.format.name] = format
+        source[optional: \.sha256] = digest
+        source[optional: \.secretName] = secret
+        if !include.isEmpty { source.include = include.apart }
+        return ModelsV1alpha1.ModelDeployment.named(name) {
+            $0.spec.model = source
+            $0.spec[optional: \.runtime] = runtime
+            $0.spec.replicas = replicas.map { Int($0) }
+            $0.spec.minReplicas = minReplicas.map { Int($0) }
+            $0.spec.maxReplicas = maxReplicas.map { Int($0) }
+            if !arguments.isEmpty { $0.spec.args = arguments }
+        }
     }
 }

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
+internal import ModelKinds
 internal import ModelPlanning
 internal import Planning
 internal import ResourceModel
@@ -25,9 +26,10 @@ struct SetAliasCommand: ClusterCommand {
         }
         let chosen: Resource = Resource(try session.get(place))
         func write(_ version: Resource, adding added: [JSON]) throws -> JSON {
-            let others: [JSON] = (version.json["spec"]["aliases"].arrayValue ?? []).filter {
-                $0 != alias
-            }
+            let others: [JSON] = ModelsV1alpha1.Model(version.json).spec.aliases.map(JSON.string)
+                .filter {
+                    $0 != alias
+                }
             var target: ObjectPlace = place
             target.name = version.name
             let patch: JSON = [

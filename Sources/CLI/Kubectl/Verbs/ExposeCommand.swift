@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
+internal import Objects
 internal import ResourceModel
 
 package struct ExposeCommand: ClusterCommand {
@@ -39,21 +40,21 @@ package struct ExposeCommand: ClusterCommand {
             ? try ResourceArguments.places(resources, session).map { try session.get($0) }
             : try files.objects(session).map(\.value)
         for object in objects {
-            var service: JSON = try service(for: object)
+            var service: CoreV1.Service = try service(for: object)
             if session.namespaceIsGiven {
-                service["metadata"]["namespace"] = .string(session.namespace)
+                service.metadata.namespace = session.namespace
             }
             let place: ObjectPlace = ObjectPlace(
                 try session.directory.kind(named: "services"),
                 namespace: object.objectNamespace.isEmpty
-                    ? session.namespace : object.objectNamespace, name: service.objectName)
+                    ? session.namespace : object.objectNamespace, name: service.name)
             try change.say(
-                "exposed", place, try change.create(service, place, verb: "expose", session),
+                "exposed", place, try change.create(service.json, place, verb: "expose", session),
                 session)
         }
     }
 
-    private func service(for object: JSON) throws -> JSON {
+    private func service(for object: JSON) throws -> CoreV1.Service {
         let kind: String = object["kind"].stringValue ?? ""
         guard
             [
@@ -66,52 +67,53 @@ package struct ExposeCommand: ClusterCommand {
         let own: JSON? = kind == "Pod" ? object["metadata"]["labels"] : object["spec"]["selector"]
         guard
             let selected = try selector.flatMap({ try [$0].apart.object("--selector") })
-                ?? (own["matchExpressions"] == nil ? own["matchLabels"] ?? own : nil)
+                ?? (own["matchExpressions"] == nil ? own["matchLabels"] ?? own : nil).map(
+                    StringMap.init)
         else {
             throw CommandFailure("couldn't retrieve selectors via --selector flag or introspection")
         }
-        var service: JSON = [
-            "apiVersion": "v1", "kind": "Service",
-            "metadata": ["name": .string(name ?? String(object.objectName.prefix(63)))],
-            "spec": ["selector": selected], "status": ["loadBalancer": [:]],
-        ]
-        service["metadata"]["labels"] =
-            try labels.flatMap { try [$0].apart.object("--labels") } ?? object["metadata"]["labels"]
-        service["spec"]["ports"] = try ports(of: object)
-        service["spec"]["externalIPs"] = externalIp.map { [.string($0)] }
-        for case (let field, let value?) in [
-            ("type", type), ("clusterIP", clusterIp), ("sessionAffinity", sessionAffinity),
-        ] {
-            service["spec"][field] = .string(value)
+        var service = CoreV1.Service.with {
+            $0.metadata.name = name ?? String(object.objectName.prefix(63))
+            $0.spec.selector = selected
+            $0.status.loadBalancer = .init(.emptyObject)
         }
+        service.metadata.labels =
+            try labels.flatMap { try [$0].apart.object("--labels") }
+            ?? Resource(object).metadata.labels
+        service.spec[optional: \.ports] = try ports(of: object)
+        service.spec[optional: \.externalIPs] = externalIp.map { [$0] }
+        service.spec[optional: \.type] = type
+        service.spec[optional: \.clusterIP] = clusterIp
+        service.spec[optional: \.sessionAffinity] = sessionAffinity
         return service
     }
 
-    private func ports(of object: JSON) throws -> JSON? {
-        let containers: [JSON] =
-            (object["spec"]["template"] ?? object)["spec"]["containers"].arrayValue ?? []
-        let declared: [JSON] =
-            object["spec"]["ports"].arrayValue
-            ?? containers.flatMap { $0["ports"].arrayValue ?? [] }
-        let known: [(number: JSON?, transport: JSON)] = declared.map {
-            ($0["port"] ?? $0["containerPort"], $0["protocol"] ?? "TCP")
-        }
-        let chosen: [(number: JSON?, transport: JSON)] =
-            port.map { number in
-                [known.first { $0.number == .integer(number) } ?? (.integer(number), "TCP")]
-            } ?? known
+    private func ports(of object: JSON) throws -> [CoreV1.ServicePort]? {
+        let pod = Pod(object["spec"]["template"] ?? object)
+        let known: [(number: Int, transport: String?)] =
+            CoreV1.Service(object).spec[optional: \.ports]?.map {
+                ($0.port, $0[optional: \.protocol])
+            }
+            ?? pod.spec.containers.flatMap(\.ports).map {
+                ($0.containerPort, $0[optional: \.protocol])
+            }
+        let chosen: [(number: Int, transport: String?)] =
+            port.map { number in [known.first { $0.number == number } ?? (Int(number), nil)] }
+            ?? known
         guard !chosen.isEmpty else {
             if clusterIp == "None" { return nil }
             throw CommandFailure("couldn't find port via --port flag or introspection")
         }
-        return .array(
-            chosen.enumerated().map { index, port in
-                var entry: JSON = ["protocol": transport.map(JSON.string) ?? port.transport]
-                entry["port"] = port.number
-                entry["targetPort"] =
-                    targetPort.map { Int64($0).map(JSON.integer) ?? .string($0) } ?? port.number
-                if chosen.count > 1 { entry["name"] = .string("port-\(index + 1)") }
-                return entry
-            })
+        return chosen.enumerated().map { index, port in
+            var entry = CoreV1.ServicePort.with {
+                $0.protocol = transport ?? port.transport ?? "TCP"
+            }
+            entry.port = port.number
+            entry.targetPort =
+                targetPort.map { Int64($0).map(JSON.integer) ?? .string($0) }
+                ?? .integer(Int64(port.number))
+            if chosen.count > 1 { entry.name = "port-\(index + 1)" }
+            return entry
+        }
     }
 }

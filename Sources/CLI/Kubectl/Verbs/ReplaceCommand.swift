@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 package struct ReplaceCommand: ClusterCommand {
@@ -37,10 +38,10 @@ package struct ReplaceCommand: ClusterCommand {
     private func replace(_ object: ManifestObject, _ session: Session) throws -> JSON {
         guard change.dryRun != .client else { return object.value }
         do {
-            var value: JSON = object.value
-            if value["metadata"]["resourceVersion"].stringValue?.isEmpty ?? true {
-                value["metadata"]["resourceVersion"] = try session.get(object.place)["metadata"][
-                    "resourceVersion"]
+            var value = Resource(object.value)
+            if value.resourceVersion.isEmpty {
+                value.metadata.resourceVersion = try Resource(session.get(object.place))
+                    .resourceVersion
             }
             var request: ClusterClient.Request = ClusterClient.Request(
                 "PUT", try object.place.path(subresource))
@@ -49,7 +50,7 @@ package struct ReplaceCommand: ClusterCommand {
                 ("fieldValidation", validate.parameter),
                 ("dryRun", change.dryRun.parameter),
             ]
-            request.body = value.encoded
+            request.body = value.json.encoded
             return try session.client.json(request)
         } catch let failure as APIFailure {
             guard failure.reason != .invalid else { throw object.withPlaces(failure) }

@@ -4,6 +4,7 @@ internal import CommandSupport
 internal import HostSystem
 internal import Kinds
 internal import ModelKinds
+internal import Objects
 internal import ResourceModel
 
 struct SetEnvCommand: ClusterCommand {
@@ -42,18 +43,18 @@ struct SetEnvCommand: ClusterCommand {
         let words: [String] = try (env + arguments[first...]).flatMap {
             $0 == "-" ? try Self.linesOfInput() : [$0]
         }
-        let removed: [JSON] = words.filter { !$0.contains("=") && $0.hasSuffix("-") }.map {
-            .string(String($0.dropLast()))
+        let removed: [String] = words.filter { !$0.contains("=") && $0.hasSuffix("-") }.map {
+            String($0.dropLast())
         }
-        let added: [JSON] =
+        let added: [CoreV1.EnvVar] =
             try words.filter { $0.contains("=") || !$0.hasSuffix("-") }.pairs("variable").map {
-                JSON.variable(prefix + $0.key, $0.value)
+                CoreV1.EnvVar.variable(prefix + $0.key, $0.value)
             } + references(session)
-        guard !added.contains(where: { removed.contains($0["name"] ?? .null) }) else {
+        guard !added.contains(where: { removed.contains($0.name) }) else {
             throw CommandFailure(
                 "can not both modify and remove the same environment variable in the same command")
         }
-        guard list == (added + removed).isEmpty else {
+        guard list == (added.isEmpty && removed.isEmpty) else {
             throw CommandFailure("specify either variables or --list")
         }
         for place in try targets.places(Array(arguments[..<first]), session) {
@@ -84,7 +85,7 @@ struct SetEnvCommand: ClusterCommand {
         }
     }
 
-    private func references(_ session: Session) throws -> [JSON] {
+    private func references(_ session: Session) throws -> [CoreV1.EnvVar] {
         guard let from else { return [] }
         let place: ObjectPlace = try ResourceArguments.places([from], session)[0]
         guard
@@ -101,14 +102,15 @@ struct SetEnvCommand: ClusterCommand {
         return present.filter { keys.isEmpty || keys.apart.contains($0) }.map { key in
             let name: String = String(
                 key.uppercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
-            var variable: JSON = ["name": .string(prefix + name)]
-            variable["valueFrom"][field] = ["key": .string(key), "name": .string(place.name)]
+            var variable = CoreV1.EnvVar.with { $0.name = prefix + name }
+            variable.valueFrom = .init([field: ["key": .string(key), "name": .string(place.name)]])
             return variable
         }
     }
 
     private func set(
-        _ added: [JSON], removing removed: [JSON], _ place: ObjectPlace, _ session: Session
+        _ added: [CoreV1.EnvVar], removing removed: [String], _ place: ObjectPlace,
+        _ session: Session
     ) throws {
         let object: JSON = try session.get(place)
         guard let path = BuiltInKinds.traits(of: object).podSpecPath,
@@ -118,15 +120,15 @@ struct SetEnvCommand: ClusterCommand {
         }
         var isFound: Bool = false
         for field in ["initContainers", "containers"] {
-            guard var all = spec[field].arrayValue else { continue }
-            for index in all.indices where isChosen(all[index]["name"].stringValue ?? "") {
+            guard var all = spec[field].arrayValue?.map(Container.init) else { continue }
+            for index in all.indices where isChosen(all[index].name) {
                 isFound = true
                 if list { show(all[index], of: place) }
-                let variables: [JSON] = try changed(
-                    all[index]["env"].arrayValue ?? [], added, removed, of: place)
-                all[index]["env"] = variables.isEmpty ? nil : .array(variables)
+                let variables: [CoreV1.EnvVar] = try changed(
+                    all[index].env, added, removed, of: place)
+                all[index][optional: \.env] = variables.isEmpty ? nil : variables
             }
-            spec[field] = .array(all)
+            spec[field] = .array(all.map(\.json))
         }
         guard isFound else {
             throw CommandFailure(
@@ -152,17 +154,18 @@ struct SetEnvCommand: ClusterCommand {
     private func isChosen(_ name: String) -> Bool { Self.matches(name[...], containers[...]) }
 
     private func changed(
-        _ present: [JSON], _ added: [JSON], _ removed: [JSON], of place: ObjectPlace
-    ) throws -> [JSON] {
-        var variables: [JSON] = present.filter { !removed.contains($0["name"] ?? .null) }
+        _ present: [CoreV1.EnvVar], _ added: [CoreV1.EnvVar], _ removed: [String],
+        of place: ObjectPlace
+    ) throws -> [CoreV1.EnvVar] {
+        var variables: [CoreV1.EnvVar] = present.filter { !removed.contains($0.name) }
         for variable in added {
-            guard let index = variables.firstIndex(where: { $0["name"] == variable["name"] }) else {
+            guard let index = variables.firstIndex(where: { $0.name == variable.name }) else {
                 variables.append(variable)
                 continue
             }
-            guard overwrite || variables[index] == variable else {
+            guard overwrite || variables[index].json == variable.json else {
                 throw CommandFailure(
-                    "\(place.kind.resource)/\(place.name) '\(variable["name"].stringValue ?? "")' already has a value (\(variables[index]["value"].stringValue ?? "")), and --overwrite is false"
+                    "\(place.kind.resource)/\(place.name) '\(variable.name)' already has a value (\(variables[index].value)), and --overwrite is false"
                 )
             }
             variables[index] = variable
@@ -170,13 +173,13 @@ struct SetEnvCommand: ClusterCommand {
         return variables
     }
 
-    private func show(_ container: JSON, of place: ObjectPlace) {
+    private func show(_ container: Container, of place: ObjectPlace) {
         Standard.say(
-            "# \(place.kind.kind) \(place.name), container \(container["name"].stringValue ?? "")")
-        for variable in container["env"].arrayValue ?? [] {
-            let name: String = variable["name"].stringValue ?? ""
-            guard let source = variable["valueFrom"].objectValue?.members.first else {
-                Standard.say("\(name)=\(variable["value"].stringValue ?? "")")
+            "# \(place.kind.kind) \(place.name), container \(container.name)")
+        for variable in container.env {
+            let name: String = variable.name
+            guard let source = variable.valueFrom?.json.objectValue?.members.first else {
+                Standard.say("\(name)=\(variable.value)")
                 continue
             }
             let origin: String =

@@ -3,6 +3,7 @@ internal import ClusterAccess
 internal import CommandSupport
 internal import GatewayModel
 internal import HostSystem
+internal import ModelKinds
 internal import ModelPlanning
 internal import ModelRouting
 internal import Planning
@@ -155,16 +156,17 @@ private struct TrafficTable {
         // The last interval if it had requests, otherwise everything so far.
         var recent: RequestCounts = total
         if rates.last ?? 0 > 0 { recent.add(series[series.count - 2].counts, times: -1) }
-        let share: JSON? = deployment.json["status"]["traffic"].arrayValue?.first {
-            $0["revisionName"].stringValue == revision.name
-        }
+        let share: ModelsV1alpha1.TrafficTarget? = ModelsV1alpha1.ModelDeployment(deployment.json)
+            .status.traffic.first {
+                $0.revisionName == revision.name
+            }
         let version: String = revision.annotation("models.keelson.dev/version") ?? ""
-        let ready: Int64 = revision.json["status"]["readyReplicas"].integerValue ?? 0
+        let ready: Int = Deployment(revision.json).status.readyReplicas
         var cells: [String] = showsNamespace ? [deployment.namespace] : []
         cells += [
             deployment.name, revision.name, version.isEmpty ? "-" : version,
-            "\(ready)/\(revision.json["spec"]["replicas"].integerValue ?? 0)",
-            "\(share["percent"].integerValue ?? 0)%", "\(total.requests)",
+            "\(ready)/\(Deployment(revision.json).spec.replicas ?? 0)",
+            "\(share?.percent ?? 0)%", "\(total.requests)",
             Self.decimal(rates.last ?? 0),
             Self.decimal(100 * recent.errorRate) + "%",
         ]

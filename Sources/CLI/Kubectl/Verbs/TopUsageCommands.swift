@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import Printing
 internal import ResourceModel
@@ -73,8 +74,8 @@ struct TopPodsCommand: ClusterCommand {
         let rows: [UsageOptions.Row] = pods.flatMap { pod in
             let place: [String] = (allNamespaces ? [pod.objectNamespace] : []) + [pod.objectName]
             let each: [(names: [String], usage: ResourceAmounts)] =
-                (pod["containers"].arrayValue ?? []).map {
-                    (place + [$0["name"].stringValue ?? ""], ResourceAmounts($0["usage"]))
+                ExternalKinds.PodMetrics(pod).containers.map {
+                    (place + [$0.name], ResourceAmounts($0.usage))
                 }
             return (containers ? each : [(place, each.map(\.usage).reduce(ResourceAmounts(), +))])
                 .map { row in
@@ -102,7 +103,9 @@ struct TopNodesCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let used: [String: JSON?] = Dictionary(
-            try usage.metrics("/nodes", session).map { ($0.objectName, $0["usage"]) }
+            try usage.metrics("/nodes", session).map {
+                ($0.objectName, ExternalKinds.NodeMetrics($0).usage)
+            }
         ) { first, _ in first }
         guard !used.isEmpty else { throw CommandFailure("metrics not available yet") }
         let nodes: [JSON] = try session.list(
@@ -113,7 +116,7 @@ struct TopNodesCommand: ClusterCommand {
         }.map { node in
             let (amounts, whole): (ResourceAmounts, ResourceAmounts) = (
                 ResourceAmounts(used[node.objectName] ?? nil),
-                ResourceAmounts(node["status"]["allocatable"])
+                Node(node).status.allocatable
             )
             let cells: [String] = ["cpu", "memory"].flatMap { resource -> [String] in
                 guard let part = amounts[resource], let all = whole[resource], all.billionths > 0

@@ -28,7 +28,7 @@ package enum ClusterAgent {
         }
         let port: ControlPlane.NodePort = ControlPlane.NodePort(
             number: options.port, hosts: { options.hosts(address, toward: server.host) },
-            certificateExpiries: { await session.certificateExpiries },
+            certificateExpiries: { await session.certificateExpiries.json },
             cacheSecret: options.keepsCacheOnDisk ? await session.secret : nil)
         let cache: String = options.dataDirectory + "/node/cache"
         if !options.keepsCacheOnDisk { try HostFiles.removeTree(cache) }
@@ -52,7 +52,7 @@ package enum ClusterAgent {
                 report.staleAddresses = { address.problems }
                 try await session.checkInUntilDismissed(report) { way in
                     SystemdNotifier.ready()
-                    lock.announce("https://\(way["address"].stringValue ?? "")")
+                    lock.announce("https://\(way.address ?? "")")
                     log.info("ready to run pods", metadata: ["node": "\(machine.nodeName)"])
                 }
                 if await session.dismissal != nil { plane.endsPods.store(true, ordering: .relaxed) }

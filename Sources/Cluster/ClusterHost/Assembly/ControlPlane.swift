@@ -4,6 +4,7 @@ internal import ChildProcesses
 internal import FoundationEssentials
 internal import HostSystem
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import ServiceModel
 internal import Synchronization
@@ -100,26 +101,21 @@ final class ControlPlane: Sendable {
         ) { [environment, dataDirectory, log] in
             try await environment.launch(component, dataDirectory: dataDirectory, log)
         }
-        definition.settings = [
-            "flags": .array(machine.flags.map(JSON.string)), "nodeName": .string(machine.nodeName),
-            "memberName": .string(machine.memberName), "dataDirectory": .string(dataDirectory),
-            "isAgent": .bool(!machine.roles.contains(.api)), "network": server.network.described,
-            "apiHost": .string("\(server.host)"), "apiPort": .integer(Int64(server.port)),
-            "nodePort": .integer(Int64(port.number)),
-            "logLevel": .string(log.logLevel.rawValue),
-        ]
-        definition.settings["isRehearsal"] = .bool(machine.isRehearsal)
-        definition.settings["cacheSecret"] = port.cacheSecret.map(JSON.string)
+        definition.settings = ComponentV1.Settings(
+            flags: machine.flags, nodeName: machine.nodeName, memberName: machine.memberName,
+            dataDirectory: dataDirectory, isAgent: !machine.roles.contains(.api),
+            network: server.network.described, apiHost: "\(server.host)", apiPort: Int(server.port),
+            nodePort: Int(port.number), logLevel: log.logLevel.rawValue,
+            isRehearsal: machine.isRehearsal, cacheSecret: port.cacheSecret
+        ).json
         definition.facts = { [address, isAlone, port] in
-            func list(_ addresses: [IPv4Address]) -> JSON {
-                .array(addresses.map { .string("\($0)") })
-            }
-            return [
-                "nodeAddress": list([address.current]), "otherServers": list(server.otherServers()),
-                "isAlone": .bool(isAlone()), "portHosts": list(isNode ? port.hosts() : []),
-                "authorities": .string(isNode ? server.authorities().current : ""),
-                "certificateExpiries": await port.certificateExpiries(),
-            ]
+            func list(_ addresses: [IPv4Address]) -> [String] { addresses.map { "\($0)" } }
+            return ComponentV1.Facts(
+                nodeAddress: list([address.current]), otherServers: list(server.otherServers()),
+                isAlone: isAlone(), portHosts: list(isNode ? port.hosts() : []),
+                authorities: isNode ? server.authorities().current : "",
+                certificateExpiries: await port.certificateExpiries()
+            ).json
         }
         if isNode { definition.announced = { way in self.announced.withLock { $0 = way } } }
         return ChildProcess(definition, log: log)

@@ -2,7 +2,7 @@ package import APIClient
 package import BackupPolicies
 package import ChildProcesses
 package import Containerd
-internal import HostSystem
+package import HostSystem
 package import Logging
 package import NodeAgent
 package import Runtimes

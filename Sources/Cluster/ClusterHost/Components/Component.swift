@@ -4,6 +4,7 @@ package import ChildProcesses
 internal import FoundationEssentials
 internal import HostSystem
 package import Logging
+internal import Messages
 internal import NetworkAgent
 internal import ResourceModel
 internal import Runtimes
@@ -27,10 +28,9 @@ package enum Component: String, Sendable {
         OpenFiles.allowMany()
         let socket: Int32 = try ParentProcess.adoptStreams()
         return {
-            let handler = LineLog(outputs: LogOutputs(), writesJSON: true)
             try await run(
                 over: try await ProcessLink(socket: socket), in: environment, machine: machine,
-                Logger(label: "keelson") { _ in handler })
+                LineLog.logger(level: "info", writesJSON: true))
         }
     }
 
@@ -93,28 +93,29 @@ final class ComponentContext: Sendable {
         _ parent: ParentProcess, _ environment: any HostEnvironment,
         _ read: ([String]) throws -> MachineSettings, _ given: Logger
     ) throws {
-        let settings: JSON = parent.settings
-        var machine: MachineSettings = try read(settings["flags"].strings ?? [])
-        machine.nodeName = settings["nodeName"].stringValue ?? ""
-        machine.memberName = settings["memberName"].stringValue ?? ""
+        let settings = ComponentV1.Settings(parent.settings)
+        var machine: MachineSettings = try read(settings.flags)
+        machine.nodeName = settings.nodeName
+        machine.memberName = settings.memberName
         (self.parent, self.environment, self.machine) = (parent, environment, machine)
-        dataDirectory = settings["dataDirectory"].stringValue ?? ""
+        dataDirectory = settings.dataDirectory
         facts = Mutex(parent.facts)
         var log: Logger = given
-        log.logLevel = Logger.Level(rawValue: settings["logLevel"].stringValue ?? "") ?? .info
+        log.logLevel = Logger.Level(rawValue: settings.logLevel) ?? .info
         self.log = log
     }
 
     var api: any APITransport { parent.link }
-    var isAgent: Bool { parent.settings["isAgent"] == true }
-    var authorities: String { fact("authorities").stringValue ?? "" }
+    var settings: ComponentV1.Settings { ComponentV1.Settings(parent.settings) }
+    var isAgent: Bool { settings.isAgent }
+    var authorities: String { current.authorities }
 
-    var isRehearsal: Bool { parent.settings["isRehearsal"] == true }
+    var isRehearsal: Bool { settings.isRehearsal }
 
-    func fact(_ name: String) -> JSON? { facts.withLock { $0[name] } }
+    var current: ComponentV1.Facts { ComponentV1.Facts(facts.withLock { $0 }) }
 
-    func addresses(_ name: String) -> [IPv4Address] {
-        (fact(name).strings ?? []).compactMap { IPv4Address($0) }
+    func addresses(_ field: (ComponentV1.Facts) -> [String]) -> [IPv4Address] {
+        field(current).compactMap { IPv4Address($0) }
     }
 
     /// Where the node agent keeps its things. Containers have directories of their own to work in,
@@ -123,34 +124,29 @@ final class ComponentContext: Sendable {
 
     var network: ServiceAgentSettings {
         var server: APIServerInfo = APIServerInfo()
-        server.network = ClusterNetwork(described: parent.settings["network"]) ?? .loopback
-        server.host = IPv4Address(parent.settings["apiHost"].stringValue ?? "") ?? .localhost
-        server.port = UInt16(clamping: parent.settings["apiPort"].integerValue ?? 0)
+        server.network = ClusterNetwork(described: settings.network) ?? .loopback
+        server.host = IPv4Address(settings.apiHost) ?? .localhost
+        server.port = UInt16(clamping: settings.apiPort)
         return machine.network.agentSettings(
             server, isRemote: isAgent, nodeName: machine.nodeName, nodeDirectory: nodeDirectory
-        ) { self.addresses("nodeAddress").first ?? .localhost }
+        ) { self.addresses(\.nodeAddress).first ?? .localhost }
     }
 }
 
 extension ClusterNetwork {
     /// Reads the form that agent.json has.
-    init?(described json: JSON?) {
-        guard let mode = Mode(rawValue: json["mode"].stringValue ?? ""),
-            let pods = IPv4Range(cidr: json["pods"].stringValue ?? ""),
-            let services = IPv4Range(cidr: json["services"].stringValue ?? ""),
-            let bits = json["nodePrefixBits"].integerValue
+    init?(described network: KeelsonV1.Network) {
+        guard let mode = Mode(rawValue: network.mode),
+            let pods = IPv4Range(cidr: network.pods),
+            let services = IPv4Range(cidr: network.services),
+            let bits = network.nodePrefixBits
         else { return nil }
-        self.init(mode: mode, pods: pods, services: services, nodePrefixBits: Int(bits))
+        self.init(mode: mode, pods: pods, services: services, nodePrefixBits: bits)
     }
 
-    var described: JSON {
-        [
-            "mode": .string(mode.rawValue), "pods": .string("\(pods)"),
-            "services": .string("\(services)"), "nodePrefixBits": .integer(Int64(nodePrefixBits)),
-        ]
+    var described: KeelsonV1.Network {
+        KeelsonV1.Network(
+            mode: mode.rawValue, pods: "\(pods)", services: "\(services)",
+            nodePrefixBits: nodePrefixBits)
     }
-}
-
-extension JSON? {
-    fileprivate var strings: [String]? { arrayValue?.compactMap(\.stringValue) }
 }

@@ -28,10 +28,10 @@ final class ControllerComponent: ComponentWork {
         )
         let network: ServiceAgentSettings = context.network
         var cluster: ControllerConfiguration = ControllerConfiguration(network)
-        cluster.otherServers = { [context] in context.addresses("otherServers") }
+        cluster.otherServers = { [context] in context.addresses(\.otherServers) }
         var controllers: ControllerService = ControllerService(
             api, instance: instance, cluster: cluster,
-            isAlone: { [context] in context.fact("isAlone") == true }, clockwork: clockwork,
+            isAlone: { [context] in context.current.isAlone }, clockwork: clockwork,
             log: log)
         var serving = ServingSettings(
             runsImages: network.network.mode == .pod, pinsSources: true)

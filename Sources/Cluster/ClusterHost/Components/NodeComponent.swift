@@ -34,7 +34,7 @@ struct NodeComponent: ComponentWork {
 
     init(_ context: ComponentContext) {
         self.context = context
-        let disk: CacheDisk? = context.parent.settings["cacheSecret"].stringValue.map {
+        let disk: CacheDisk? = context.settings.cacheSecret.map {
             CacheDisk(directory: context.nodeDirectory + "/cache", secret: $0 + Machine.id)
         }
         cache = NodeCache(
@@ -109,7 +109,7 @@ struct NodeComponent: ComponentWork {
 
     /// Serves logs, exec and the kubelet's pages, and tells the parent where.
     private func servePort() async {
-        let port: Int = Int(context.parent.settings["nodePort"].integerValue ?? 0)
+        let port: Int = context.settings.nodePort
         repeat {
             do {
                 while !Task.isCancelled { try await serveUntilChanged(port) }
@@ -124,7 +124,7 @@ struct NodeComponent: ComponentWork {
     /// Returns when the node's addresses or the cluster's CAs change.
     private func serveUntilChanged(_ port: Int) async throws {
         let (hosts, authorities): ([IPv4Address], String) = (
-            context.addresses("portHosts"), context.authorities
+            context.addresses(\.portHosts), context.authorities
         )
         let certificate: NodeCertificate =
             context.isAgent
@@ -143,7 +143,7 @@ struct NodeComponent: ComponentWork {
             }
             group.addTask {
                 while await Ticks.next(every: .seconds(2)),
-                    context.addresses("portHosts") == hosts, context.authorities == authorities
+                    context.addresses(\.portHosts) == hosts, context.authorities == authorities
                 {}
             }
             try await group.next()
@@ -189,7 +189,7 @@ struct NodeComponent: ComponentWork {
         settings.startSeconds = clockwork.wall().seconds
         settings.kubeletPort = { kubelet.port }
         settings.addedMetrics = [
-            { KubeletEndpoint.metrics(ofExpiries: context.fact("certificateExpiries")) },
+            { KubeletEndpoint.metrics(ofExpiries: context.current.certificateExpiries) },
             { await GatewayMetricsSocket.read(directory: directory + "/gateway") },
         ]
         settings.podsMax = machine.podsMax

@@ -1,5 +1,6 @@
 internal import Certificates
 internal import EtcdServer
+internal import Messages
 internal import ResourceModel
 
 /// `cluster.json`: what a server that joined, or was joined, needs at each start
@@ -11,7 +12,7 @@ struct MembershipFile: Sendable {
     var name: String?
     var apiHost: String?
     /// Until the member has a vote: the response to its join, with credentials to ask for one.
-    var pending: JSON?
+    var pending: StoredV1.PendingJoin?
     /// When the cluster of this member was restored, in milliseconds since 1970.
     var restoreTime: Int64?
 
@@ -26,7 +27,7 @@ struct MembershipFile: Sendable {
         peerURL = try json["peerURL"].stringValue.map { try ServerURL($0) }
         name = json["name"].stringValue
         apiHost = json["apiHost"].stringValue
-        pending = json["pending"]
+        pending = json["pending"].map(StoredV1.PendingJoin.init)
         restoreTime = json["restoreTime"].integerValue
     }
 
@@ -35,7 +36,7 @@ struct MembershipFile: Sendable {
         json["peerURL"] = peerURL.map { JSON.string($0.description) }
         json["name"] = name.map(JSON.string)
         json["apiHost"] = apiHost.map(JSON.string)
-        json["pending"] = pending
+        json["pending"] = pending?.json
         json["restoreTime"] = restoreTime.map(JSON.integer)
         try PrivateFiles.write([(directory + "/cluster.json", json.encodedText + "\n")])
     }

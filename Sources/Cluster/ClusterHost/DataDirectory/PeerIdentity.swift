@@ -2,6 +2,7 @@ internal import Certificates
 internal import EtcdServer
 internal import HostSystem
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import ServiceModel
 
@@ -18,11 +19,11 @@ struct PeerIdentity: Sendable {
 
     /// The CA's `certificate` and `key`, for a joining server. Each check-in of an agent asks whether
     /// there is one, so they are not parsed.
-    var authority: JSON? {
+    var authority: KeelsonV1.KeyPair? {
         guard let certificate = HostFiles.text(authorityStem + ".crt"),
             let key = HostFiles.text(authorityStem + ".key")
         else { return nil }
-        return ["certificate": .string(certificate), "key": .string(key)]
+        return KeelsonV1.KeyPair(certificate: certificate, key: key)
     }
 
     /// 2380, unless that is taken.
@@ -30,10 +31,10 @@ struct PeerIdentity: Sendable {
         try (try? LocalAddress.probe(host, port: usualPort)) ?? LocalAddress.probe(host, port: 0)
     }
 
-    func adopt(_ authority: JSON, host: IPv4Address) throws {
+    func adopt(_ authority: KeelsonV1.KeyPair, host: IPv4Address) throws {
         let identity: CertificateAuthority.Identity = CertificateAuthority.Identity(
-            certificate: authority["certificate"].stringValue ?? "",
-            key: authority["key"].stringValue ?? "")
+            certificate: authority.certificate,
+            key: authority.key)
         try PrivateFiles.write(identity.files(authorityStem))
         try issue(for: host)
     }
@@ -41,8 +42,8 @@ struct PeerIdentity: Sendable {
     /// Follows a rotation. A CA that is neither of the two stays: after a restore the store may know
     /// those of another cluster, or of an earlier time.
     func replaceAuthority(certificate: String, key: String, previous: String) throws {
-        guard let present = authority, present["certificate"] != .string(certificate),
-            try present["key"] == .string(key)
+        guard let present = authority, present.certificate != certificate,
+            try present.key == key
                 || CertificateAuthority.load(authorityStem)?.owns(previous) == true
         else { return }
         let url: ServerURL? = try MembershipFile(in: dataDirectory)?.peerURL

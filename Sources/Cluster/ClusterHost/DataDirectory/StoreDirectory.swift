@@ -2,6 +2,7 @@ internal import Certificates
 internal import ClusterRecords
 internal import EtcdServer
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import Storage
 
@@ -20,7 +21,7 @@ struct StoreDirectory: Sendable {
             isOfAgent: PrivateFiles.exists(root + "/agent.json"),
             hasCA: PrivateFiles.exists(root + "/pki/ca.crt"),
             restore: try marker().map {
-                ($0["request"].stringValue ?? "", $0["isFinished"] == true)
+                ($0.request, $0.isFinished)
             })
     }
 
@@ -32,16 +33,16 @@ struct StoreDirectory: Sendable {
     func clusterID() throws -> String { MemberRecord.hex(try identity().clusterID) }
 
     /// `restored.json`, which a store that `--restore-from` has made carries.
-    func marker() throws -> JSON? {
+    func marker() throws -> StoredV1.RestoreMarker? {
         guard let text = try PrivateFiles.read(markerPath) else { return nil }
         guard let json = try? JSON(parsing: Array(text.utf8)) else {
             throw LifecycleError("\(markerPath) is damaged")
         }
-        return json
+        return StoredV1.RestoreMarker(json)
     }
 
-    func write(marker: JSON) throws {
-        try PrivateFiles.write([(markerPath, marker.encodedText + "\n")])
+    func write(marker: StoredV1.RestoreMarker) throws {
+        try PrivateFiles.write([(markerPath, marker.json.encodedText + "\n")])
     }
 
     func removeMarker() {

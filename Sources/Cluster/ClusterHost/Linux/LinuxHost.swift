@@ -5,7 +5,7 @@ internal import Dispatch
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
-internal import HostSystem
+package import HostSystem
 package import Logging
 package import NodeAgent
 internal import Runtimes

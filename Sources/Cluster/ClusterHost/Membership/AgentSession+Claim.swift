@@ -2,25 +2,29 @@ internal import ClusterRecords
 internal import HostSystem
 internal import Joining
 internal import Logging
+internal import Messages
 internal import ResourceModel
 
 /// Finds out whether this machine or another one is the node.
 extension AgentSession {
     /// Sends a check-in with this process's claim to the node.
     /// - Returns: nil if another machine holds the node.
-    func post(claiming given: JSON) async throws(APIFailure) -> JSON? {
-        let server: String = state["servers"].arrayValue?.compactMap(\.stringValue).min() ?? ""
+    func post(claiming given: KeelsonV1.CheckIn) async throws(APIFailure) -> KeelsonV1
+        .CheckInResponse?
+    {
+        let server: String = state.servers.min() ?? ""
         let host: String = String(server.trimmingPrefix("https://").prefix { $0 != ":" })
         // Without a route the request fails too.
         if let address = try? LocalAddress.toward(host).description {
             claim.claimant.move(to: address)
         }
-        var body: JSON = given
-        body["claim"] = claim.json
+        var body: KeelsonV1.CheckIn = given
+        body.claim.json = claim.json
         claim.takesOverAt = nil
-        let response: JSON
+        let response: KeelsonV1.CheckInResponse
         do {
-            response = try await transport.post("/keelson/v1/node", body)
+            response = try await KeelsonV1.CheckInResponse(
+                transport.post("/keelson/v1/node", body.json))
         } catch {
             challenge?.interrupt()
             if !error.message.hasSuffix(CheckInFailure.removalSuffix) {
@@ -28,12 +32,12 @@ extension AgentSession {
             }
             throw error
         }
-        guard let answers = response["holder"]["answers"].integerValue else {
+        guard let answers = response.holder.answers else {
             challenge = nil
             gate.set(.open)
             return response
         }
-        let holder: Logger.Metadata = ["at": "\(response["holder"]["address"].stringValue ?? "")"]
+        let holder: Logger.Metadata = ["at": "\(response.holder.address)"]
         gate.set(.undecided)
         if challenge == nil {
             log.info("waiting to see whether the node still runs elsewhere", metadata: holder)
@@ -58,7 +62,8 @@ extension AgentSession {
     func standBy() async {
         repeat {
             // The next round tries again.
-            _ = try? await transport.post("/keelson/v1/node", ["claim": claim.json])
+            _ = try? await transport.post(
+                "/keelson/v1/node", KeelsonV1.CheckIn(claim: .init(claim.json)).json)
         } while (try? await Task.sleep(for: Self.checkInInterval)) != nil
     }
 }

@@ -9,10 +9,10 @@ extension AgentSession {
 
     /// For `keelson status`. The URL of `--join` may be that of a server that is gone, or the only server's public one.
     var tunnelProblems: [String] {
-        let members: [JSON] = state["servers"].arrayValue ?? []
+        let members: [String] = state.servers
         guard members.count > 1 || tunnelFailures.count == tunnelServers.count else { return [] }
         return tunnelFailures.filter {
-            members.contains(.string($0.key)) && $0.value.since + .seconds(30) < .now
+            members.contains($0.key) && $0.value.since + .seconds(30) < .now
         }.map { url, failure in
             "it has no connection for logs and exec to the server \(url) (\(failure.reason)). "
                 + "Allow TCP port \(RequestRelay.Target(url: url).port) from the agent, or give that server an --advertise-address that it reaches"
@@ -52,14 +52,14 @@ extension AgentSession {
         var server = RequestRelay.Target(url: url)
         server.path = "/keelson/v1/tunnel"
         var trust = RequestRelay.MutualTLS(
-            certificate: Bytes((state["certificate"].stringValue ?? "").utf8),
-            key: Bytes((state["key"].stringValue ?? "").utf8))
+            certificate: Bytes((state.certificate ?? "").utf8),
+            key: Bytes(state.key.utf8))
         trust.authorities = Bytes(Self.authorities(in: state).utf8)
         await ReverseTunnel.serve(server, as: trust) { failure in
             await self.noteTunnel(to: url, failure: failure)
         } taken: {
             isTaken.yield(true)
-            return RequestRelay.Target(url: await self.way["address"].stringValue ?? "")
+            return RequestRelay.Target(url: await self.way.address ?? "")
         }
     }
 

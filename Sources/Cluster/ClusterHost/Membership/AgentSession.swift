@@ -5,6 +5,7 @@ internal import FoundationEssentials
 internal import HostSystem
 internal import Joining
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import ServiceModel
 internal import Streaming
@@ -27,13 +28,13 @@ actor AgentSession {
     nonisolated let transport: FailoverTransport
     let options: AgentSettings
     let log: Logger
-    var state: JSON
+    var state: StoredV1.AgentState
     /// Where logs and exec are served.
-    private(set) var way: JSON = .emptyObject
+    private(set) var way = KeelsonV1.CheckIn()
     /// The cluster CA's certificate for that address; empty until a server has issued one.
     private var servingCertificate: String = ""
     /// By `client` and `server`, in seconds since 1970.
-    private(set) var certificateExpiries: JSON = .emptyObject
+    private(set) var certificateExpiries = KeelsonV1.Credentials()
     /// Whether the servers cannot reach that address.
     private(set) var needsTunnel: Bool = false
     /// By server URL, since when and why no tunnel can be opened.
@@ -48,16 +49,16 @@ actor AgentSession {
     /// Joins the cluster, unless the data directory has a certificate for it. One whose certificate is
     /// of no use, and that cannot join, still runs the pods that it has.
     static func open(_ options: AgentSettings, _ log: Logger) async throws -> AgentSession {
-        let state: JSON =
+        let state: StoredV1.AgentState =
             try state(in: options.dataDirectory)
-            ?? ["version": 1, "secret": .string(JoinToken.randomHex(64))]
+            ?? StoredV1.AgentState(version: 1, secret: JoinToken.randomHex(64))
         let certificate: AgentStartup.Certificate =
-            state["certificate"].stringValue.map {
+            state.certificate.map {
                 CertificateAuthority.expiry(of: $0) <= now ? .expired : .valid
             } ?? .missing
         // A token from before or after a rotation is for the same cluster.
         let known: [String] = [
-            state["authority"].stringValue ?? "",
+            state.authority,
             authorities(in: state).split(separator: "\n\n").first.map {
                 $0.hasSuffix("\n") ? String($0) : $0 + "\n"
             } ?? "",
@@ -74,10 +75,10 @@ actor AgentSession {
                 log.warning("cannot join again", metadata: ["reason": "\(error)"])
             }
         }
-        guard state["node"].stringValue == options.machine.nodeName else {
+        guard state.node == options.machine.nodeName else {
             throw LifecycleError(
                 "\(options.dataDirectory) belongs to another node: start with --node-name "
-                    + (state["node"].stringValue ?? ""))
+                    + (state.node ?? ""))
         }
         if certificate == .expired {
             log.warning(
@@ -85,63 +86,64 @@ actor AgentSession {
                 metadata: ["hint": "check this machine's clock; if it is right, \(joinAdvice)"])
         }
         let session: AgentSession = AgentSession(state, options, log)
-        if let url = options.join?.url, url != state["joinURL"].stringValue {
+        if let url = options.join?.url, url != state.joinURL {
             await session.redirect(to: url)
         }
         // A join can change the cache's key, so it is better done before the node agent starts.
-        if await session.hasNewToken { try? await session.checkInOrRejoin(.emptyObject) }
+        if await session.hasNewToken { try? await session.checkInOrRejoin(KeelsonV1.CheckIn()) }
         return session
     }
 
     private static func enroll(
-        _ old: JSON, _ join: JoinClient, _ options: AgentSettings, _ log: Logger
-    ) async throws -> JSON {
+        _ old: StoredV1.AgentState, _ join: JoinClient, _ options: AgentSettings, _ log: Logger
+    ) async throws -> StoredV1.AgentState {
         let (path, name): (String, String) = (
             options.dataDirectory + "/agent.json", options.machine.nodeName
         )
         // The secret is saved first, so that a join that is cut short can be repeated.
-        try PrivateFiles.write([(path, old.encodedText + "\n")])
-        let isRenewal: Bool = old["certificate"] != nil && old["token"] == .string(join.tokenID)
+        try PrivateFiles.write([(path, old.json.encodedText + "\n")])
+        let isRenewal: Bool = old.certificate != nil && old.token == join.tokenID
         let (authority, response): (String, JSON) = try await join.join(
             as: .agent,
             [("name", name), ("networkMode", options.networkMode.rawValue)]
                 + (isRenewal ? [("renewal", "true")] : []),
-            nodeSecret: old["secret"].stringValue
+            nodeSecret: old.secret
         ) { log.warning("cannot join yet; retrying", metadata: ["reason": "\($0)"]) }
-        var state: JSON = old
-        state["node"] = .string(name)
-        state["joinURL"] = .string(join.url)
-        state["token"] = .string(join.tokenID)
-        (state["authority"], state["authorities"]) = (.string(authority), nil)
-        for member in response.objectValue?.members ?? [] { state[member.name] = member.value }
-        try PrivateFiles.write([(path, state.encodedText + "\n")])
+        var state: StoredV1.AgentState = old
+        state.node = name
+        state.joinURL = join.url
+        state.token = join.tokenID
+        state.authority = authority
+        state.authorities = nil
+        for member in response.objectValue?.members ?? [] { state.json[member.name] = member.value }
+        try PrivateFiles.write([(path, state.json.encodedText + "\n")])
         log.info("joined the cluster", metadata: ["through": "\(join.url)"])
         return state
     }
 
     /// Known to this agent alone, and another one in another cluster.
     var secret: String {
-        (state["secret"].stringValue ?? "") + (state["authority"].stringValue ?? "")
+        (state.secret ?? "") + state.authority
     }
 
     /// The content of `agent.json`; nil if there is none.
-    static func state(in directory: String) throws -> JSON? {
+    static func state(in directory: String) throws -> StoredV1.AgentState? {
         let path: String = directory + "/agent.json"
         guard let text = try PrivateFiles.read(path) else { return nil }
-        guard let json = try? JSON(parsing: Array(text.utf8)), json["version"] == 1 else {
+        guard let state = try? StoredV1.AgentState(JSON(parsing: text)), state.version == 1 else {
             throw LifecycleError("\(path) is damaged or of a newer version")
         }
-        return json
+        return state
     }
 
-    private init(_ state: JSON, _ options: AgentSettings, _ log: Logger) {
+    private init(_ state: StoredV1.AgentState, _ options: AgentSettings, _ log: Logger) {
         self.state = state
         self.options = options
         self.log = log
         transport = FailoverTransport(
             servers: Self.servers(in: state), authority: Self.authorities(in: state),
-            certificate: state["certificate"].stringValue ?? "",
-            key: state["key"].stringValue ?? ""
+            certificate: state.certificate ?? "",
+            key: state.key
         ) { server, reason in
             log.warning("switched server", metadata: ["to": "\(server)", "reason": "\(reason)"])
         }
@@ -157,19 +159,19 @@ actor AgentSession {
 
     /// A new `--join` leads to a server whose address has changed.
     private func redirect(to url: String) async {
-        state["joinURL"] = .string(url)
+        state.joinURL = url
         transport.use(servers: Self.servers(in: state))
         transport.reconnect(to: url)
         // A check-in that fails is repeated, and logged then.
-        try? await checkIn(.emptyObject)
+        try? await checkIn(KeelsonV1.CheckIn())
     }
 
     /// Takes the address at which the next check-in says that logs and exec are served.
-    private func serve(at way: JSON) {
+    private func serve(at way: KeelsonV1.CheckIn) {
         servingCertificate = ""
         // Connections from the address that the machine had before would hang.
         let hosts: [Substring?] = [self.way, way].map {
-            $0["address"].stringValue?.prefix { $0 != ":" }
+            $0.address?.prefix { $0 != ":" }
         }
         if hosts[0] != nil, hosts[0] != hosts[1] { transport.reconnect() }
         self.way = way
@@ -182,26 +184,25 @@ actor AgentSession {
     }
 
     /// The listener takes new files for its next connection.
-    private func install(_ serving: JSON) {
+    private func install(_ serving: KeelsonV1.KeyPair) {
         let identity: CertificateAuthority.Identity = CertificateAuthority.Identity(
-            certificate: serving["certificate"].stringValue ?? "",
-            key: serving["key"].stringValue ?? "")
+            certificate: serving.certificate,
+            key: serving.key)
         // On a full disk the present certificate serves on, and the next check-in asks again.
         guard (try? PrivateFiles.write(identity.files(certificate.stem))) != nil else { return }
         servingCertificate = identity.certificate
-        certificateExpiries["server"] = .integer(
-            CertificateAuthority.expiry(of: identity.certificate))
+        certificateExpiries.server = CertificateAuthority.expiry(of: identity.certificate)
     }
 
     /// The cluster's network, and a server for pods in loopback mode.
     func presence() async throws -> APIServerInfo {
-        if state["network"]["mode"].stringValue != options.networkMode.rawValue {
+        if state.network.mode != options.networkMode.rawValue {
             // The cluster may have been migrated while the agent was down.
-            try? await checkIn(.emptyObject)
+            try? await checkIn(KeelsonV1.CheckIn())
         }
-        let place: [Substring] = (state["servers"].arrayValue?.first.stringValue ?? "")
+        let place: [Substring] = (state.servers.first ?? "")
             .trimmingPrefix("https://").split(separator: ":")
-        guard let network = ClusterNetwork(described: state["network"]), place.count == 2,
+        guard let network = ClusterNetwork(described: state.network), place.count == 2,
             let host = IPv4Address(place[0]), let port = UInt16(place[1])
         else { throw LifecycleError("\(options.dataDirectory)/agent.json is damaged") }
         guard network.mode == options.networkMode else {
@@ -220,26 +221,26 @@ actor AgentSession {
     /// task cancelled.
     /// - Parameter ready: is called after the first check-in that succeeds.
     func checkInUntilDismissed(
-        _ node: AgentReport, ready: @Sendable (_ way: JSON) -> Void
+        _ node: AgentReport, ready: @Sendable (_ way: KeelsonV1.CheckIn) -> Void
     ) async throws {
-        let network: JSON? = state["network"]
+        let network: KeelsonV1.Network = state.network
         var isReady: Bool = false
         var problem: String?
         // The node agent waits for the gate. A failure is repeated and logged below.
-        if !gate.isOpen { try? await checkIn(.emptyObject) }
+        if !gate.isOpen { try? await checkIn(KeelsonV1.CheckIn()) }
         await node.awaitWay()
         while !Task.isCancelled, dismissal == nil {
-            if let new = node.way(), new != way { serve(at: new) }
+            if let new = node.way().map(KeelsonV1.CheckIn.init), new != way { serve(at: new) }
             let problems: [String] = node.problems()
             do {
                 // The claim alone, which succeeds on a full store too.
-                if !gate.isOpen { try await checkInOrRejoin(.emptyObject) }
-                var body: JSON = way
-                body["staleAddresses"] = .array(node.staleAddresses().map(JSON.string))
-                body["componentProblems"] = .array((problems + tunnelProblems).map(JSON.string))
-                if node.canTunnel { body["canTunnel"] = true }
+                if !gate.isOpen { try await checkInOrRejoin(KeelsonV1.CheckIn()) }
+                var body: KeelsonV1.CheckIn = way
+                body.staleAddresses = node.staleAddresses()
+                body.componentProblems = problems + tunnelProblems
+                if node.canTunnel { body.canTunnel = true }
                 if gate.isOpen { try await checkInOrRejoin(body) }
-                let isServing: Bool = way != .emptyObject && challenge == nil
+                let isServing: Bool = way != KeelsonV1.CheckIn() && challenge == nil
                 if !isReady, isServing { ready(way) }
                 (isReady, problem) = (isServing, nil)
             } catch let failure as APIFailure
@@ -247,9 +248,9 @@ actor AgentSession {
             {
                 log.error("\(failure.message); stopping its pods")
                 dismissal = .removed
-                state["certificate"] = nil
+                state.certificate = nil
                 // The old registration is revoked for good.
-                state["secret"] = .string(JoinToken.randomHex(64))
+                state.secret = JoinToken.randomHex(64)
                 return try save(state)
             } catch {
                 let reason: String = (error as? APIFailure)?.message ?? "\(error)"
@@ -266,27 +267,27 @@ actor AgentSession {
                 // It runs its pods without a server, so a service manager must not give up on it.
                 SystemdNotifier.ready()
             }
-            guard state["network"] == network else {
+            guard state.network == network else {
                 throw LifecycleError("the cluster network has changed: start the agent again")
             }
             // A node agent that has restarted has a new token, which the servers need at once.
             let due: ContinuousClock.Instant =
                 .now + (problem == nil && challenge == nil ? Self.checkInInterval : .zero)
             while (try? await Task.sleep(for: .seconds(1))) != nil, .now < due,
-                node.way() ?? way == way, node.problems() == problems
+                node.way().map(KeelsonV1.CheckIn.init) ?? way == way, node.problems() == problems
             {}
         }
     }
 
     /// Whether the operator has given another token since a server last accepted this agent.
     private var hasNewToken: Bool {
-        guard let given = options.join?.tokenID, let used = state["token"] else { return false }
-        return used != .string(given) || PlantedBug.rejoinsAfterRemoval.isActive
+        guard let given = options.join?.tokenID, let used = state.token else { return false }
+        return used != given || PlantedBug.rejoinsAfterRemoval.isActive
     }
 
     /// Uses the join token if the servers refuse the credentials. Only a new token overrides a
     /// removal, or the wait for `keelson node admit`.
-    private func checkInOrRejoin(_ body: JSON) async throws {
+    private func checkInOrRejoin(_ body: KeelsonV1.CheckIn) async throws {
         do {
             return try await checkIn(body)
         } catch let failure as APIFailure {
@@ -297,10 +298,10 @@ actor AgentSession {
                 var join = options.join, nextRejoin <= .now, !PlantedBug.neverRejoins.isActive
             else { throw failure }
             (nextRejoin, join.retryTime) = (.now + Self.rejoinInterval, .zero)
-            var old: JSON = state
-            if cause == .removed { old["secret"] = .string(JoinToken.randomHex(64)) }
+            var old: StoredV1.AgentState = state
+            if cause == .removed { old.secret = JoinToken.randomHex(64) }
             // Earlier releases did not note their token.
-            old["token"] = old["token"] ?? .string(join.tokenID)
+            old.token = old.token ?? join.tokenID
             do {
                 state = try await Self.enroll(old, join, options, log)
             } catch let error as JoinError {
@@ -313,36 +314,35 @@ actor AgentSession {
             transport.use(servers: Self.servers(in: state))
             transport.use(
                 authority: Self.authorities(in: state),
-                certificate: state["certificate"].stringValue ?? "",
-                key: state["key"].stringValue ?? "")
+                certificate: state.certificate ?? "",
+                key: state.key)
             transport.reconnect(to: join.url)
             servingCertificate = ""
         }
         try await checkIn(body)
     }
 
-    private func checkIn(_ way: JSON) async throws {
-        var body: JSON = way
-        body["renew"] = .bool(
-            CertificateAuthority.needsRenewal(state["certificate"].stringValue ?? "", now: Self.now)
-        )
-        body["certifyAddress"] = .bool(
-            CertificateAuthority.needsRenewal(servingCertificate, now: Self.now))
-        certificateExpiries["client"] = .integer(
-            CertificateAuthority.expiry(of: state["certificate"].stringValue ?? ""))
-        body["credentials"] = certificateExpiries
-        body["credentials"]["authorities"] = .string(JoinToken.hash(Self.authorities(in: state)))
+    private func checkIn(_ way: KeelsonV1.CheckIn) async throws {
+        var body: KeelsonV1.CheckIn = way
+        body.renew = CertificateAuthority.needsRenewal(state.certificate ?? "", now: Self.now)
+        body.certifyAddress = CertificateAuthority.needsRenewal(servingCertificate, now: Self.now)
+        certificateExpiries.client = CertificateAuthority.expiry(of: state.certificate ?? "")
+        body.credentials = certificateExpiries
+        body.credentials.authorities = JoinToken.hash(Self.authorities(in: state))
         guard var response = try await post(claiming: body) else { return }
-        if let serving = response["serving"], way["token"] == self.way["token"] { install(serving) }
-        if way["token"] != nil { needsTunnel = response["tunnel"] == true }
-        (response["serving"], response["tunnel"]) = (nil, nil)
-        var next: JSON = state
-        for member in response.objectValue?.members ?? [] { next[member.name] = member.value }
-        if let join = options.join { next["token"] = .string(join.tokenID) }
+        if let serving = response.serving, way.token == self.way.token { install(serving) }
+        if way.token != nil { needsTunnel = response.tunnel == true }
+        response.serving = nil
+        response.tunnel = nil
+        var next: StoredV1.AgentState = state
+        for member in response.json.objectValue?.members ?? [] {
+            next.json[member.name] = member.value
+        }
+        if let join = options.join { next.token = join.tokenID }
         guard next != state else { return }
         transport.use(servers: Self.servers(in: next))
-        if let certificate = response["certificate"].stringValue,
-            let key = response["key"].stringValue
+        if let certificate = response.certificate,
+            let key = response.key
         {
             transport.use(authority: Self.authorities(in: next), certificate: certificate, key: key)
             log.info("renewed the client certificate")
@@ -351,20 +351,20 @@ actor AgentSession {
         state = next
     }
 
-    private func save(_ state: JSON) throws {
-        try PrivateFiles.write([(options.dataDirectory + "/agent.json", state.encodedText + "\n")])
+    private func save(_ state: StoredV1.AgentState) throws {
+        try PrivateFiles.write([
+            (options.dataDirectory + "/agent.json", state.json.encodedText + "\n")
+        ])
     }
 
     /// The CAs that the cluster has now. `authority` stays the one of the join.
-    static func authorities(in state: JSON) -> String {
-        (state["authorities"] ?? state["authority"]).stringValue ?? ""
+    static func authorities(in state: StoredV1.AgentState) -> String {
+        state.authorities ?? state.authority
     }
 
     /// The URL of `--join` comes first: it may be a load balancer's.
-    static func servers(in state: JSON) -> [String] {
-        let first: String = state["joinURL"].stringValue ?? ""
-        let others: [String] = (state["servers"].arrayValue ?? []).compactMap(\.stringValue)
-        return [first] + others.filter { $0 != first }.sorted()
+    static func servers(in state: StoredV1.AgentState) -> [String] {
+        [state.joinURL] + state.servers.filter { $0 != state.joinURL }.sorted()
     }
 
     private static var now: Int64 { HostClock.unixSeconds }

@@ -3,6 +3,7 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import EtcdServer
 internal import MembershipAPI
+internal import Messages
 internal import NIOCore
 internal import ResourceModel
 internal import ServiceModel
@@ -29,7 +30,7 @@ actor EmbeddedAdministration: StoreAdministration {
         self.peers = peers
     }
 
-    nonisolated var peerAuthority: JSON? { peers?.authority }
+    nonisolated var peerAuthority: KeelsonV1.KeyPair? { peers?.authority }
 
     func replacePeerAuthority(certificate: String, key: String, previous: String) throws {
         try peers?.replaceAuthority(certificate: certificate, key: key, previous: previous)

@@ -83,10 +83,10 @@ struct Enrollment {
                 log.warning("no server can join this one", metadata: ["reason": "\(error)"])
             }
         }
-        guard isEmpty, let urls = file?.pending["peers"].arrayValue else { return }
+        guard isEmpty, let urls = file?.pending?.peers else { return }
         store.joinsExisting = true
         store.initialCluster = [InitialMember(name: store.name, peerURLs: store.advertisePeerURLs)]
-        for url in urls.compactMap(\.stringValue) {
+        for url in urls {
             store.initialCluster.append(InitialMember(name: url, peerURLs: [try ServerURL(url)]))
         }
     }

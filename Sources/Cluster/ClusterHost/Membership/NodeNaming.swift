@@ -5,6 +5,7 @@ internal import FoundationEssentials
 internal import Logging
 internal import MachineChecks
 internal import MembershipAPI
+internal import Objects
 internal import ResourceModel
 internal import StoreModel
 
@@ -71,18 +72,17 @@ struct NodeNaming {
             return [own]
         }
         var others: Set<String> = Set(try await store.records(.agents).keys)
-        let all: [String: JSON] = try await store.records("/registry/core/nodes/")
+        let all: [String: Node] = try await store.records("/registry/core/nodes/").mapValues(
+            Node.init)
         if all[machine.nodeName] != nil, !others.contains(machine.nodeName) {
             return [machine.nodeName]
         }
         if member != nil { others.formUnion(servers.values.compactMap(\.node)) }
-        let nodes: [String: JSON] = all.filter { name, node in
-            !others.contains(name)
-                && node["status"]["nodeInfo"]["kubeletVersion"].stringValue?.hasSuffix("-keelson")
-                    == true
+        let nodes: [String: Node] = all.filter { name, node in
+            !others.contains(name) && node.status.nodeInfo.kubeletVersion.hasSuffix("-keelson")
         }
-        let same: [String: JSON] = nodes.filter {
-            $0.value["status"]["nodeInfo"]["machineID"].stringValue == Machine.id
+        let same: [String: Node] = nodes.filter {
+            $0.value.status.nodeInfo.machineID == Machine.id
         }
         return (same.isEmpty ? nodes : same).keys.sorted()
     }

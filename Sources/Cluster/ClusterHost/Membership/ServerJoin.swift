@@ -5,6 +5,7 @@ internal import Encryption
 internal import EtcdServer
 internal import Joining
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import ServiceModel
 
@@ -19,15 +20,15 @@ struct ServerJoin: Sendable {
             let pending = file.pending
         else { return }
         let servers: FailoverTransport = FailoverTransport(
-            servers: (pending["servers"].arrayValue ?? []).compactMap(\.stringValue),
-            authority: pending["authority"].stringValue ?? "",
-            certificate: pending["certificate"].stringValue ?? "",
-            key: pending["key"].stringValue ?? "")
+            servers: pending.servers,
+            authority: pending.authority,
+            certificate: pending.certificate,
+            key: pending.key)
         var attempts: Int = 0
         while true {
             do throws(APIFailure) {
                 _ = try await servers.post(
-                    "/keelson/v1/promote/" + (pending["member"].stringValue ?? ""), .emptyObject)
+                    "/keelson/v1/promote/" + pending.member, .emptyObject)
                 break
             } catch {
                 guard error.code >= 429 else {
@@ -41,7 +42,7 @@ struct ServerJoin: Sendable {
             try await Task.sleep(for: .milliseconds(200))
         }
         log.info("promoted to a voting member")
-        if pending["peers"].arrayValue?.count == 1 { log.warning("\(ServerCount.warningForTwo)") }
+        if pending.peers.count == 1 { log.warning("\(ServerCount.warningForTwo)") }
         file.pending = nil
         try file.write(in: settings.api.dataDirectory)
     }
@@ -73,13 +74,14 @@ struct ServerJoin: Sendable {
             file.peerURL = ServerURL(
                 isSecure: true, host: "\(host)", port: try PeerIdentity.port(on: host))
         }
-        let (authority, response): (String, JSON) = try await join.join(
+        let (authority, body): (String, JSON) = try await join.join(
             as: .server, parameters(file.peerURL.map { [$0] } ?? settings.store.advertisePeerURLs)
         ) { log.warning("cannot join yet; retrying", metadata: ["reason": "\($0)"]) }
+        let response = KeelsonV1.ServerJoinResponse(body)
         let cluster: CertificateAuthority = try CertificateAuthority(
             CertificateAuthority.Identity(
-                certificate: authority, key: response["authorityKey"].stringValue ?? ""))
-        if let peers = response["peerAuthority"] {
+                certificate: authority, key: response.authorityKey))
+        if let peers = response.peerAuthority {
             try settings.peerIdentity?.adopt(peers, host: host)
         }
         let stem: String = settings.api.dataDirectory + "/pki/ca"
@@ -87,15 +89,12 @@ struct ServerJoin: Sendable {
             try PrivateFiles.write(cluster.identity.files(stem))
         }
         let client: CertificateAuthority.Identity = try cluster.administrator()
-        file.restoreTime = response["restoreTime"].integerValue
+        file.restoreTime = response.restoreTime
         file.name = settings.hasName ? settings.store.name : settings.machine.nodeName
         file.apiHost = "\(bound)"
-        file.pending = [
-            "member": response["member"] ?? "", "peers": response["peers"] ?? [],
-            "servers": .array([.string(join.url)] + (response["servers"].arrayValue ?? [])),
-            "authority": .string(authority), "certificate": .string(client.certificate),
-            "key": .string(client.key),
-        ]
+        file.pending = StoredV1.PendingJoin(
+            member: response.member, peers: response.peers, servers: [join.url] + response.servers,
+            authority: authority, certificate: client.certificate, key: client.key)
         try file.write(in: settings.api.dataDirectory)
         log.info("joined the cluster as a learner", metadata: ["through": "\(join.url)"])
     }

@@ -5,6 +5,7 @@ internal import HTTPClient
 internal import HostSystem
 internal import Joining
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import StoreModel
 
@@ -62,12 +63,12 @@ actor StaleMemberCheck {
             }
             let own: String = MemberRecord.hex(
                 try settings.storeDirectory.identity().memberID.rawValue)
-            let restore: JSON = try await transport.get("/keelson/v1/restore")
+            let restore = try await KeelsonV1.LastRestore(transport.get("/keelson/v1/restore"))
             transports[url] = transport
             let known: Int64 = try MembershipFile(in: directory)?.restoreTime ?? 0
             return Startup.JoinTarget(
-                restoreTime: restore["time"].integerValue ?? 0, known: known,
-                hasThisMember: restore["members"].arrayValue?.contains(.string(own)) != false)
+                restoreTime: restore.time, known: known,
+                hasThisMember: restore[optional: \.members]?.contains(own) != false)
                 == .successor
         } catch {
             return false

@@ -3,6 +3,7 @@ internal import Backups
 internal import ClusterRecords
 internal import HostSystem
 internal import ModelKinds
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -45,15 +46,19 @@ struct RehearsalStore {
         let name: String =
             policy.value.flatMap { BackupPolicy($0).secretName } ?? BackupPolicy.seededSecretName
         var secret: StoredDocument = try await client.document(BackupSecret.key(name))
-        let key: JSON? = secret.value["data"][BackupSecret.encryptionKey]
+        let key: String? = CoreV1.Secret(secret.value ?? .null).data[BackupSecret.encryptionKey]
         let own: JSON? = try BackupSecret.fromEnvironment(
             name, for: location, unlessIn: nil, nowSeconds: HostClock.unixSeconds)
-        secret.value = secret.value ?? own
-        secret.value?["data"] = own["data"] ?? .emptyObject
-        secret.value?["data"][BackupSecret.encryptionKey] = key
-        policy.value["status"] = nil
-        policy.value["spec"]["location"] = .string(location)
-        policy.value["spec"]["secretName"] = secret.value.map { _ in .string(name) }
+        if var replaced = (secret.value ?? own).map(CoreV1.Secret.init) {
+            replaced.data = own.map { CoreV1.Secret($0).data } ?? [:]
+            replaced.data[BackupSecret.encryptionKey] = key
+            secret.value = replaced.json
+        }
+        var object = BackupV1alpha1.BackupPolicy(policy.value ?? .null)
+        object.status = .absent
+        object.spec.location = location
+        object.spec[optional: \.secretName] = secret.value == nil ? nil : name
+        policy.value = object.json
         _ = try await client.save([policy, secret])
     }
 

@@ -5,6 +5,8 @@ internal import ClusterRecords
 internal import HostNetwork
 internal import HostSystem
 internal import Joining
+internal import Messages
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -19,7 +21,7 @@ struct RestoreFencing {
 
     /// Waits for a quorum only if the store was restored. Of several members, the first does the work.
     /// - Parameter marker: that of `--restore-from`; nil after `snapshot restore`, or without a restore.
-    func run(marker: JSON?) async throws {
+    func run(marker: StoredV1.RestoreMarker?) async throws {
         let local: JSON? = try await client.records(ClusterLineage.key)[""]
         guard marker != nil || ClusterLineage(local).storeID ?? storeID != storeID else { return }
         while true {
@@ -35,7 +37,8 @@ struct RestoreFencing {
         }
     }
 
-    private func separate(_ record: StoredDocument, _ marker: JSON?) async throws {
+    private func separate(_ record: StoredDocument, _ marker: StoredV1.RestoreMarker?) async throws
+    {
         // A member that is late must not undo what nodes have published since.
         func write(_ operations: [TransactionOperation]) async throws {
             let key: KeyRange = KeyRange(key: Bytes(record.key.utf8))
@@ -44,10 +47,10 @@ struct RestoreFencing {
                     compares: [Compare(key, .equal, .mod(record.revision))], success: operations))
         }
         let nodes: String = "/registry/core/nodes/"
-        for (name, var node) in try await client.records(nodes)
-        where node["status"]["addresses"] != nil {
-            node["status"]["addresses"] = nil
-            try await write([.put(nodes + name, node)])
+        for (name, var node) in try await client.records(nodes).mapValues(Node.init)
+        where node.status[optional: \.addresses] != nil {
+            node.status[optional: \.addresses] = nil
+            try await write([.put(nodes + name, node.json)])
         }
         var operations: [TransactionOperation] = [
             RecordKind.servers.prefix, RecordKind.endpoints.prefix,
@@ -58,9 +61,8 @@ struct RestoreFencing {
         lineage.fork(
             as: JoinToken.randomHex(12), storeID: storeID,
             location: policy.map { BackupPolicy($0).location }, nowSeconds: now)
-        if marker != nil { lineage.isRehearsal = marker["isRehearsal"] == true }
-        if let source = marker["location"].stringValue, await Self.has(lineage.nearest, at: source)
-        {
+        if let marker { lineage.isRehearsal = marker.isRehearsal }
+        if let source = marker?.location, await Self.has(lineage.nearest, at: source) {
             let name: String = "keelson-restore-" + lineage.id
             // A policy that cannot be resolved has no credentials to offer.
             let secret: JSON? = try BackupSecret.fromEnvironment(

@@ -6,6 +6,8 @@ internal import EtcdServer
 internal import FoundationEssentials
 internal import HostNetwork
 internal import HostSystem
+internal import Messages
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -21,20 +23,18 @@ struct RestoredCluster {
         let directory: StoreDirectory = settings.storeDirectory
         let separation: RestoreFencing = RestoreFencing(
             storeID: try directory.clusterID(), client: client)
-        guard var marker = try directory.marker(), marker["isFinished"] != true else {
+        guard var marker = try directory.marker(), !marker.isFinished else {
             try await separation.run(marker: nil)
             return false
         }
-        let isRehearsal: Bool = marker["isRehearsal"] == true
+        let isRehearsal: Bool = marker.isRehearsal
         let servers: [ServerRecord] = Array(try await client.records(.servers).values)
         if !isRehearsal { try adoptAddress(among: servers) }
         var names: Set<String> = Set(
             servers.compactMap { $0.node ?? $0.name })
         // A first server that was still alone has a Node and no record.
         for (name, node) in try await client.records("/registry/core/nodes/")
-        where node["status"]["nodeInfo"]["kubeletVersion"].stringValue?.hasSuffix("-keelson")
-            == true
-        {
+        where Node(node).status.nodeInfo.kubeletVersion.hasSuffix("-keelson") {
             names.insert(name)
         }
         let agents: [String: AgentRecord] = try await client.records(.agents)
@@ -48,19 +48,20 @@ struct RestoredCluster {
         }
         operations.append(.delete(RecordKind.awaited.key(settings.machine.nodeName)))
         operations.append(
-            .put(RecordKey.lastRestore, LastRestore(time: marker["time"].integerValue ?? 0).json))
+            .put(RecordKey.lastRestore, LastRestore(time: marker.time ?? 0).json))
         let reports: String = "/registry/core/configmaps/kube-system/keelson-backup-"
         for (name, report) in try await client.records(reports)
-        where report["metadata"]["labels"]["keelson.dev/backup-status"] != nil {
+        where Resource(report).labels["keelson.dev/backup-status"] != nil {
             operations.append(.delete(reports + name))
         }
-        if var policy = try await client.document(BackupPolicy.key).value {
-            var annotations: JSON = policy["metadata"]["annotations"] ?? .emptyObject
-            annotations[BackupPolicy.restoredToAnnotation] = marker["restoredTo"]
-            annotations[BackupPolicy.rehearsalAnnotation] = isRehearsal ? "true" : nil
-            policy["metadata"]["annotations"] = annotations
-            policy["status"]["errors"] = nil
-            operations.append(.put(BackupPolicy.key, policy))
+        if var policy = try await client.document(BackupPolicy.key).value.map(
+            BackupV1alpha1.BackupPolicy.init)
+        {
+            policy.metadata.annotations[BackupPolicy.restoredToAnnotation] = marker.restoredTo
+            policy.metadata.annotations[BackupPolicy.rehearsalAnnotation] =
+                isRehearsal ? "true" : nil
+            policy.status[optional: \.errors] = nil
+            operations.append(.put(BackupPolicy.key, policy.json))
         }
         for operation in operations {
             _ = try await client.transaction(TransactionRequest(success: [operation]))
@@ -69,9 +70,9 @@ struct RestoredCluster {
         try await separation.run(marker: marker)
         if isRehearsal {
             try await RehearsalStore(client: client, settings: settings).isolate(
-                from: marker["location"].stringValue ?? "")
+                from: marker.location ?? "")
         }
-        marker["isFinished"] = true
+        marker.isFinished = true
         try directory.write(marker: marker)
         return !isRehearsal
     }
@@ -103,22 +104,23 @@ struct RestoredCluster {
             "The cluster is restored. Its other servers have to join again; agents need nothing."
         // Under systemd this output is the journal, which is no place for a token.
         if ProcessInfo.processInfo.environment["JOURNAL_STREAM"] == nil,
-            let made = try? await Self.createToken(transport), let url = made["url"].stringValue,
-            let token = made["token"].stringValue
+            let made = try? await Self.createToken(transport), !made.token.isEmpty
         {
             text += " Within a day, run on each of them, with its usual flags:\n"
-            text += "keelson server --join \(url) --token \(token)"
-            text += made["networkMode"] == "pod" ? " --runtime containerd\n" : "\n"
+            text += "keelson server --join \(made.url) --token \(made.token)"
+            text += made.networkMode == "pod" ? " --runtime containerd\n" : "\n"
         } else {
             text += " For their command, run: keelson token create --role server\n"
         }
         StandardStream.output.offer(text)
     }
 
-    private static func createToken(_ transport: LocalTransport) async throws -> JSON {
-        let body: JSON = ["role": "server", "ttlSeconds": 86_400]
+    private static func createToken(_ transport: LocalTransport) async throws
+        -> KeelsonV1.TokenResponse
+    {
+        let body = KeelsonV1.TokenRequest(role: "server", ttlSeconds: 86_400)
         let request: APIRequest = APIRequest(
-            "POST", "/keelson/v1/tokens", contentType: "application/json", body: body.encoded)
-        return try JSON(parsing: try await transport.send(request).body())
+            "POST", "/keelson/v1/tokens", contentType: "application/json", body: body.json.encoded)
+        return try await KeelsonV1.TokenResponse(JSON(parsing: transport.send(request).body()))
     }
 }

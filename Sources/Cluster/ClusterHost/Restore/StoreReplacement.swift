@@ -5,6 +5,7 @@ internal import HostNetwork
 internal import HostSystem
 internal import Joining
 internal import Logging
+internal import Messages
 internal import ResourceModel
 internal import ServiceModel
 internal import Storage
@@ -49,12 +50,11 @@ struct StoreReplacement: Sendable {
         let moment: Int64 = try source.perform(
             keys: keys, settings: store, earlierRestores: directory.formerCount)
         let now: Int64 = HostClock.unixMilliseconds
-        try staged.write(marker: [
-            "request": .string(source.text), "restoredTo": .string(ArchiveTime.text(moment)),
-            "location": .string(try source.directory()),
-            "isRehearsal": .bool(source.isRehearsal),
-            "time": .integer(max(now, (file?.restoreTime ?? 0) + 1)),
-        ])
+        try staged.write(
+            marker: StoredV1.RestoreMarker(
+                request: source.text, restoredTo: ArchiveTime.text(moment),
+                location: try source.directory(), isRehearsal: source.isRehearsal,
+                time: max(now, (file?.restoreTime ?? 0) + 1)))
         try directory.moveAside(log)
         try disk.rename(staged.path, to: directory.path)
         try disk.syncDirectory(directory.root)
@@ -70,7 +70,7 @@ struct StoreReplacement: Sendable {
         if file.apiHost.flatMap({ IPv4Address($0) }).map(StaleAddress.isMissing) == true {
             file.apiHost = nil
         }
-        file.restoreTime = try directory.marker()["time"].integerValue
+        file.restoreTime = try directory.marker()?.time
         try file.write(in: directory.root)
     }
 }

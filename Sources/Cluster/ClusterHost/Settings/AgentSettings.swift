@@ -18,12 +18,12 @@ package struct AgentSettings: Sendable {
     package init(machine: MachineSettings, dataDirectory: String) {
         (self.machine, self.dataDirectory) = (machine, dataDirectory)
         // A file that cannot be read is reported when the session opens.
-        let kept: String? = (try? AgentSession.state(in: dataDirectory))["node"].stringValue
+        let kept: String? = (try? AgentSession.state(in: dataDirectory))?.node
         if !machine.hasNodeName, let kept { self.machine.nodeName = kept }
     }
 
     /// Whether the agent of a directory has run without containerd.
     package static func ranProcesses(in directory: String) throws -> Bool {
-        try AgentSession.state(in: directory)["network"]["mode"] == "loopback"
+        try AgentSession.state(in: directory)?.network.mode == "loopback"
     }
 }

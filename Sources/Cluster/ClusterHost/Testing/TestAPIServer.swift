@@ -3,7 +3,7 @@ internal import ControllerHost
 internal import Controllers
 package import EtcdClient
 internal import EtcdServer
-internal import HostSystem
+package import HostSystem
 package import Logging
 internal import MembershipAPI
 internal import Planning

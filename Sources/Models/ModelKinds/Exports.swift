@@ -1,0 +1,2 @@
+// The kinds come with their views.
+@_exported public import ModelTypes

@@ -1,0 +1,173 @@
+extension MessageSchema {
+    /// The bodies of the routes under `/keelson/v1`. Other releases read them, so fields stay.
+    static let keelson = MessageSchema(
+        namespace: "KeelsonV1", directory: "Sources/API/Messages/Generated",
+        base: "package import ObjectModel",
+        text: """
+            # Joining and agents
+            KeyPair: A certificate and its key, in PEM.
+              certificate key
+            Network: The cluster's network mode and address ranges.
+              mode pods services nodePrefixBits:Int?
+            ServerJoinResponse: The response to `POST join?role=server`.
+              authorityKey servers:[String] restoreTime:Int64? peerAuthority:KeyPair? member
+              peers:[String]
+            CheckIn: The body of `POST node`, which an agent sends periodically.
+              address? authority? token? staleAddresses:[String] componentProblems:[String]
+              canTunnel:Bool renew:Bool certifyAddress:Bool credentials:Credentials claim:NodeClaim
+            CheckInResponse: The response to `POST node` and to `POST join?role=agent`.
+              servers:[String] network:Network authorities? certificate? key? tunnel:Bool?
+              serving:KeyPair? holder:NodeHolder
+            Credentials: The digest of the CAs that an agent trusts, and its certificates' expiries.
+              authorities? client:Int64? server:Int64?
+            NodeClaim: Identifies the process that wants to run a node.
+              process? machine? address? moves:Int64 takesOverAt:Int64? isDuplicate:Bool
+            NodeHolder: The other process that runs the node.
+              address answers:Int64?
+            NodeRemoval: The response to `DELETE nodes/NAME`.
+              agent:Bool waiting:Bool awaited:Bool member?
+            TokenRequest: The body of `POST tokens`.
+              role ttlSeconds:Int64?
+            TokenResponse: The response to `POST tokens`.
+              token url expires networkMode isEncrypted:Bool
+            TokenList: The response to `GET tokens`.
+              items:[Token]
+            Token: A join token without its secret.
+              id role expires
+
+            # The state of the cluster
+            ServerList: The response to `GET servers`. The server that responds comes first.
+              items:[Server]
+            Server: A server and its member of the store.
+              url? node? member? name? peers? peerAuthority?
+            ServerStatus: The response to `GET status`.
+              problems:[Problem] rehearsal:Rehearsal? member:MemberStatus?
+            Problem: A fault that a server has found.
+              reason message
+            Rehearsal: Marks a cluster that was restored as a rehearsal.
+              allowsEgress:Bool
+            MemberStatus: The state of a server's member of the store.
+              id isLeader:Bool term:Int64 sizeBytes:Int64 appliedIndex:Int64?
+            ServerTime: The response to `GET time`.
+              time
+            LastRestore: The response to `GET restore`. It is empty if there was no restore.
+              time:Int64 members:[String]
+            CertificateList: The response to `GET certificates`.
+              cluster:[Certificate] server:[Certificate]
+            Certificate: A certificate and its expiry.
+              name node note expires?
+            RotationRequest: The body of `POST certificates/NAME`.
+              finish:Bool force:Bool
+            MemberRequest: The body of `POST member/ID`: a gRPC method and its message in base64.
+              method? request?
+            MemberResponse: The response to `POST member/ID`.
+              response?
+
+            # History and restores
+            History: The response to `GET history`. The routes below it add these fields too.
+              revision:Int64? oldest:HistoryStart hasBackup:Bool warning?
+            HistoryStart: The oldest state that can be read.
+              time revision:Int64 source
+            HistoryMoment: The response to `GET history/moment`.
+              revision:Int64? time isExact:Bool
+            HistoryObjectList: The response to `GET history/objects`.
+              revision:Int64 items:[HistoryObject]
+            HistoryObject: An object as it was at a revision.
+              resource object:Resource
+            ChangeList: The response to `GET history/changes`.
+              revision:Int64 items:[Change] next? gaps:[RevisionRange]
+            Change: One write to an object.
+              revision:Int64 time type resource kind name namespace? user? byController:Bool
+              manager? fields:[String]
+            RevisionRange: Revisions that the backup lacks.
+              first:Int64 last:Int64
+            RestoreRequest: The body of `POST history/restore`.
+              revision time objects:[RestoreTarget] overwriteVolumes:Bool dryRun:Bool namespace?
+              toNamespace? after? filter:RestoreFilter?
+            RestoreTarget: An object to restore.
+              resource name
+            RestoreFilter: Narrows a restore.
+              selector resources:[String] excludedResources:[String] storageClasses:StringMap
+              keys:JSON?
+            RestoreResponse: One page of the response to `POST history/restore`.
+              isComplete:Bool items:[RestoredObject] volumes:[RestoredVolume] hasFilters:Bool next?
+            RestoredObject: What a restore does to one object.
+              action resource namespace? name note? volume? error? expectation? fields:[String]
+              warnings:[String]
+            RestoredVolume: A claim whose data a restore waits for.
+              namespace name id? overwrites:Bool isRecreated:Bool
+
+            # Volumes, for users
+            VolumeSettings: The response to `GET volumes/settings`.
+              keepDeletedSeconds:Int64? takesImports:Bool
+            ClaimList: The response to `GET volumes/claims`.
+              items:[ClaimStatus] policy:PolicySummary unclaimed:[UnclaimedVolume]
+            ClaimStatus: The state of a claim's backups.
+              namespace name node? firstBackup? lastBackup? activity? problem? exemption? method?
+              lastDrill? request? action? settled? bytes:Int64? outcome:VolumeOutcome
+              isNodeReady:Bool?
+            VolumeOutcome: How the last request for a volume ended.
+              message? error? id?
+            PolicySummary: What a user may know of the backup policy. Only a recorder has remarks.
+              isContinuous:Bool isRemote:Bool? keepsDeleted:Bool? problems:[String]
+              lastSnapshotTime? provenTime? location? remarks:[String] unrecorded:[String]
+            UnclaimedVolume: A directory on a node that no claim uses.
+              node volume state
+            BackupList: The response to `GET volumes/claims/NAMESPACE/NAME/backups`.
+              items:[String]
+            ClaimRequest: The body of a claim's `backup`, `restore`, `import` and `move`.
+              isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node?
+            ClaimResponse: The response to a `ClaimRequest`.
+              request? node? warning? backup
+            CoverageReport: What `keelson backup status -o json` makes of a `ClaimList`.
+              items:[Coverage] notCovered:[String] problems:[String] location? remarks:[String]
+            Coverage: What a restore would bring back of a namespace or a claim.
+              namespace claim? restores backupTime? method? drillTime?
+
+            # Volumes, for nodes: `POST volumes/node/VOLUME/VERB`
+            VolumeState: The body of `order`.
+              hasData:Bool node?
+            VolumeTask: The response to `order`.
+              action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool
+            Repository: The response to `open` and `open-source`.
+              password isInitialized:Bool backup needsIndex:Bool advice?
+            CommitRequest: The body of `commit`.
+              backup isRepaired:Bool method
+            CommitResponse: The response to `commit`.
+              prunes:Bool
+            VolumeActivity: The body of `activity`.
+              text?
+            VolumeRelease: The response to `release`: the UIDs of the pods that must end first.
+              pods:[String]
+            VolumeReport: The body of `report`.
+              request? action message? error? hasData:Bool
+            RetainedVolume: A value in the body of `PUT volumes/kept/NODE`.
+              time? bytes:Int64
+
+            # Uploads
+            UploadState: The response to `GET` and `PUT` of an upload.
+              sha256 sizeBytes:Int64? isComplete:Bool offset:Int64?
+
+            # The installed recorder
+            Recorder: The response to `GET recording`.
+              image? pullSecret?
+            RecordedObjectsRequest: The body of `POST recording/objects`.
+              at namespace?
+            RecordedObjects: The response to `POST recording/objects`. An item is `[key, value]`.
+              revision:Int64 milliseconds:Int64 isComplete:Bool newSinceSeconds:Int64?
+              warnings:[String] items:[JSON]
+            RecordedVolumeRequest: The body of `POST recording/volume`.
+              claim seconds:Int64?
+            RecordedVolume: The response to `POST recording/volume`. It is empty without a backup.
+              backup password token relay:Relay?
+            Relay: Where a worker pod reaches its repository.
+              url name? authority
+            WorkerMessage: The head of a frame to or from a worker pod.
+              do path password relay:Relay? backup isLive:Bool result:JSON? error?
+              transferred:Int64? id:Int64? method? target status:Int? length:Int?
+            WorkerResult: What a worker pod returns for `open` and `backup`.
+              isDirect:Bool hasData:Bool? isPartial:Bool owner:FileOwner? backup hasChanged:Bool?
+            FileOwner: The owner of a volume's files.
+              uid:Int? gid:Int?
+            """)
+}

@@ -1,0 +1,18 @@
+extension MessageSchema {
+    /// Stored documents that are read in several places. The others each have one decoder.
+    static let stored = MessageSchema(
+        namespace: "StoredV1", directory: "Sources/API/Messages/Generated",
+        text: """
+            AgentState: The file agent.json. Each `CheckInResponse` is merged into it.
+              version:Int secret? node? joinURL token? authority authorities? certificate? key
+              servers:[String] network:KeelsonV1.Network
+            PendingJoin: What a learner needs to ask for its promotion, in cluster.json.
+              member peers:[String] servers:[String] authority certificate key
+            RestoreMarker: The file restored.json in a restored store.
+              request restoredTo? location? isRehearsal:Bool time:Int64? isFinished:Bool
+            RepositoryRecord: Describes the repository of a claim's backups.
+              claim cluster? namespaceUID? password? goneSeconds:Int64?
+            ImportSource: The backup of another cluster that a claim is filled from.
+              location directory claim backup password
+            """)
+}
