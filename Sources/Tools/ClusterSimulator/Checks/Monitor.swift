@@ -41,7 +41,7 @@ final class Monitor {
             desk.findServer(seconds: 0) ? try Observation(desk, cluster.setup) : nil
         if let state {
             cluster.safety.check(state, intent, cluster.machines)
-            strangers.subtract(state.nodes.map(\.name))
+            strangers.subtract(state.nodes.map(\.itemName))
         }
         let flaws: [String] =
             state?.flaws(intent, cluster, ofKnownNodes: true) ?? ["no server serves"]

@@ -1,14 +1,13 @@
-internal import Objects
 internal import ResourceModel
 
 /// The API's objects at one moment, to compare with what really runs.
 struct Observation {
-    let nodes: [Node]
-    let claims: [PersistentVolumeClaim]
-    let jobs: [Job]
-    let workloads: [Resource]
-    let slices: [DiscoveryV1.EndpointSlice]
-    let pods: [Pod]
+    let nodes: [JSON]
+    let claims: [JSON]
+    let jobs: [JSON]
+    let workloads: [JSON]
+    let slices: [JSON]
+    let pods: [JSON]
 
     init(_ desk: Workstation, _ setup: Setup) throws {
         nodes = try desk.list(Workloads.nodes)
@@ -24,29 +23,31 @@ struct Observation {
     }
 
     var versions: [String] {
-        let lists: [[any ObjectView]] = [nodes, claims, jobs, workloads, slices, pods]
-        return lists.joined().map { $0.resourceVersion }
+        [nodes, claims, jobs, workloads, slices, pods].joined().map {
+            $0.string("metadata.resourceVersion")
+        }
     }
 
     /// And the pods of deleted ones are gone.
     var hasFinishedJobs: Bool {
-        let names: [String] = jobs.map(\.name) + [""]
-        return jobs.allSatisfy { $0.status.completionTime != nil }
-            && pods.allSatisfy { names.contains($0.metadata.labels["job-name"] ?? "") }
+        let names: [String] = jobs.map(\.itemName) + [""]
+        return jobs.allSatisfy { $0["status"]["completionTime"] != nil }
+            && pods.allSatisfy { names.contains($0.string("metadata.labels.job-name")) }
     }
 
-    static func isWeb(_ object: Resource, of intent: Intent) -> Bool {
-        let spec: DeploymentSpec = Deployment(object.json).spec
-        return spec.template.spec.containers.first?.command == ["web", "v\(intent.web)"]
-            && spec.replicas == intent.replicas
+    static func isWeb(_ object: JSON, of intent: Intent) -> Bool {
+        let command: JSON? = object.value(at: "spec.template.spec.containers").arrayValue?.first?[
+            "command"]
+        return command == ["web", .string("v\(intent.web)")]
+            && object["spec"]["replicas"].integerValue == Int64(intent.replicas)
     }
 
     /// Where the machines differ from the manifests or from the API.
     /// - Parameter ofKnownNodes: leaves out the machines that the cluster cannot know of.
     func flaws(_ intent: Intent, _ cluster: Cluster, ofKnownNodes: Bool = false) -> [String] {
-        let names: [String] = nodes.map(\.name)
+        let names: [String] = nodes.map(\.itemName)
         var flaws: [String] = []
-        var unseen: [Pod] = pods.filter { !$0.isFinished }
+        var unseen: [JSON] = pods.filter { !$0.hasEnded }
         var commands: [String] = []
         for machine in cluster.machines
         where !ofKnownNodes
@@ -56,20 +57,20 @@ struct Observation {
                 if run.app != "work" { commands.append(run.command.joined(separator: " ")) }
                 guard
                     let index = unseen.firstIndex(where: {
-                        $0.uid == run.uid && $0.spec.nodeName == machine.node
-                            && !$0.isTerminating
+                        $0.itemUID == run.uid && $0.string("spec.nodeName") == machine.node
+                            && !$0.isBeingDeleted
                     })
                 else {
                     flaws.append("\(machine.name) runs \(run.pod), which it should not")
                     continue
                 }
-                let pod: Pod = unseen.remove(at: index)
-                if run.app == "model", !pod.json.encodedText.contains("data:,v\(intent.model)") {
+                let pod: JSON = unseen.remove(at: index)
+                if run.app == "model", !pod.encodedText.contains("data:,v\(intent.model)") {
                     flaws.append("\(run.pod) has another model")
                 }
             }
         }
-        flaws += unseen.map { "pod \($0.name) does not run" }
+        flaws += unseen.map { "pod \($0.itemName) does not run" }
         let counts: [(String, Int)] = [
             ("daemon v1", cluster.setup.hasDaemonSet ? names.count : 0),
             ("db v\(intent.database)", 2),
@@ -77,9 +78,9 @@ struct Observation {
         ]
         let wanted: [String] = counts.flatMap { Array(repeating: $0, count: $1) }
         if commands.sorted() != wanted { flaws.append("\(commands.sorted()) run, not \(wanted)") }
-        let endpoints: Int = slices.filter { $0.name.hasPrefix("web") }.flatMap(\.endpoints).count {
-            $0.conditions.ready == true
-        }
+        let endpoints: Int = slices.filter { $0.itemName.hasPrefix("web") }.flatMap {
+            $0["endpoints"].arrayValue ?? []
+        }.count { $0["conditions"]["ready"] == true }
         if endpoints != intent.replicas {
             flaws.append("Service web has \(endpoints) ready endpoints")
         }

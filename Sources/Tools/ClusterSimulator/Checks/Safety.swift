@@ -52,28 +52,28 @@ final class Safety {
     }
 
     func check(_ state: Observation, _ intent: Intent, _ machines: [Machine]) {
-        for node in state.nodes where !intent.nodes.contains(node.name) {
-            story.fail("undone", "the removed node \(node.name) is back")
+        for node in state.nodes where !intent.nodes.contains(node.itemName) {
+            story.fail("undone", "the removed node \(node.itemName) is back")
         }
         if let name = intent.cordoned,
-            state.nodes.first(where: { $0.name == name })?.spec.unschedulable != true
+            state.nodes.first(where: { $0.itemName == name })["spec"]["unschedulable"] != true
         {
             story.fail("undone", "\(name) is no longer cordoned")
         }
         if !state.workloads.contains(where: { Observation.isWeb($0, of: intent) }) {
             story.fail("undone", "web is not as it was applied")
         }
-        if Set(state.jobs.map(\.name).filter { $0.hasPrefix("job-") }) != intent.jobs {
+        if Set(state.jobs.map(\.itemName).filter { $0.hasPrefix("job-") }) != intent.jobs {
             story.fail("undone", "the Jobs are not \(intent.jobs.sorted())")
         }
-        for pod in state.pods where stopped.contains(pod.uid) && !pod.isTerminating {
-            story.fail("stop", "\(pod.name) was stopped, and is not being deleted")
+        for pod in state.pods where stopped.contains(pod.itemUID) && !pod.isBeingDeleted {
+            story.fail("stop", "\(pod.itemName) was stopped, and is not being deleted")
         }
         for claim in state.claims {
-            let volume: String = claim.spec.volumeName
+            let volume: String = claim.string("spec.volumeName")
             for machine in machines
             where machine.volumes.contains(volume) && HostFiles.text(data(volume, machine)) == nil {
-                story.fail("volume", "\(machine.name) has lost the data of \(claim.name)")
+                story.fail("volume", "\(machine.name) has lost the data of \(claim.itemName)")
             }
         }
     }

@@ -1,6 +1,5 @@
 internal import HTTPClient
 internal import HostSystem
-internal import Objects
 internal import ResourceModel
 
 /// The runbooks of docs/guides/RECOVERY.md, on a continuous backup in a directory that all share.
@@ -9,8 +8,8 @@ extension Operator {
     func handleBackup(_ step: Step, _ machine: Machine) throws -> Bool {
         switch step.action {
         case .backUp where setup.hasBackups && forks == 0 && desk.findServer():
-            let revision: String = try Resource(desk.request("GET", Workloads.nodes))
-                .resourceVersion
+            let revision: String = try desk.request("GET", Workloads.nodes).string(
+                "metadata.resourceVersion")
             story.tell("note that the backup has revision \(revision)")
             block(for: .seconds(5))
             backup = (intent, revision, cluster.id)
@@ -112,8 +111,7 @@ extension Operator {
     private func compare(_ machine: Machine, with intent: Intent, _ invariant: String) throws {
         guard
             Observation.isWeb(
-                try Resource(desk.send("GET", Workloads.deployments + "/web", to: machine)),
-                of: intent)
+                try desk.send("GET", Workloads.deployments + "/web", to: machine), of: intent)
         else {
             story.fail(invariant, "web is not as it was at that revision")
         }

@@ -1,4 +1,3 @@
-internal import Objects
 internal import ResourceModel
 
 /// The steps that need the API.
@@ -21,13 +20,15 @@ extension Operator {
         case .rollOutDatabase:
             intent.database += 1
             try apply(
-                StatefulSet.patch {
-                    $0.metadata.name = "db"
-                    $0.spec.template =
-                        StatefulSet(
-                            Workloads.database(version: intent.database, hasClaims: setup.hasClaims)
-                        ).spec.template
-                }, Workloads.statefulSets, "v\(intent.database)")
+                [
+                    "metadata": ["name": "db"],
+                    "spec": [
+                        "template": Workloads.database(
+                            version: intent.database, hasClaims: setup.hasClaims)["spec"][
+                                "template"]
+                            ?? .null
+                    ],
+                ], Workloads.statefulSets, "v\(intent.database)")
         case .rollOutModel where setup.hasModel:
             intent.model += 1
             try apply(Workloads.model(version: intent.model), Workloads.models, "v\(intent.model)")
@@ -63,8 +64,7 @@ extension Operator {
                 // It may have failed before the cordon, or the Node is yet to register.
                 guard
                     try desk.request(
-                        "PATCH", "\(Workloads.nodes)/\(node)",
-                        Node.patch { $0.spec.unschedulable = true },
+                        "PATCH", "\(Workloads.nodes)/\(node)", ["spec": ["unschedulable": true]],
                         unless: 404) != .null
                 else { return }
             }
@@ -99,16 +99,14 @@ extension Operator {
         guard let node = intent.cordoned else { return }
         cluster.safety.check(try Observation(desk, setup), intent, cluster.machines)
         story.tell("uncordon \(node)")
-        try desk.request(
-            "PATCH", "\(Workloads.nodes)/\(node)", Node.patch { $0.spec.unschedulable = false })
+        try desk.request("PATCH", "\(Workloads.nodes)/\(node)", ["spec": ["unschedulable": false]])
         intent.cordoned = nil
     }
 
     private func apply(_ object: JSON, _ collection: String, _ change: String) throws {
-        let name: String = Resource(object).name
-        story.tell("apply \(name) \(change)")
-        cluster.safety.causes.insert(name)
-        try desk.request("PATCH", "\(collection)/\(name)", object)
+        story.tell("apply \(object.itemName) \(change)")
+        cluster.safety.causes.insert(object.itemName)
+        try desk.request("PATCH", "\(collection)/\(object.itemName)", object)
     }
 }
 

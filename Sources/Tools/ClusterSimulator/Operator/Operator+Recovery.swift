@@ -1,5 +1,4 @@
 internal import HostSystem
-internal import Objects
 internal import ResourceModel
 
 /// The end of a run: the faults stop, and the cluster has to come to rest.
@@ -31,8 +30,7 @@ extension Operator {
         guard wait(seconds: 120, for: { desk.findServer() }) else {
             story.fail("recovery", "no server serves")
         }
-        try desk.request(
-            "PATCH", Workloads.cronJobs + "/cron", CronJob.patch { $0.spec.suspend = true })
+        try desk.request("PATCH", Workloads.cronJobs + "/cron", ["spec": ["suspend": true]])
         try uncordon()
         try settle(quietSeconds: 20)
         if intent.hasRetiredCA, let firstIdentity, let server = acceptor(of: firstIdentity) {

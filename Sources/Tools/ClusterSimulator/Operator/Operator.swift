@@ -1,7 +1,6 @@
 internal import BackupPolicies
 internal import HTTPClient
 internal import HostSystem
-internal import Objects
 internal import ResourceModel
 
 /// What an operator has asked of the cluster. It goes back with a revert or a restore.
@@ -74,9 +73,7 @@ final class Operator {
         block(for: .seconds(2))
         for (path, object) in objects { try desk.request("POST", path, object) }
         if setup.hasBackups {
-            try desk.request(
-                "PATCH", BackupPolicy.path,
-                BackupV1alpha1.BackupPolicy.patch { $0.spec.drill.enabled = false })
+            try desk.request("PATCH", BackupPolicy.path, ["spec": ["drill": ["enabled": false]]])
         }
         block(for: .seconds(6))
         archive = HostFiles.names(in: Cluster.backups + "/segments").first ?? ""
@@ -164,13 +161,13 @@ final class Operator {
         }
         intent.nodes.remove(node)
         if intent.cordoned == node { intent.cordoned = nil }
-        for volume: PersistentVolume in try desk.list(Workloads.volumes)
-        where volume.spec.nodeAffinity?.json.encodedText.contains("\"\(node)\"") == true
-            && volume.status.phase == "Bound" && !volume.isTerminating
+        for volume in try desk.list(Workloads.volumes)
+        where volume["spec"]["nodeAffinity"]?.encodedText.contains("\"\(node)\"") == true
+            && volume.string("status.phase") == "Bound" && !volume.isBeingDeleted
         {
-            let claim: String = volume.spec.claimRef?.name ?? ""
+            let claim: String = volume.string("spec.claimRef.name")
             story.tell("delete the claim \(claim) and its pod")
-            for machine in cluster.machines { machine.volumes.remove(volume.name) }
+            for machine in cluster.machines { machine.volumes.remove(volume.itemName) }
             try desk.request("DELETE", "\(Workloads.claims)/\(claim)", unless: 404)
             try desk.request(
                 "DELETE", "\(Workloads.pods)/\(claim.trimmingPrefix("data-"))", unless: 404)

@@ -1,5 +1,3 @@
-internal import ModelKinds
-internal import Objects
 internal import ResourceModel
 
 /// The operator's manifests, and their collections.
@@ -20,10 +18,7 @@ enum Workloads {
     private static let modelVersion: String = "models.keelson.dev/v1alpha1"
 
     static var service: JSON {
-        CoreV1.Service.named("web") {
-            $0.spec.selector = ["app": "web"]
-            $0.spec.ports = [.with { $0.port = 8080 }]
-        }
+        object("v1", "Service", "web", ["selector": ["app": "web"], "ports": [["port": 8080]]])
     }
 
     static let webhooks: String =
@@ -31,118 +26,109 @@ enum Workloads {
 
     /// Nothing listens at its URL.
     static var brokenWebhook: JSON {
-        let rule = AdmissionregistrationV1.RuleWithOperations.with {
-            $0.apiGroups = [""]
-            $0.apiVersions = ["v1"]
-            $0.operations = ["CREATE"]
-            $0.resources = ["pods"]
-        }
-        let hook = AdmissionregistrationV1.ValidatingWebhook.with {
-            $0.name = "broken.example.org"
-            $0.sideEffects = "None"
-            $0.admissionReviewVersions = ["v1"]
-            $0.clientConfig.url = "https://10.0.0.1:1/"
-            $0.rules = [rule]
-        }
-        return AdmissionregistrationV1.ValidatingWebhookConfiguration.named("broken") {
-            $0.webhooks = [hook]
-        }
+        let rule: JSON = [
+            "apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"],
+            "resources": ["pods"],
+        ]
+        let hook: JSON = [
+            "name": "broken.example.org", "sideEffects": "None", "admissionReviewVersions": ["v1"],
+            "clientConfig": ["url": "https://10.0.0.1:1/"], "rules": [rule],
+        ]
+        return [
+            "apiVersion": "admissionregistration.k8s.io/v1",
+            "kind": "ValidatingWebhookConfiguration", "metadata": ["name": "broken"],
+            "webhooks": [hook],
+        ]
     }
 
     static var daemonSet: JSON {
-        DaemonSet.named("daemon") { $0.spec.json = replicated("daemon", nil, 1).json }
+        var spec: JSON = replicated("daemon", 0, 1)
+        spec["replicas"] = nil
+        return object("apps/v1", "DaemonSet", "daemon", spec)
     }
 
     static var runtime: JSON {
-        let container = Container.with {
-            $0.name = "c"
-            $0.image = "host"
-            $0.command = ["model"]
-            $0.readinessProbe = .with {
-                $0.httpGet = .with {
-                    $0.host = "127.0.0.1"
-                    $0.port = 8080
-                }
-                $0.periodSeconds = 30
-            }
-        }
-        return ModelsV1alpha1.ServingRuntime.named("plain") {
-            $0.spec.supportedModelFormats = [
-                ModelsV1alpha1.SupportedModelFormat.with {
-                    $0.name = "plain"
-                    $0.autoSelect = true
-                }
-            ]
-            $0.spec.containers = [container]
-        }
+        let container: JSON = [
+            "name": "c", "image": "host", "command": ["model"],
+            "readinessProbe": [
+                "httpGet": ["host": "127.0.0.1", "port": 8080], "periodSeconds": 30,
+            ],
+        ]
+        return object(
+            .string(modelVersion), "ServingRuntime", "plain",
+            [
+                "supportedModelFormats": [["name": "plain", "autoSelect": true]],
+                "containers": [container],
+            ])
     }
 
     static func model(version: Int) -> JSON {
-        ModelsV1alpha1.ModelDeployment.named("model") {
-            $0.spec.model.format.name = "plain"
-            $0.spec.model.uri = "data:,v\(version)"
-            $0.spec.rollout.fallbackSeconds = 0
-        }
+        let source: JSON = ["format": ["name": "plain"], "uri": .string("data:,v\(version)")]
+        return object(
+            .string(modelVersion), "ModelDeployment", "model",
+            ["model": source, "rollout": ["fallbackSeconds": 0]])
     }
 
     static func web(replicas: Int, version: Int) -> JSON {
-        Deployment.named("web") { $0.spec = replicated("web", replicas, version) }
+        object("apps/v1", "Deployment", "web", replicated("web", replicas, version))
     }
 
     static func database(version: Int, hasClaims: Bool) -> JSON {
-        var spec = StatefulSetSpec(replicated("db", 2, version, mountsData: hasClaims).json)
-        var claim = PersistentVolumeClaim(.emptyObject)
-        claim.metadata.name = "data"
-        claim.spec.accessModes = ["ReadWriteOnce"]
-        claim.spec.resources.requests = ResourceAmounts(["storage": "1Mi"])
-        if hasClaims { spec.volumeClaimTemplates = [claim] }
-        return StatefulSet.named("db") { $0.spec = spec }
+        var spec: JSON = replicated("db", 2, version, mountsData: hasClaims)
+        let claim: JSON = [
+            "accessModes": ["ReadWriteOnce"], "resources": ["requests": ["storage": "1Mi"]],
+        ]
+        if hasClaims {
+            spec["volumeClaimTemplates"] = [["metadata": ["name": "data"], "spec": claim]]
+        }
+        return object("apps/v1", "StatefulSet", "db", spec)
     }
 
-    static func job(_ name: String) -> JSON { Job.named(name) { $0.spec = jobSpec } }
+    static func job(_ name: String) -> JSON { object("batch/v1", "Job", name, jobSpec) }
 
     static var cronJob: JSON {
-        CronJob.named("cron") {
-            $0.spec.schedule = "*/3 * * * *"
-            $0.spec.concurrencyPolicy = "Forbid"
-            $0.spec.jobTemplate.spec = jobSpec
-        }
+        object(
+            "batch/v1", "CronJob", "cron",
+            [
+                "schedule": "*/3 * * * *", "concurrencyPolicy": "Forbid",
+                "jobTemplate": ["spec": jobSpec],
+            ])
     }
 
-    private static var jobSpec: JobSpec {
-        JobSpec.with {
-            $0.backoffLimit = 100
-            $0.template = template("work", 1)
-        }
-    }
+    private static var jobSpec: JSON { ["backoffLimit": 100, "template": template("work", 1)] }
 
     private static func replicated(
-        _ app: String, _ replicas: Int?, _ version: Int, mountsData: Bool = false
-    ) -> DeploymentSpec {
-        DeploymentSpec.with {
-            $0.replicas = replicas
-            $0.selector = .with { $0.matchLabels = ["app": app] }
-            $0.template = template(app, version, mountsData: mountsData)
-        }
+        _ app: JSON, _ replicas: Int, _ version: Int, mountsData: Bool = false
+    ) -> JSON {
+        [
+            "replicas": .integer(Int64(replicas)), "selector": ["matchLabels": ["app": app]],
+            "template": template(app, version, mountsData: mountsData),
+        ]
     }
 
-    private static func template(_ app: String, _ version: Int, mountsData: Bool = false)
-        -> CoreV1.PodTemplateSpec
-    {
-        var container = Container.with {
-            $0.name = "c"
-            $0.image = "host"
-            $0.command = [app, "v\(version)"]
-        }
-        if mountsData { container.volumeMounts = [.init("data", at: "/data")] }
-        let spec = PodSpec.with {
-            $0.automountServiceAccountToken = false
-            $0.containers = [container]
-            $0.restartPolicy = app == "work" ? "Never" : "Always"
-        }
-        return CoreV1.PodTemplateSpec.with {
-            $0.metadata.labels = ["app": app]
-            $0.spec = spec
-        }
+    private static func template(_ app: JSON, _ version: Int, mountsData: Bool = false) -> JSON {
+        var container: JSON = [
+            "name": "c", "image": "host", "command": [app, .string("v\(version)")],
+        ]
+        if mountsData { container["volumeMounts"] = [["name": "data", "mountPath": "/data"]] }
+        let spec: JSON = [
+            "automountServiceAccountToken": false, "containers": [container],
+            "restartPolicy": app == "work" ? "Never" : "Always",
+        ]
+        return ["metadata": ["labels": ["app": app]], "spec": spec]
     }
+
+    private static func object(_ version: JSON, _ kind: JSON, _ name: String, _ spec: JSON) -> JSON
+    {
+        ["apiVersion": version, "kind": kind, "metadata": ["name": .string(name)], "spec": spec]
+    }
+}
+
+/// The checks read plain JSON, since the typed views and their rules are under test.
+extension JSON {
+    func string(_ path: String) -> String { value(at: path).stringValue ?? "" }
+    var itemName: String { string("metadata.name") }
+    var itemUID: String { string("metadata.uid") }
+    var hasEnded: Bool { ["Succeeded", "Failed"].contains(string("status.phase")) }
+    var isBeingDeleted: Bool { !string("metadata.deletionTimestamp").isEmpty }
 }

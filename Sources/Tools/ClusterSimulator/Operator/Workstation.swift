@@ -3,7 +3,6 @@ internal import ClusterConnection
 internal import Commands
 internal import HTTPClient
 internal import HostSystem
-internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -74,8 +73,8 @@ final class Workstation {
         }
     }
 
-    func list<Object: ObjectView>(_ path: String) throws -> [Object] {
-        try (request("GET", path)["items"].arrayValue ?? []).map(Object.init)
+    func list(_ path: String) throws -> [JSON] {
+        try request("GET", path)["items"].arrayValue ?? []
     }
 
     func send(
@@ -98,7 +97,7 @@ final class Workstation {
         guard response.head.status < 300 else {
             throw Failure(
                 status: response.head.status,
-                description: "\(method) \(path): \(MetaV1.Status(json).message)")
+                description: "\(method) \(path): \(json.string("message"))")
         }
         return json
     }

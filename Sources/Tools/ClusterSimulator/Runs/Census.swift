@@ -1,5 +1,4 @@
 internal import APIClient
-internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -128,7 +127,11 @@ final class Census {
 
     private func expect(ready: Int, after seconds: Int, _ admin: Operator) throws {
         block(for: .seconds(seconds))
-        let found: Int = try admin.desk.list("/api/v1/nodes").count(where: \Node.isReady)
+        let found: Int = try admin.desk.list("/api/v1/nodes").count { node in
+            node["status"]["conditions"].arrayValue?.contains {
+                $0["type"] == "Ready" && $0["status"] == "True"
+            } == true
+        }
         if found != ready {
             admin.story.fail("recovery", "\(found) nodes are ready instead of \(ready)")
         }
