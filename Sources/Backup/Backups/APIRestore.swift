@@ -21,7 +21,6 @@ package enum APIRestore {
         "backup.keelson.dev/filling",
     ]
 
-    /// - Parameter items: as the history API lists them, each with its `resource` and `object`.
     package static func objects(_ items: [KeelsonV1.HistoryObject]) -> ObjectList {
         ObjectList(
             items.compactMap { item in

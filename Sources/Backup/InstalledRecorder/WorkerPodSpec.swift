@@ -41,7 +41,7 @@ struct WorkerPodSpec: Sendable {
         }
     }
 
-    /// A field of the security context of the container that mounts the claim, or else of its pod.
+    /// The pod's security context, overridden by that of the container that mounts the claim.
     private var context: CoreV1.PodSecurityContext {
         let volumes: [String: String] = model.claimsByVolume
         let container: Container? = model.spec.containers.first {

@@ -8,7 +8,6 @@ package struct ClaimIdentity: Sendable, Hashable, CustomStringConvertible {
     package let name: String
     package let uid: String
 
-    /// From a claim's metadata, or a volume's `claimRef`.
     package init?(_ claim: PersistentVolumeClaim) {
         self.init(parts: [claim.namespace, claim.name, claim.uid])
     }

@@ -5,7 +5,7 @@ internal import ResourceModel
 internal import VolumeProtocol
 
 extension VolumeService {
-    /// The directories on nodes that no claim uses, each with its `node`, `volume` and `state`.
+    /// The directories on nodes that no claim uses.
     func unclaimedDirectories() async throws -> [KeelsonV1.UnclaimedVolume] {
         var rows: [KeelsonV1.UnclaimedVolume] = []
         func add(_ volume: String, on node: String, _ state: String) {

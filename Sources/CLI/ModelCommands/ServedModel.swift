@@ -107,7 +107,7 @@ struct ServedModel {
         )
     }
 
-    /// Nil unless the status is about the present spec.
+    /// Absent unless the status is about the present spec.
     private static func failure(of object: ModelsV1alpha1.ModelDeployment)
         -> ModelsV1alpha1.FailureInfo
     {

@@ -50,7 +50,6 @@ package enum PodRole: String, Sendable {
         }
     }
 
-    /// - Parameter pod: a pod's spec.
     static func add(pullSecret name: String?, to pod: inout PodSpec) {
         guard let name else { return }
         pod = ModelPodTemplate.merge(
