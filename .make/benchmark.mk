@@ -131,3 +131,8 @@ benchmark-downloads: test-deps $(if $(KEELSON),,keelson) ## Measures a model's d
 DASHBOARD := bash Tests/Scenarios/Dashboard/run.sh '$(PROGRAM)'
 benchmark-dashboard: tools $(if $(KEELSON),,keelson) ## Measures the dashboard's table of pods, and its memory; as root (FLAGS=--pods=10000)
 	$(DASHBOARD) $(BENCHMARKS)/Dashboard/pod_table $(FLAGS)
+
+benchmark-build: deps ## Measures the first `make keelson` of HEAD beside the last release's (FLAGS=--modules)
+	rm -rf .build/first
+	for commit in 5a81f3e4 HEAD; do mkdir -p .build/first/$$commit && git archive $$commit | tar -x -C .build/first/$$commit; done
+	/usr/bin/python3 $(BENCHMARKS)/Build/first_build.py $(FLAGS) .build/first/5a81f3e4 .build/first/HEAD

@@ -98,11 +98,11 @@ public struct ObjectClient: Sendable {
     /// - Parameter kind: nil takes it from the list.
     /// - Parameter fetched: the first page, if the caller has it.
     /// - Parameter kept: gives what is kept of an object, as its page arrives.
-    package func list(
+    package func list<Item>(
         target first: String, of kind: GroupVersionKind? = nil, beginningWith fetched: JSON? = nil,
-        keeping kept: (JSON) -> JSON = { $0 }
-    ) async throws(APIFailure) -> (objects: [JSON], resourceVersion: Int64) {
-        var objects: [JSON] = []
+        keeping kept: (JSON) -> Item = { (object: JSON) -> JSON in object }
+    ) async throws(APIFailure) -> (objects: [Item], resourceVersion: Int64) {
+        var objects: [Item] = []
         var token = ""
         while true {
             let target = first + (token.isEmpty ? "" : "&continue=\(Self.escaped(token))")
@@ -132,12 +132,13 @@ public struct ObjectClient: Sendable {
     package func watch(
         _ kind: GroupVersionKind, after resourceVersion: Int64, fieldSelector: String = "", fields: [String] = []
     ) async throws(APIFailure) -> ObjectWatch {
-        let query: String = "watch=true&allowWatchBookmarks=true&resourceVersion=\(resourceVersion)"
+        let query: String = ObjectWatch.query(after: "\(resourceVersion)")
         let target: String = try target(kind, query, fieldSelector: fieldSelector, fields: fields)
-        return ObjectWatch(try await openWatch(target))
+        return ObjectWatch(try await stream(target))
     }
 
-    package func openWatch(_ target: String) async throws(APIFailure) -> any APIAnswer {
+    /// Sends a GET whose body the caller reads as it arrives.
+    package func stream(_ target: String) async throws(APIFailure) -> any APIAnswer {
         let answer = try await transport.send(APIRequest("GET", target))
         guard answer.status == 200 else {
             throw Self.failure(answer.status, try await Self.json(answer))

@@ -23,6 +23,11 @@ package final class ObjectWatch: Sendable {
         self.answer = answer
     }
 
+    /// The query that asks for the events after a resource version, with bookmarks.
+    package static func query(after version: String) -> String {
+        "watch=true&allowWatchBookmarks=true&resourceVersion=" + ObjectClient.escaped(version)
+    }
+
     /// The next event; nil when the server ends the watch, which it does now and then.
     /// - Throws: `.expired` if the watch has fallen behind: list again.
     package func next() async throws(APIFailure) -> ObjectEvent? {
@@ -40,7 +45,9 @@ package final class ObjectWatch: Sendable {
         answer.close()
     }
 
-    private static func event(_ line: Bytes) throws(APIFailure) -> ObjectEvent {
+    /// Parses one line of a watch's response.
+    /// - Throws: the failure that an `ERROR` event reports.
+    package static func parse(_ line: Bytes) throws(APIFailure) -> (type: String, object: JSON) {
         let json: JSON
         do {
             json = try JSON(parsing: line)
@@ -48,14 +55,19 @@ package final class ObjectWatch: Sendable {
             throw .serviceUnavailable("an event is not valid JSON: \(error)")
         }
         let object = json["object"] ?? .null
-        switch json["type"].stringValue {
+        if json["type"] == "ERROR" { throw ObjectClient.failure(500, object) }
+        return (json["type"].stringValue ?? "", object)
+    }
+
+    private static func event(_ line: Bytes) throws(APIFailure) -> ObjectEvent {
+        let (type, object) = try parse(line)
+        switch type {
         case "ADDED": return .added(object)
         case "MODIFIED": return .modified(object)
         case "DELETED": return .deleted(object)
         case "BOOKMARK":
             let version = object["metadata"]["resourceVersion"].stringValue ?? ""
             return .bookmark(resourceVersion: Int64(version) ?? 0)
-        case "ERROR": throw ObjectClient.failure(500, object)
         default: throw .serviceUnavailable("unknown watch event type")
         }
     }

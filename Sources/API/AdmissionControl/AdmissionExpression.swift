@@ -1,4 +1,5 @@
 package import CEL
+internal import Objects
 internal import ResourceModel
 
 /// A CEL expression of a policy or a webhook.
@@ -62,8 +63,10 @@ struct AdmissionExpression: Sendable {
         return [.invalid(path, .string(source), error.description)]
     }
 
-    static func conditions(_ json: JSON?, _ variables: [String: CELType]) -> [AdmissionExpression] {
-        json.items.map { AdmissionExpression($0["expression"].text, variables, results: [.bool]) }
+    static func conditions(
+        _ conditions: [AdmissionregistrationV1.MatchCondition], _ variables: [String: CELType]
+    ) -> [AdmissionExpression] {
+        conditions.map { AdmissionExpression($0.expression, variables, results: [.bool]) }
     }
 }
 

@@ -1,4 +1,5 @@
 package import CEL
+internal import Objects
 package import ResourceModel
 
 /// A ValidatingAdmissionPolicy or a MutatingAdmissionPolicy, compiled.
@@ -31,44 +32,49 @@ package struct AdmissionPolicy: Sendable {
     private let conditions: [AdmissionExpression]
     private let variables: [(name: String, expression: AdmissionExpression)]
     private let validations:
-        [(json: JSON, test: AdmissionExpression, message: AdmissionExpression?)]
+        [(
+            rule: AdmissionregistrationV1.Validation, test: AdmissionExpression,
+            message: AdmissionExpression?
+        )]
     private let annotations: [AdmissionExpression]
 
     package init(_ json: JSON) {
-        let spec: JSON? = json["spec"]
-        name = json["metadata"]["name"].text
+        // The two kinds of policy share their other fields.
+        let spec: AdmissionregistrationV1.ValidatingAdmissionPolicySpec =
+            AdmissionregistrationV1.ValidatingAdmissionPolicy(json).spec
+        let mutating = AdmissionregistrationV1.MutatingAdmissionPolicySpec(spec.json)
+        name = Resource(json).name
         matcher = RequestMatcher(
-            spec["matchConstraints"], rules: spec["matchConstraints"]["resourceRules"].items)
-        paramKind = spec["paramKind"]
-        ignoresFailures = spec["failurePolicy"] == "Ignore"
+            spec.matchConstraints?.json,
+            rules: spec.matchConstraints?.resourceRules.map(\.json) ?? [])
+        paramKind = spec.paramKind?.json
+        ignoresFailures = spec.failurePolicy == "Ignore"
         var types: [String: CELType] = AdmissionExpression.variables
         if paramKind != nil { types["params"] = .dyn }
-        if spec["mutations"] != nil { types.merge(MutationTypes.variables) { $1 } }
+        if !mutating.mutations.isEmpty { types.merge(MutationTypes.variables) { $1 } }
         // Each variable sees only those before it, so there are no cycles.
-        variables = spec["variables"].items.map { variable in
-            let name: String = "variables." + variable["name"].text
-            let expression: AdmissionExpression = AdmissionExpression(
-                variable["expression"].text, types, results: [])
+        variables = spec.variables.map { variable in
+            let name: String = "variables." + variable.name
+            let expression = AdmissionExpression(variable.expression, types, results: [])
             types[name] = expression.type
             return (name, expression)
         }
-        conditions = AdmissionExpression.conditions(spec["matchConditions"], types)
+        conditions = AdmissionExpression.conditions(spec.matchConditions, types)
         let messageTypes: [String: CELType] = types.filter { !$0.key.hasPrefix("authorizer") }
-        validations = spec["validations"].items.map { validation in
-            let message: String = validation["messageExpression"].text
+        validations = spec.validations.map { validation in
+            let message: String = validation.messageExpression
             return (
                 validation,
-                AdmissionExpression(validation["expression"].text, types, results: [.bool]),
+                AdmissionExpression(validation.expression, types, results: [.bool]),
                 message.isEmpty
                     ? nil : AdmissionExpression(message, messageTypes, results: [.string])
             )
         }
-        allowsReinvocation = spec["reinvocationPolicy"] == "IfNeeded"
-        mutations = spec["mutations"].items.map { mutation in
-            let isJSONPatch: Bool = mutation["patchType"] == "JSONPatch"
-            let source: String = (mutation["jsonPatch"] ?? mutation["applyConfiguration"])[
-                "expression"
-            ].text
+        allowsReinvocation = mutating.reinvocationPolicy == "IfNeeded"
+        mutations = mutating.mutations.map { mutation in
+            let isJSONPatch: Bool = mutation.patchType == "JSONPatch"
+            let source: String =
+                mutation.jsonPatch?.expression ?? mutation.applyConfiguration?.expression ?? ""
             let results: [CELType] =
                 isJSONPatch
                 ? [.list(MutationTypes.jsonPatch), .list(.dyn)] : [MutationTypes.object]
@@ -76,8 +82,8 @@ package struct AdmissionPolicy: Sendable {
                 isJSONPatch: isJSONPatch,
                 expression: AdmissionExpression(source, types, results: results + [.dyn]))
         }
-        annotations = spec["auditAnnotations"].items.map {
-            AdmissionExpression($0["valueExpression"].text, types, results: [.string, .null])
+        annotations = spec.auditAnnotations.map {
+            AdmissionExpression($0.valueExpression, types, results: [.string, .null])
         }
     }
 
@@ -132,7 +138,7 @@ package struct AdmissionPolicy: Sendable {
             case .failure(let error): return ignoresFailures ? nil : Violation(error.description)
             case .success(let isValid): if isValid { return nil }
             }
-            let plain: String = validation.json["message"].text.trimmed
+            let plain: String = validation.rule.message.trimmed
             let computed: String? = validation.message.flatMap {
                 try? scope.value(of: $0).get().messageText
             }
@@ -140,7 +146,7 @@ package struct AdmissionPolicy: Sendable {
                 computed
                     ?? (plain.isEmpty
                         ? "failed expression: \(validation.test.source.trimmed)" : plain),
-                reason: validation.json["reason"].stringValue.flatMap(APIFailure.Reason.init)
+                reason: validation.rule.reason.flatMap(APIFailure.Reason.init)
                     ?? .invalid)
         }
     }
@@ -156,12 +162,14 @@ package struct PolicyBinding: Sendable {
     package let actions: [String]
 
     package init(_ json: JSON) {
-        let rules: [JSON] = json["spec"]["matchResources"]["resourceRules"].items
-        name = json["metadata"]["name"].text
-        policyName = json["spec"]["policyName"].text
-        matcher = RequestMatcher(json["spec"]["matchResources"], rules: rules.isEmpty ? nil : rules)
-        paramRef = json["spec"]["paramRef"]
-        actions = json["spec"]["validationActions"].texts
+        let binding = AdmissionregistrationV1.ValidatingAdmissionPolicyBinding(json)
+        let rules: [JSON] = binding.spec.matchResources?.resourceRules.map(\.json) ?? []
+        name = binding.name
+        policyName = binding.spec.policyName
+        matcher = RequestMatcher(
+            binding.spec.matchResources?.json, rules: rules.isEmpty ? nil : rules)
+        paramRef = binding.spec.paramRef?.json
+        actions = binding.spec.validationActions
     }
 
     private var title: String { "ValidatingAdmissionPolicy '\(policyName)' with binding '\(name)'" }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// The rules and selectors with which a webhook, a policy or a binding chooses requests.
@@ -11,11 +12,12 @@ package struct RequestMatcher: Sendable {
 
     init(_ json: JSON?, rules: [JSON]?) {
         self.rules = rules
-        exclusions = json["excludeResourceRules"].items
-        isExact = json["matchPolicy"] == "Exact"
+        let match = AdmissionregistrationV1.MatchResources(json ?? .null)
+        exclusions = match.excludeResourceRules.map(\.json)
+        isExact = match.matchPolicy == "Exact"
         // A selector that cannot be read must not switch a check off: it matches everything.
-        namespaces = json["namespaceSelector"].flatMap { try? LabelSelector(object: $0) }
-        objects = json["objectSelector"].flatMap { try? LabelSelector(object: $0) }
+        namespaces = match.namespaceSelector.flatMap { try? LabelSelector(object: $0.json) }
+        objects = match.objectSelector.flatMap { try? LabelSelector(object: $0.json) }
     }
 
     /// The API version in which the request matches; nil if it does not.
@@ -31,7 +33,7 @@ package struct RequestMatcher: Sendable {
         let namespace: JSON? =
             request.isCore("namespaces")
             ? request.object ?? request.oldObject : request.namespaceObject
-        if let namespace, namespaces?.matches(namespace["metadata"]["labels"]) == false {
+        if let namespace, namespaces?.matches(Resource(namespace).labels) == false {
             return nil
         }
         guard let objects, !objects.isEmpty else { return version }

@@ -1,4 +1,5 @@
 package import CEL
+internal import Objects
 package import ResourceModel
 
 /// One webhook of a MutatingWebhookConfiguration or a ValidatingWebhookConfiguration.
@@ -13,17 +14,19 @@ package struct Webhook: Sendable {
     private let conditions: [AdmissionExpression]
 
     package init(_ json: JSON) {
-        name = json["name"].text
-        clientConfig = json["clientConfig"] ?? .emptyObject
-        matcher = RequestMatcher(json, rules: json["rules"].items)
-        timeoutSeconds = min(30, max(1, json["timeoutSeconds"].integerValue ?? 10))
-        ignoresFailures = json["failurePolicy"] == "Ignore"
-        allowsReinvocation = json["reinvocationPolicy"] == "IfNeeded"
-        reviewVersion = json["admissionReviewVersions"].texts.first {
+        // A validating webhook has the same fields, except for `reinvocationPolicy`.
+        let webhook = AdmissionregistrationV1.MutatingWebhook(json)
+        name = webhook.name
+        clientConfig = webhook.clientConfig.json
+        matcher = RequestMatcher(json, rules: webhook.rules.map(\.json))
+        timeoutSeconds = Int64(min(30, max(1, webhook.timeoutSeconds?.count ?? 10)))
+        ignoresFailures = webhook.failurePolicy == "Ignore"
+        allowsReinvocation = webhook.reinvocationPolicy == "IfNeeded"
+        reviewVersion = webhook.admissionReviewVersions.first {
             $0 == "v1" || $0 == "v1beta1"
         }
         conditions = AdmissionExpression.conditions(
-            json["matchConditions"], AdmissionExpression.variables)
+            webhook.matchConditions, AdmissionExpression.variables)
     }
 
     package var usesAuthorizer: Bool { conditions.contains(where: \.usesAuthorizer) }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -17,11 +18,10 @@ extension NodeRules {
     /// The audiences of a pod's tokens; the empty one is the API server's. A node mounts that token
     /// by itself in a pod that was stored without the volume.
     package static func audiences(of pod: JSON) -> Set<String> {
-        let tokens: [JSON] = (pod["spec"]["volumes"].arrayValue ?? [])
-            .flatMap { $0["projected"]["sources"].arrayValue ?? [] }
-            .compactMap { $0["serviceAccountToken"] }
-        let implied: [String] = pod["spec"]["automountServiceAccountToken"] == false ? [] : [""]
-        return Set(tokens.map { $0["audience"].stringValue ?? "" } + implied)
+        let spec: PodSpec = Pod(pod).spec
+        let audiences: [String] = spec.volumes.flatMap { $0.projected?.sources ?? [] }
+            .compactMap { $0.serviceAccountToken?.audience }
+        return Set(audiences + (spec.automountServiceAccountToken == false ? [] : [""]))
     }
 
     /// Of the labels under `kubernetes.io` and `k8s.io`, a node sets only those of a kubelet.

@@ -168,10 +168,7 @@ package final class ClusterClient {
             do {
                 guard lines.append(piece) else { throw HTTPFailure.lost("watch event is too long") }
                 while let line = lines.take() {
-                    let event = try JSON(parsing: line)
-                    let object = event["object"] ?? .null
-                    let type = event["type"].stringValue ?? ""
-                    if type == "ERROR" { throw Self.failure(500, object.encoded) }
+                    let (type, object) = try ObjectWatch.parse(line)
                     guard try onEvent(type, object) else { return false }
                 }
                 return true

@@ -1,4 +1,3 @@
-internal import AccessControl
 internal import Environment
 internal import EtcdAPI
 internal import MVCC

@@ -1,4 +1,3 @@
-internal import AccessControl
 package import Environment
 internal import MVCC
 package import Primitives

@@ -13,6 +13,8 @@ struct ResourceFollower {
     /// The transport gives up 10 s later, so a silent connection is replaced within a minute.
     private static let watchSeconds: ClosedRange<Int> = 35...45
 
+    private static let firstDelay: Duration = .milliseconds(200)
+
     private let watch: ClusterWatch
     private var position: Position
     private var wasListed: Bool
@@ -40,7 +42,7 @@ struct ResourceFollower {
     /// Runs until the resource is gone or the task is cancelled; with `--once`, until it is listed.
     /// - Throws: if the scratch file fails.
     mutating func run() async throws {
-        var failures: Int = 0
+        var retry = WatchRetry(firstDelay: Self.firstDelay)
         defer { watch.didTry(name) }
         while !Task.isCancelled {
             let began: Int64 = BackupService.now
@@ -56,15 +58,17 @@ struct ResourceFollower {
                     return watch.cover { $0.regain(name, at: BackupService.now) }
                 }
                 try await follow()
-                failures = 0
+                retry = WatchRetry(firstDelay: Self.firstDelay)
             } catch let failure as APIFailure {
                 guard !Task.isCancelled else { return }
                 // The audit has closed the watch.
                 if watch.audit.isOutdated(name), !position.resourceVersion.isEmpty { continue }
                 needsCheck = true
-                if BackupService.now - began > 10_000 { failures = 0 }
-                failures += 1
-                guard try await recover(from: failure, failures: failures) else { return }
+                let step: WatchRetry.Step = retry.next(
+                    after: failure, openFor: .milliseconds(max(0, closed - began)),
+                    hasAdvanced: false)
+                guard try await recover(from: failure, failures: retry.attempts, delay: step.delay)
+                else { return }
             }
             // A server that ends each watch at once must not be flooded.
             if BackupService.now - began < 100 { try? await Task.sleep(for: .milliseconds(100)) }
@@ -72,7 +76,9 @@ struct ResourceFollower {
     }
 
     /// - Returns: whether to try again.
-    private mutating func recover(from failure: APIFailure, failures: Int) async throws -> Bool {
+    private mutating func recover(from failure: APIFailure, failures: Int, delay: Duration)
+        async throws -> Bool
+    {
         if failure.code == 404 {
             guard let served = await watch.rediscover(position.resource) else {
                 try watch.mirror.forget(name)
@@ -101,8 +107,7 @@ struct ResourceFollower {
         let pause: Duration =
             failure.code == 403 || (failure.code == 401 && failures >= 3)
             ? .seconds(15)
-            : Backoff(firstMilliseconds: 100, longestMilliseconds: 5_000).delay(
-                retry: failures, jitter: .random(in: 0...1))
+            : delay
         return (try? await Task.sleep(for: pause)) != nil
     }
 

@@ -21,12 +21,8 @@ struct ResourceReader: Sendable {
         let selector: String =
             resource.name == "namespaces"
             ? "" : "&labelSelector=" + ObjectClient.escaped(Resource.backupExclusion + "!=true")
-        let answer: any APIAnswer = try await transport.send(
-            APIRequest("GET", resource.path(in: single) + "?" + query + selector))
-        guard answer.status != 200 else { return answer }
-        // A proxy may respond with something other than a Status.
-        throw (try? JSON(parsing: try await answer.body())).flatMap { APIFailure(status: $0) }
-            ?? APIFailure(answer.status, .unknown, "the server returned HTTP \(answer.status)")
+        return try await ObjectClient(transport, manager: "").stream(
+            resource.path(in: single) + "?" + query + selector)
     }
 
     private func page(after token: String?) async throws(APIFailure) -> Bytes? {
@@ -45,8 +41,7 @@ struct ResourceReader: Sendable {
     func watch(from version: String, seconds: Int) async throws(APIFailure) -> ObjectWatch {
         ObjectWatch(
             try await open(
-                "watch=true&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion="
-                    + ObjectClient.escaped(version)))
+                ObjectWatch.query(after: version) + "&timeoutSeconds=\(seconds)"))
     }
 
     /// Takes a second.

@@ -11,6 +11,7 @@ internal import ModelKinds
 internal import NIOCore
 internal import NIOPosix
 package import ObjectHistory
+internal import Objects
 internal import Recording
 package import StoreCommands
 
@@ -83,7 +84,11 @@ package struct BackupSourceOptions: ParsableArguments {
             .makeFutureWithTask {
                 var surroundings: ServerEnvironment = .ofMachine
                 // Ages are those of then.
-                if moment != nil { surroundings.now = { backup.state.milliseconds / 1_000 } }
+                if moment != nil {
+                    surroundings.clock.wall = {
+                        WallTime(seconds: backup.state.milliseconds / 1_000)
+                    }
+                }
                 return try await ReadOnlyServer.start(
                     backup.objects, at: backup.state, archive: archive,
                     added: ModelAPI.serverExtension,

@@ -6,7 +6,7 @@ internal import Glibc
 internal import HostNetwork
 internal import HostSystem
 internal import MachineChecks
-internal import MachineInspection
+internal import Runtimes
 
 // SAFETY: `open` and `waitpid` are given a string and a variable that outlive the calls.
 

@@ -58,7 +58,11 @@ actor AutoscalerController {
             switch change {
             case .added(let new): due.insert(new.key)
             case .changed(let old, let new):
-                if old.json["spec"] != new.json["spec"] { due.insert(new.key) }
+                if HorizontalPodAutoscaler(old.json).spec.json
+                    != HorizontalPodAutoscaler(new.json).spec.json
+                {
+                    due.insert(new.key)
+                }
             case .removed, .stale: break
             }
         }
@@ -92,11 +96,11 @@ actor AutoscalerController {
         var failure: String = "FailedGetScale"
         do throws(APIFailure) {
             let path: String = try await scalePath(of: autoscaler)
-            var scale: JSON = try await client.call(APIRequest("GET", path))
-            let current: Int = Int(Int32(clamping: scale["spec"]["replicas"].integerValue ?? 0))
+            var scale = AutoscalingV1.Scale(try await client.call(APIRequest("GET", path)))
+            let current = Int(Int32(clamping: scale.spec.replicas))
             let source: MetricSource = MetricSource(
                 client: client, namespace: autoscaler.namespace,
-                selector: scale["status"]["selector"].stringValue ?? "")
+                selector: scale.status.selector)
             let results: [Result<ReplicaProposal, AutoscalingFailure>] = await source.proposals(
                 for: step.metrics, current: current, behavior: step.behavior, at: clockwork.wall())
             let desired: Int = step.decide(
@@ -110,11 +114,11 @@ actor AutoscalerController {
                         subresource: "status")
                     autoscaler = Resource(try await client.patch(address, ["status": step.status]))
                 }
-                scale["spec"]["replicas"] = .integer(Int64(desired))
+                scale.spec.replicas = desired
                 _ = try await client.call(
                     APIRequest(
                         "PUT", "\(path)?fieldManager=\(AutoscalerStep.component)",
-                        contentType: "application/json", body: scale.encoded))
+                        contentType: "application/json", body: scale.json.encoded))
                 histories[autoscaler.uid]?.noteChange(by: desired - current, at: clockwork.wall())
                 step.noteRescale(to: desired)
             }
@@ -143,9 +147,11 @@ actor AutoscalerController {
     }
 
     private func scalePath(of autoscaler: Resource) async throws(APIFailure) -> String {
-        let target: JSON? = autoscaler.json["spec"]["scaleTargetRef"]
+        let target: AutoscalingV2.CrossVersionObjectReference = HorizontalPodAutoscaler(
+            autoscaler.json
+        ).spec.scaleTargetRef
         let (path, resource): (String, String) = try await MetricSource.resource(of: target, client)
-        let name: String = ObjectClient.escaped(target["name"].stringValue ?? "")
+        let name: String = ObjectClient.escaped(target.name)
         return "\(path)/namespaces/\(autoscaler.namespace)/\(resource)/\(name)/scale"
     }
 }

@@ -61,7 +61,8 @@ struct IngressPlanner: Planner {
             return plan
         }
         let wanted: [JSON] = Self.addresses(of: service)
-        guard ingress.json["status"]["loadBalancer"]["ingress"].arrayValue ?? [] != wanted else {
+        guard NetworkingV1.Ingress(ingress.json).status.loadBalancer.ingress.map(\.json) != wanted
+        else {
             return plan
         }
         let balancer: JSON = wanted.isEmpty ? .emptyObject : ["ingress": .array(wanted)]
@@ -90,11 +91,15 @@ struct IngressPlanner: Planner {
 
     /// Those of its load balancer, or while it has none its cluster IP.
     private static func addresses(of service: Resource) -> [JSON] {
-        let outer: [JSON] = service.json["status"]["loadBalancer"]["ingress"].arrayValue ?? []
+        let service = CoreV1.Service(service.json)
+        let outer: [CoreV1.LoadBalancerIngress] = service.status.loadBalancer.ingress
         guard outer.isEmpty else {
-            return outer.map { $0["ip"].map { ["ip": $0] } ?? ["hostname": $0["hostname"] ?? ""] }
+            return outer.map {
+                $0.ip.isEmpty ? ["hostname": .string($0.hostname)] : ["ip": .string($0.ip)]
+            }
         }
-        guard let inner = service.json["spec"]["clusterIP"].stringValue,
+        let inner: String = service.spec.clusterIP
+        guard
             inner.first?.isNumber == true
         else { return [] }
         return [["ip": .string(inner)]]

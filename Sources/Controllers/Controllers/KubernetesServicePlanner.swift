@@ -38,7 +38,9 @@ struct KubernetesServicePlanner: Planner {
             return plan
         }
         // A user's own Service of this name, from before the name was taken.
-        guard service.json["spec"]["clusterIP"] == clusterIP else { return plan }
+        guard CoreV1.Service(service.json).spec.clusterIP == clusterIP.stringValue else {
+            return plan
+        }
         // No object announces a new address of the server.
         plan.append(.requeue(afterSeconds: 5))
         let addresses: [JSON] = Set([cluster.apiAddress()] + cluster.otherServers()).sorted().map {
@@ -88,12 +90,12 @@ struct KubernetesServicePlanner: Planner {
                     "apiVersion": "networking.k8s.io/v1", "kind": "ServiceCIDR",
                     "metadata": ["name": .string(Self.range.name)], "spec": spec,
                 ]))
-        } else if let present, present.json["spec"] != spec {
+        } else if let present, NetworkingV1.ServiceCIDR(present.json).spec.json != spec {
             // The cluster has moved to another network, and the range is immutable.
             if !present.isTerminating {
                 plan.append(.delete(present.reference, uid: present.uid, .background))
             }
-        } else if let present, present.json["status"]["conditions"] == nil {
+        } else if let present, NetworkingV1.ServiceCIDR(present.json).status.conditions.isEmpty {
             let ready: JSON = [
                 "type": "Ready", "status": "True", "reason": "InUse",
                 "lastTransitionTime": now.json,

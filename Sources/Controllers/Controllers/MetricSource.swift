@@ -10,7 +10,7 @@ struct MetricSource {
     let selector: String
 
     func proposals(
-        for metrics: [MetricSpec], current: Int, behavior: JSON?, at now: WallTime
+        for metrics: [MetricSpec], current: Int, behavior: ScalingBehavior?, at now: WallTime
     ) async -> [Result<ReplicaProposal, AutoscalingFailure>] {
         guard !selector.isEmpty else {
             return [
@@ -53,7 +53,7 @@ struct MetricSource {
         }
         let name: String = ObjectClient.escaped(metric.name)
         let series: String =
-            metric.source["metric"]["selector"].flatMap { try? LabelSelector(object: $0) }?
+            metric.identifier.selector.flatMap { try? LabelSelector(object: $0.json) }?
             .description ?? ""
         let custom: String = "/apis/custom.metrics.k8s.io/v1beta2"
         switch metric.type {
@@ -62,14 +62,14 @@ struct MetricSource {
                 custom, "pods/*/\(name)",
                 ["labelSelector": selector, "metricLabelSelector": series])
         case "Object":
-            let object: JSON? = metric.source["describedObject"]
+            let object: AutoscalingV2.CrossVersionObjectReference =
+                AutoscalingV2.ObjectMetricSource(metric.source).describedObject
             var place: String = "metrics"
-            if object["kind"] != "Namespace" {
-                let group: String =
-                    GroupVersion(apiVersion: object["apiVersion"].stringValue ?? "")?.group ?? ""
+            if object.kind != "Namespace" {
+                let group: String = GroupVersion(apiVersion: object.apiVersion)?.group ?? ""
                 place = try await Self.resource(of: object, client).name
                 place += group.isEmpty ? "/" : ".\(ObjectClient.escaped(group))/"
-                place += ObjectClient.escaped(object["name"].stringValue ?? "")
+                place += ObjectClient.escaped(object.name)
             }
             return try await list(custom, "\(place)/\(name)", ["metricLabelSelector": series])
         default:
@@ -90,10 +90,12 @@ struct MetricSource {
     }
 
     /// Where the kind of an object reference is served, by discovery.
-    static func resource(of reference: JSON?, _ client: ObjectClient) async throws(APIFailure) -> (
+    static func resource(
+        of reference: AutoscalingV2.CrossVersionObjectReference, _ client: ObjectClient
+    ) async throws(APIFailure) -> (
         path: String, name: String
     ) {
-        let given: String = reference["apiVersion"].stringValue ?? "v1"
+        let given: String = reference.apiVersion.isEmpty ? "v1" : reference.apiVersion
         let version: String = given.split(separator: "/").map { ObjectClient.escaped(String($0)) }
             .joined(separator: "/")
         let path: String = (version.contains("/") ? "/apis/" : "/api/") + version
@@ -103,10 +105,10 @@ struct MetricSource {
         } catch {
             guard error.code == 404 else { throw error }
         }
-        let names: [String] = resources.filter { $0["kind"] == reference["kind"] }
+        let names: [String] = resources.filter { $0["kind"] == .string(reference.kind) }
             .compactMap { $0["name"].stringValue }
         guard let name = names.first(where: { !$0.contains("/") }) else {
-            let kind: String = GoText.quoted(reference["kind"].stringValue ?? "")
+            let kind: String = GoText.quoted(reference.kind)
             throw .badRequest("no matches for kind \(kind) in version \(GoText.quoted(given))")
         }
         return (path, ObjectClient.escaped(name))

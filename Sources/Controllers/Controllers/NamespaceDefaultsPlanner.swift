@@ -39,20 +39,22 @@ struct NamespaceDefaultsPlanner: SelectivePlanner {
         if observed[CoreKinds.serviceAccount][ObjectKey(namespace.name, Self.accountName)] == nil {
             plan.append(.create(object("ServiceAccount", Self.accountName)))
         }
-        let authorities: JSON? = observed.object(ServerCAPublisher.reference)?.json["data"]
+        let authorities: JSON? = observed.object(ServerCAPublisher.reference).map {
+            CoreV1.ConfigMap($0.json).data.json
+        }
         let certificates: [String] = (authorities.objectValue?.members ?? []).compactMap {
             $0.value.stringValue
         }
         guard !certificates.isEmpty else { return plan }
         let data: JSON = ["ca.crt": .string(Set(certificates).sorted().joined())]
         if let bundle = observed[CoreKinds.configMap][ObjectKey(namespace.name, Self.bundleName)] {
-            if bundle.json["data"]["ca.crt"] != data["ca.crt"] {
+            if CoreV1.ConfigMap(bundle.json).data["ca.crt"] != data["ca.crt"].stringValue {
                 plan.append(.guardedPatch(of: bundle, ["data": data]))
             }
         } else {
-            var bundle: JSON = object("ConfigMap", Self.bundleName)
-            bundle["data"] = data
-            plan.append(.create(bundle))
+            var bundle = CoreV1.ConfigMap(object("ConfigMap", Self.bundleName))
+            bundle.data = StringMap(data)
+            plan.append(.create(bundle.json))
         }
         return plan
     }

@@ -21,9 +21,9 @@ struct NodeSubnetPlanner: Planner {
         var plan: Plan = Plan()
         let nodes: [Resource] = observed[.node].all
         var taken: [IPv4Range] = nodes.compactMap {
-            IPv4Range(cidr: $0.json["spec"]["podCIDR"].stringValue ?? "")
+            IPv4Range(cidr: Node($0.json).spec.podCIDR)
         }
-        for node in nodes where (node.json["spec"]["podCIDR"].stringValue ?? "").isEmpty {
+        for node in nodes where Node(node.json).spec.podCIDR.isEmpty {
             guard let subnet = network.freeSubnet(besides: taken) else {
                 plan.append(
                     .warning(

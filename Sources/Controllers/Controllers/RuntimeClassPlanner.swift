@@ -29,8 +29,6 @@ struct RuntimeClassPlanner: Planner {
     }
 
     private static func hasHandler(_ node: Resource) -> Bool {
-        (node.json["status"]["runtimeHandlers"].arrayValue ?? []).contains {
-            $0["name"].stringValue == nvidia.name
-        }
+        Node(node.json).status.runtimeHandlers.contains { $0.name == nvidia.name }
     }
 }

@@ -1,7 +1,7 @@
 package import APIClient
 package import Logging
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 
 /// Keeps this server's CA certificate in a ConfigMap that all servers share. Each server has a CA
@@ -82,7 +82,7 @@ package struct ServerCAPublisher: Sendable {
         let (certificate, retired): (String, [String]) = authorities()
         data[key] = .string(certificate)
         do throws(APIFailure) {
-            let present: JSON? = try await client.get(address)["data"]
+            let present: JSON = CoreV1.ConfigMap(try await client.get(address)).data.json
             var patch: JSON = present[key] == data[key] ? .emptyObject : data
             // Those of servers that are gone.
             for entry in present.objectValue?.members ?? []

@@ -67,22 +67,22 @@ struct ServiceFieldPlanner: Planner {
     }
 
     private func warnings(about service: Resource) -> [(reason: String, message: String)] {
-        let spec: JSON? = service.json["spec"]
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
         // Such a Service is only a name in DNS, which is the same in both modes.
-        let isNameOnly: Bool = spec["type"] == "ExternalName" || spec["clusterIP"] == "None"
+        let isNameOnly: Bool = spec.type == "ExternalName" || spec.clusterIP == "None"
         var warnings: [(reason: String, message: String)] = []
         var unserved: [String] = []
         for row in ServiceFieldSupport.table where !row.isHonouredOnLoopback {
-            var values: [JSON] = [spec[row.path]].compactMap { $0 }
+            var values: [JSON] = [spec.json[row.path]].compactMap { $0 }
             if row.path.hasPrefix("ports.") {
                 let name: String = String(row.path.dropFirst("ports.".count))
-                values = (spec["ports"].arrayValue ?? []).compactMap { $0[name] }
+                values = spec.ports.compactMap { $0.json[name] }
             }
             let unset: [JSON] = row.neutral + [.null, "", [], 0]
             guard let value = values.first(where: { !unset.contains($0) }) else { continue }
             if !row.isHonouredInPodNetwork {
                 // The controller of a class may read it.
-                if row.path == "loadBalancerIP", spec["loadBalancerClass"] != nil { continue }
+                if row.path == "loadBalancerIP", spec.loadBalancerClass != nil { continue }
                 warnings.append(("FieldIgnored", "spec.\(row.path) is ignored"))
             } else if mode == .loopback, !isNameOnly {
                 unserved.append(row.path + (value.stringValue.map { " " + $0 } ?? ""))

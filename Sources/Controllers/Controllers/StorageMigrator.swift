@@ -62,9 +62,9 @@ struct StorageMigrator: Sendable {
         conditions.set(
             "Running", "True", "StorageVersionMigrationInProgress", "", at: clockwork.wall())
         _ = try await client.patch(address, report)
-        let target: JSON? = migration.json["spec"]["resource"]
-        let resource = GroupName(
-            target["resource"].stringValue ?? "", group: target["group"].stringValue ?? "")
+        let spec: StoragemigrationV1.StorageVersionMigrationSpec =
+            StoragemigrationV1.StorageVersionMigration(migration.json).spec
+        let resource = GroupName(spec.resource.resource, group: spec.resource.group)
         do throws(APIFailure) {
             let count: Int = try await rewrite(resource)
             conditions.set(
@@ -89,10 +89,13 @@ struct StorageMigrator: Sendable {
         let definition: JSON? = try await unlessGone { () throws(APIFailure) in
             try await client.get(address)
         }
-        let versions: [JSON] = definition["spec"]["versions"].arrayValue ?? []
-        let storage: JSON? = versions.first { $0["storage"] == true }
-        var version: JSON? =
-            (storage["served"] == true ? storage : versions.first { $0["served"] == true })["name"]
+        let versions: [ApiextensionsV1.CustomResourceDefinitionVersion] =
+            ApiextensionsV1.CustomResourceDefinition(definition ?? .null).spec.versions
+        let storage: ApiextensionsV1.CustomResourceDefinitionVersion? = versions.first {
+            $0.storage
+        }
+        var version: JSON? = (storage?.served == true ? storage : versions.first { $0.served }).map
+        { .string($0.name) }
         let group: String = resource.group.isEmpty ? "/api" : "/apis/" + resource.group
         if version == nil {
             version = try await client.call(APIRequest("GET", group))["preferredVersion"]["version"]
@@ -109,7 +112,9 @@ struct StorageMigrator: Sendable {
                 contentType: "application/merge-patch+json", body: JSON.emptyObject.encoded)
             _ = try await unlessGone { () throws(APIFailure) in try await client.call(request) }
         }
-        guard let definition, let stored = storage["name"] else { return objects.count }
+        guard let definition, let stored = storage.map({ JSON.string($0.name) }) else {
+            return objects.count
+        }
         // A conflict if the CRD has changed meanwhile, and the migration starts again.
         _ = try await client.patch(
             address,

@@ -84,11 +84,11 @@ struct TokenSecretController: Sendable {
         let authority: JSON = try await client.get(
             ObjectClient.Address(
                 CoreKinds.configMap, namespace: secret.namespace, name: "kube-root-ca.crt"))
-        var data: JSON = secret.json["data"] ?? .emptyObject
-        data["ca.crt"] = .string(
-            Base64.encode(authority["data"]["ca.crt"].stringValue?.utf8 ?? "".utf8))
-        data["namespace"] = .string(Base64.encode(secret.namespace.utf8))
-        if data["token"].stringValue?.isEmpty ?? true {
+        let present: StringMap = CoreV1.Secret(secret.json).data
+        var data: StringMap = present
+        data["ca.crt"] = Base64.encode((CoreV1.ConfigMap(authority).data["ca.crt"] ?? "").utf8)
+        data["namespace"] = Base64.encode(secret.namespace.utf8)
+        if data["token"]?.isEmpty ?? true {
             address.subresource = "token"
             let bound: JSON = [
                 "kind": "Secret", "name": .string(secret.name), "uid": .string(secret.uid),
@@ -96,12 +96,13 @@ struct TokenSecretController: Sendable {
             let issued: JSON = try await client.create(
                 ["spec": ["expirationSeconds": .integer(1 << 32), "boundObjectRef": bound]],
                 at: address)
-            data["token"] = .string(
-                Base64.encode(issued["status"]["token"].stringValue?.utf8 ?? "".utf8))
+            data["token"] = Base64.encode(AuthenticationV1.TokenRequest(issued).status.token.utf8)
         }
-        guard data != secret.json["data"] || uid == nil else { return }
-        var metadata: JSON = ["resourceVersion": .string(secret.resourceVersion)]
-        metadata["annotations"][Self.annotation + "uid"] = .string(account.uid)
-        _ = try await client.patch(place, ["metadata": metadata, "data": data])
+        guard data != present || uid == nil else { return }
+        var patch = CoreV1.Secret(.emptyObject)
+        patch.metadata.resourceVersion = secret.resourceVersion
+        patch.metadata.annotations[Self.annotation + "uid"] = account.uid
+        patch.data = data
+        _ = try await client.patch(place, patch.json)
     }
 }

@@ -31,12 +31,9 @@ extension Engine {
             watch: { (version) async throws(APIFailure) in
                 let target: String =
                     try await discovery.path(kind, namespace: namespace)
-                    + "?watch=true&allowWatchBookmarks=true&resourceVersion=\(version)"
+                    + "?" + ObjectWatch.query(after: "\(version)")
                     + (labels.isEmpty ? "" : "&labelSelector=" + ObjectClient.escaped(labels))
-                let response: any APIAnswer = try await discovery.transport.send(
-                    APIRequest("GET", target))
-                if response.status != 200 { _ = try await Discovery.json(of: response) }
-                return ObjectWatch(response)
+                return ObjectWatch(try await discovery.client.stream(target))
             },
             tell: { event in
                 switch event {

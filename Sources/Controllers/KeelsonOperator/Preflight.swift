@@ -12,11 +12,10 @@ struct Preflight {
     /// Applies a CRD, unless another manager owns it or RBAC forbids it and the kind is served.
     func install(_ definition: JSON) async throws {
         let name: String = Resource(definition).name
-        let spec: JSON? = definition["spec"]
-        let kind: GroupVersionKind = GroupVersionKind(
-            group: spec["group"].stringValue ?? "",
-            version: spec["versions"][0]["name"].stringValue ?? "",
-            kind: spec["names"]["kind"].stringValue ?? "")
+        let spec: ApiextensionsV1.CustomResourceDefinitionSpec =
+            ApiextensionsV1.CustomResourceDefinition(definition).spec
+        let kind = GroupVersionKind(
+            group: spec.group, version: spec.versions.first?.name ?? "", kind: spec.names.kind)
         do {
             try await retrying { try await client.apply(definition, force: false) }
         } catch let refusal as APIFailure {

@@ -11,11 +11,11 @@ package final class Discovery: Sendable {
         package var isNamespaced: Bool
     }
 
-    package let transport: any APITransport
+    package let client: ObjectClient
     private let known: Mutex<[GroupVersionKind: APIResource]> = Mutex([:])
 
-    init(_ transport: any APITransport) {
-        self.transport = transport
+    init(_ client: ObjectClient) {
+        self.client = client
     }
 
     /// - Throws: a 400 for a kind that is not served, which must not pass for a missing object.
@@ -27,7 +27,8 @@ package final class Discovery: Sendable {
         var resources: [JSON] = []
         do {
             resources =
-                try await call(APIRequest("GET", Self.root(kind)))["resources"].arrayValue ?? []
+                try await client.call(APIRequest("GET", Self.root(kind)))["resources"].arrayValue
+                ?? []
         } catch {
             guard error.code == 404 else { throw error }
         }
@@ -58,22 +59,6 @@ package final class Discovery: Sendable {
         }
         let name: String = try Self.segment(object.name)
         return try await path(object.kind, namespace: object.namespace) + "/" + name
-    }
-
-    func call(_ request: APIRequest) async throws(APIFailure) -> JSON {
-        try await Self.json(of: try await transport.send(request))
-    }
-
-    /// - Throws: the failure that the response reports.
-    package static func json(of response: any APIAnswer) async throws(APIFailure) -> JSON {
-        let body: [UInt8] = try await response.body()
-        let json: JSON? = try? JSON(parsing: body)
-        if (200..<300).contains(response.status) {
-            guard let json else { throw .serviceUnavailable("the response is not JSON") }
-            return json
-        }
-        throw json.flatMap(APIFailure.init(status:))
-            ?? APIFailure(response.status, .unknown, "the server responded \(response.status)")
     }
 
     private static func root(_ kind: GroupVersionKind) -> String {

@@ -1,7 +1,7 @@
 package import APIClient
 package import Logging
 package import Planning
-package import Reconciliation
+internal import Reconciliation
 package import ResourceModel
 
 /// The part of an operator that has no tasks or timers: it keeps the cache, says what a change

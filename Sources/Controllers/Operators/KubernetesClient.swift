@@ -3,7 +3,8 @@ public import Planning
 internal import Primitives
 public import ResourceModel
 
-/// Reads and writes objects of any kind that the server serves.
+/// Reads and writes objects of any kind that the server serves. It adds discovery and the operator's
+/// cache to `ObjectClient`.
 public struct KubernetesClient: Sendable {
     /// The field manager of its writes.
     public var manager: String
@@ -13,14 +14,14 @@ public struct KubernetesClient: Sendable {
 
     public init(_ transport: any APITransport, manager: String) {
         self.manager = manager
-        discovery = Discovery(transport)
+        discovery = Discovery(ObjectClient(transport, manager: manager))
     }
 
     /// Nil if there is no such object.
     public func get(_ reference: ObjectReference) async throws(APIFailure) -> Resource? {
         let path: String = try await discovery.path(reference)
         do {
-            return Resource(try await discovery.call(APIRequest("GET", path)))
+            return Resource(try await discovery.client.call(APIRequest("GET", path)))
         } catch {
             guard error.reason == .notFound else { throw error }
             return nil
@@ -50,20 +51,10 @@ public struct KubernetesClient: Sendable {
         if !labelSelector.isEmpty {
             target += "&labelSelector=" + ObjectClient.escaped(labelSelector)
         }
-        var items: [Item] = []
-        var continuation: String = ""
-        while true {
-            let page: JSON = try await discovery.call(APIRequest("GET", target + continuation))
-            for var item in page["items"].arrayValue ?? [] {
-                item["apiVersion"] = .string(kind.groupVersion.description)
-                item["kind"] = .string(kind.kind)
-                items.append(convert(Resource(item)))
-            }
-            guard let token = page["metadata"]["continue"].stringValue, !token.isEmpty else {
-                return (items, Resource(page).version)
-            }
-            continuation = "&continue=" + ObjectClient.escaped(token)
+        let (items, version) = try await discovery.client.list(target: target, of: kind) {
+            convert(Resource($0))
         }
+        return (items, version)
     }
 
     @discardableResult
@@ -132,7 +123,7 @@ public struct KubernetesClient: Sendable {
             body: options.encoded)
         cache?.update(reference.kind) { $0.setApplied(nil, at: reference.key) }
         do {
-            _ = try await discovery.call(request)
+            _ = try await discovery.client.call(request)
         } catch {
             guard error.reason == .notFound else { throw error }
         }
@@ -144,7 +135,7 @@ public struct KubernetesClient: Sendable {
         let request: APIRequest = APIRequest(
             method, "\(path)?fieldManager=\(ObjectClient.escaped(manager))\(query)",
             contentType: "application/" + type, body: body.encoded)
-        let result: Resource = Resource(try await discovery.call(request))
+        let result: Resource = Resource(try await discovery.client.call(request))
         if let cache, cache.selects(result) {
             let entry: CacheEntry = CacheEntry(result)
             cache.update(result.kind) { $0.putWritten(entry) }

@@ -37,7 +37,7 @@ extension ControllerLoop {
         guard refusalKinds?.contains(work.key.kind) == true, let object = observed.object(work.key)
         else { return true }
         var conditions: Conditions = Conditions(object)
-        guard conditions[Self.condition]["reason"].stringValue == Self.reason,
+        guard conditions.condition(Self.condition)?.reason == Self.reason,
             !failures.keys.contains(where: { $0.key == work.key }), mayWrite()
         else { return true }
         conditions.remove(Self.condition)

@@ -1,16 +1,11 @@
 package import APIClient
 internal import Environment
 package import Logging
-internal import Primitives
 package import ResourceModel
 
 /// Lists one kind, watches it, and resumes after a lost connection. The caches of planners and of
 /// operators are both fed by it.
 package struct Reflector: Sendable {
-    private static let backoff = Backoff(
-        firstMilliseconds: 50, longestMilliseconds: longestPauseMilliseconds)
-    private static let longestPauseMilliseconds: Int64 = 5_000
-
     private let kind: String
     private let clockwork: Clockwork
     private let log: Logger
@@ -35,26 +30,25 @@ package struct Reflector: Sendable {
         tell: (ObjectEvent) async -> Void
     ) async {
         var version: Int64?
-        var retries: Int = 0
+        var retry = WatchRetry()
         while !Task.isCancelled, await isServed() {
             let before: Int64? = version
+            var failure: APIFailure?
+            var open: Duration = .zero
             do throws(APIFailure) {
                 if version == nil { version = try await list() }
                 let events: ObjectWatch = try await watch(version ?? 0)
-                let lasting: MonotonicInstant = clockwork.monotonic().adding(
-                    milliseconds: Self.longestPauseMilliseconds)
+                let opened: Int64 = clockwork.monotonic().nanoseconds
                 defer {
                     events.close()
-                    // A watch that has lasted ends the back-off, also if a list has to follow.
-                    if lasting < clockwork.monotonic() { retries = 0 }
+                    open = .nanoseconds(clockwork.monotonic().nanoseconds - opened)
                 }
                 while let event = try await events.next() {
                     version = max(version ?? 0, event.resourceVersion)
                     await tell(event)
                 }
             } catch {
-                // A kind that was gone for a while may have lost objects without an event.
-                if error.needsRelist || error.code == 404 { version = nil }
+                failure = error
                 if !Task.isCancelled {
                     log.log(
                         level: error.needsRelist ? .info : .warning,
@@ -63,11 +57,11 @@ package struct Reflector: Sendable {
                 }
             }
             guard !Task.isCancelled else { return }
-            // A watch that told something has worked: what ends it is no reason to wait longer.
-            if let before, let version, version > before { retries = 0 }
-            await clockwork.pause(
-                milliseconds: Self.backoff.milliseconds(retry: retries, jitter: .random(in: 0...1)))
-            retries += 1
+            let step: WatchRetry.Step = retry.next(
+                after: failure, openFor: open, hasAdvanced: before != nil && version != before)
+            if step.needsList { version = nil }
+            // The loop's condition notices a cancellation.
+            try? await clockwork.sleep(for: step.delay)
         }
     }
 }

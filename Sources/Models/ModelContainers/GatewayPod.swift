@@ -1,6 +1,5 @@
 internal import APIClient
 internal import ClusterConnection
-internal import ControllerHost
 internal import Gateway
 internal import GatewayModel
 internal import HealthPages

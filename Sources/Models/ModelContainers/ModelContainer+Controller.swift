@@ -1,8 +1,6 @@
 internal import APIClient
 internal import ClusterConnection
-internal import ControllerHost
 internal import HealthPages
-internal import KeelsonOperatorWebhooks
 internal import Logging
 internal import ModelControllers
 internal import ModelKinds
@@ -13,6 +11,7 @@ internal import Planning
 internal import Reconciliation
 internal import ResourceModel
 internal import StockServing
+internal import Webhooks
 
 /// Each replica serves the webhooks, and the leader runs the planners.
 extension ModelContainer {
@@ -22,9 +21,9 @@ extension ModelContainer {
         let client: ObjectClient = ObjectClient(transport, manager: name)
         let admission: ModelAdmission = ModelAdmission()
         let installation = Installation(settings)
-        let webhooks: WebhookServer = try WebhookServer(
-            WebhookSet([]), name: name, address: "\(anyAddress):\(Installation.webhookPort)",
-            target: "\(name)/\(name)", secretNamespace: name, watching: ""
+        let webhooks = try WebhookListener(
+            name: name, address: "\(anyAddress):\(Installation.webhookPort)",
+            target: "\(name)/\(name)", secretNamespace: name
         ) { request, path in
             if let refusal = installation.refusal(
                 ofNamespace: request["namespace"].stringValue ?? "")
@@ -36,7 +35,7 @@ extension ModelContainer {
             }
             return admission.respond(to: request, mutates: path == "/mutate")
         }
-        try await webhooks.start(KubernetesClient(transport, manager: name))
+        try await webhooks.start(client)
         try await publishAuthority(of: webhooks, client)
         _ = try await HealthServer.start(host: anyAddress, port: PodRole.healthPort) { _ in
             (200, "ok")
@@ -95,7 +94,8 @@ extension ModelContainer {
     }
 
     /// A tool that replaces the configurations takes the CA out again.
-    private func publishAuthority(of webhooks: WebhookServer, _ client: ObjectClient) async throws {
+    private func publishAuthority(of webhooks: WebhookListener, _ client: ObjectClient) async throws
+    {
         for (kind, path) in Installation.webhooks {
             let address: ObjectClient.Address = ObjectClient.Address(kind, name: Installation.name)
             let bundle: JSON = webhooks.clientConfig(path)["caBundle"] ?? ""

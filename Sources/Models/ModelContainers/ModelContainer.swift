@@ -1,6 +1,5 @@
 internal import APIClient
 internal import ClusterConnection
-internal import ControllerHost
 internal import FoundationEssentials
 internal import HealthPages
 internal import HostSystem

@@ -53,7 +53,7 @@ struct PodRoutes {
                 !result.listeners.contains(where: { $0.port == number })
             else { continue }
             let target: GatewayListener.Target = .route(
-                key: service.key.description, port: port["name"].stringValue ?? "")
+                key: service.key.description, port: port.name)
             result.listeners.append(
                 GatewayListener(address: anyAddress, port: number, target: target))
         }
@@ -66,14 +66,14 @@ struct PodRoutes {
         else { return nil }
         var replica: Replica = Replica(address: address, revision: revision, ports: [:])
         for port in GatewayRoutes.ports(of: service) {
-            replica.ports[port["name"].stringValue ?? ""] = Self.number(of: port, at: pod)
+            replica.ports[port.name] = Self.number(of: port, at: pod)
         }
         return replica
     }
 
-    private static func number(of port: JSON, at pod: Pod) -> Int? {
-        guard let name = port["targetPort"].stringValue else {
-            return port["targetPort"].integerValue.map { Int($0) }
+    private static func number(of port: CoreV1.ServicePort, at pod: Pod) -> Int? {
+        guard let name = port.targetPort.stringValue else {
+            return port.targetPort.integerValue.map { Int($0) }
         }
         return pod.spec.port(named: name, transport: "TCP")
     }

@@ -4,10 +4,9 @@ internal import HostSystem
 package import ModelKinds
 internal import ModelSources
 package import NetworkAgent
-package import NodeAgent
 package import PodModel
 package import ResourceModel
-internal import Runtimes
+package import Runtimes
 
 /// Gives pods their models, from the node's cache.
 package actor ModelVolumeDriver: VolumeDriver {

@@ -8,7 +8,7 @@ package import ModelKinds
 internal import ModelSources
 internal import Objects
 internal import Primitives
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 internal import Runtimes
 

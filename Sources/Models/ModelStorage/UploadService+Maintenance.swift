@@ -4,6 +4,7 @@ internal import Logging
 internal import ModelKinds
 internal import ModelSources
 internal import Primitives
+internal import Reconciliation
 internal import ResourceModel
 internal import Synchronization
 
@@ -54,22 +55,22 @@ extension UploadService {
 
     private static var models: String { "/apis/models.keelson.dev/v1alpha1/models" }
 
-    private func wakeOnChanges(_ client: ObjectClient) async {
-        repeat {
-            // The period makes up for a watch that fails.
-            guard let answer = try? await client.openWatch(Self.models + "?watch=true") else {
-                continue
+    private nonisolated func wakeOnChanges(_ client: ObjectClient) async {
+        await Reflector(named: "models", clockwork: .ofMachine, log: log).run {
+            () async throws(APIFailure) in
+            defer { wakes.continuation.yield() }
+            return try await client.list(target: Self.models + "?limit=500") { _ in () }
+                .resourceVersion
+        } watch: { (version) async throws(APIFailure) in
+            ObjectWatch(
+                try await client.stream(Self.models + "?" + ObjectWatch.query(after: "\(version)")))
+        } tell: { event in
+            switch event {
+            case .added(let model), .modified(let model), .deleted(let model):
+                if ModelUpload(model) != nil { wakes.continuation.yield() }
+            case .bookmark: break
             }
-            let watch: ObjectWatch = ObjectWatch(answer)
-            defer { watch.close() }
-            while let event = try? await watch.next() {
-                switch event {
-                case .added(let model), .modified(let model), .deleted(let model):
-                    if ModelUpload(model) != nil { wakes.continuation.yield() }
-                default: break
-                }
-            }
-        } while (try? await Task.sleep(for: .seconds(5))) != nil
+        }
     }
 
     /// One that has just begun may be newer than the list, and then starts over.

@@ -24,8 +24,7 @@ extension EgressPolicy {
         policies.pods[.cluster] = try await list(.pod)
         policies.namespaces = try await list(.coreNamespace)
         let addresses: [IPv4Address] = try await list(.node).all
-            .flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }
-            .compactMap { IPv4Address($0["address"].stringValue ?? "") }
+            .flatMap { Node($0.json).status.addresses }.compactMap { IPv4Address($0.address) }
         return EgressPolicy(
             pod: Resource(pod), policies: policies, services: try await list(.service),
             slices: try await list(.endpointSlice),

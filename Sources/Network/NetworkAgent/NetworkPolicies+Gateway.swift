@@ -10,7 +10,7 @@ extension NetworkPolicies {
         guard policies.count > 0 else { return nil }
         let replicas: Set<String> = Set(routes.flatMap(\.replicas).map(\.address))
         let subjects: [Subject] = subjects {
-            $0.json["spec"]["nodeName"].stringValue == node
+            Pod($0).nodeName == node
                 || Pod($0).address.map(replicas.contains) == true
         }
         let isolation: PodIsolation = isolation(of: subjects)
@@ -71,11 +71,11 @@ extension GatewayConfiguration {
             let selector: LabelSelector = LabelSelector([
                 .init("kubernetes.io/service-name", .equals, [route.name])
             ])
-            let endpoints: [JSON] = (slices?.matching(selector, in: route.namespace) ?? [])
-                .flatMap { $0.json["endpoints"].arrayValue ?? [] }
+            let endpoints: [DiscoveryV1.Endpoint] =
+                (slices?.matching(selector, in: route.namespace) ?? [])
+                .flatMap { DiscoveryV1.EndpointSlice($0.json).endpoints }
             guard
-                endpoints.allSatisfy({ $0["targetRef"]["namespace"].stringValue == route.namespace }
-                )
+                endpoints.allSatisfy({ $0.targetRef?.namespace == route.namespace })
             else { return nil }
         }
         return Set(routes.values.map(\.namespace))

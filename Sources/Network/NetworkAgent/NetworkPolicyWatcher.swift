@@ -2,7 +2,7 @@ package import APIClient
 internal import Environment
 package import Logging
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 
 /// Keeps a node informed of the NetworkPolicies, and of the pods that those for its own pods refer

@@ -55,15 +55,16 @@ struct NodeTable {
 
 extension Resource {
     fileprivate var podSubnet: IPv4Range? {
-        json["spec"]["podCIDR"].stringValue.flatMap { IPv4Range(cidr: $0) }
+        IPv4Range(cidr: Objects.Node(json).spec.podCIDR)
     }
 
     fileprivate var wireGuardKey: WireGuardKey? {
         annotation(WireGuardKey.annotation).flatMap(WireGuardKey.init)
     }
 
-    fileprivate func address(_ type: JSON) -> IPv4Address? {
-        let entry: JSON? = json["status"]["addresses"].arrayValue?.first { $0["type"] == type }
-        return entry["address"].stringValue.flatMap { IPv4Address($0) }
+    fileprivate func address(_ type: String) -> IPv4Address? {
+        Objects.Node(json).status.addresses.first { $0.type == type }.flatMap {
+            IPv4Address($0.address)
+        }
     }
 }

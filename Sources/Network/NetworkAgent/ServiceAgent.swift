@@ -7,7 +7,7 @@ internal import NameServer
 internal import NameService
 internal import Objects
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 package import ResourceModel
 package import ServiceModel
 internal import ServiceProxy

@@ -26,11 +26,11 @@ package struct MachineProblem: Sendable, Hashable {
 
     /// The problems that a Node reports. A condition has one line for each.
     package static func all(of node: JSON) -> [MachineProblem] {
-        (node["status"]["conditions"].arrayValue ?? []).flatMap { condition -> [MachineProblem] in
-            guard let kind = Kind(rawValue: condition["type"].stringValue ?? ""),
-                condition["status"] == "True"
-            else { return [] }
-            return (condition["message"].stringValue ?? "").split(separator: "\n").map {
+        Node(node).status.conditions.flatMap { condition -> [MachineProblem] in
+            guard let kind = Kind(rawValue: condition.type), condition.status == "True" else {
+                return []
+            }
+            return condition.message.split(separator: "\n").map {
                 MachineProblem(kind, String($0))
             }
         }
@@ -45,8 +45,8 @@ package struct MachineProblem: Sendable, Hashable {
             let type: JSON = .string(kind.rawValue)
             let lines: [String] = problems.filter { $0.kind == kind }.map(\.message)
             let message: JSON = .string(lines.joined(separator: "\n"))
-            let before: JSON? = conditions[kind.rawValue]
-            if before["message"] == message, before["status"] == "True" { continue }
+            let before: MetaV1.Condition? = conditions.condition(kind.rawValue)
+            if before?.message == message.stringValue, before?.status == "True" { continue }
             guard !lines.isEmpty else {
                 conditions.remove(kind.rawValue)
                 continue

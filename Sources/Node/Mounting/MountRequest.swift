@@ -17,22 +17,23 @@ package struct MountRequest: Sendable {
     package var isConfined: Bool = false
 
     /// Nil if the volume is of another type.
-    package init?(inline given: JSON, of pod: JSON) {
-        guard let source = given["csi"] ?? given["nfs"] else { return nil }
+    package init?(inline given: CoreV1.Volume, of pod: JSON) {
+        guard let source = given.csi?.json ?? given.nfs?.json else { return nil }
         (self.pod, self.source, volume) = (Resource(pod), source, nil)
-        name = given["name"].stringValue ?? ""
+        name = given.name
         let id: String = "csi-" + CSIHandle.digest(self.pod.uid + name)
-        handle = source["driver"].stringValue.map { CSIHandle(driver: $0, id: id) }
-        isReadOnly = source["readOnly"] == true
+        handle = given.csi.map { CSIHandle(driver: $0.driver, id: id) }
+        isReadOnly = given.csi?.readOnly ?? given.nfs?.readOnly ?? false
     }
 
     package init?(_ volume: PersistentVolume, of pod: JSON, isReadOnly: Bool) {
-        guard let source = volume.json["spec"]["csi"] ?? volume.json["spec"]["nfs"] else {
+        guard let source = volume.spec.csi?.json ?? volume.spec.nfs?.json else {
             return nil
         }
         (self.pod, self.source, self.volume) = (Resource(pod), source, volume)
         (name, handle) = (volume.name, volume.csi)
-        self.isReadOnly = isReadOnly || source["readOnly"] == true
+        self.isReadOnly =
+            isReadOnly || volume.spec.csi?.readOnly ?? volume.spec.nfs?.readOnly ?? false
     }
 
     var isBlock: Bool { volume?.isBlock ?? false }
@@ -55,11 +56,9 @@ package struct MountRequest: Sendable {
             : "/plugins/kubernetes.io/csi/\(handle.driver)/\(CSIHandle.digest(handle.id))/globalmount"
     }
 
-    var accessModes: [JSON] { volume?.json["spec"]["accessModes"].arrayValue ?? [] }
+    var accessModes: [String] { volume?.spec.accessModes ?? [] }
 
-    var mountOptions: [String] {
-        (volume?.json["spec"]["mountOptions"].arrayValue ?? []).compactMap(\.stringValue)
-    }
+    var mountOptions: [String] { volume?.spec.mountOptions ?? [] }
 
-    var fsGroup: Int64? { pod.json["spec"]["securityContext"]["fsGroup"].integerValue }
+    var fsGroup: Int64? { Pod(pod).spec.securityContext?.fsGroup.map { Int64($0) } }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Runtimes
@@ -6,7 +7,7 @@ internal import Runtimes
 enum NFSMount {
     /// Blocks, for two minutes at most.
     static func mount(_ request: MountRequest, at target: String) throws {
-        var server: String = request.source["server"].stringValue ?? ""
+        var server: String = CoreV1.NFSVolumeSource(request.source).server
         if request.isConfined { server = try confined(server) }
         guard HostProgram("mount.nfs") != nil, let timeout = HostProgram("timeout") else {
             throw MountFailure("mount.nfs is not installed on this node: install nfs-common")
@@ -28,7 +29,7 @@ enum NFSMount {
         let host: String = server.contains(":") && !server.hasPrefix("[") ? "[\(server)]" : server
         return [
             "-t", "nfs", "-o", options.joined(separator: ","), "--",
-            "\(host):\(request.source["path"].stringValue ?? "")", target,
+            "\(host):\(CoreV1.NFSVolumeSource(request.source).path)", target,
         ]
     }
 

@@ -23,22 +23,21 @@ extension VolumeMounter {
             try await node.client.get(ObjectClient.Address(.persistentVolume, name: request.name)))
         var address: ObjectClient.Address = ObjectClient.Address(
             .persistentVolumeClaim, namespace: request.pod.namespace,
-            name: volume.json["spec"]["claimRef"]["name"].stringValue ?? "")
-        var claim: JSON = try await node.client.get(address)
-        var conditions: Conditions = Conditions(of: claim)
+            name: volume.spec.claimRef?.name ?? "")
+        var claim = PersistentVolumeClaim(try await node.client.get(address))
+        var conditions: Conditions = Conditions(claim)
         let isBehind: Bool =
-            PersistentVolume.amount(claim["status"]["capacity"]["storage"]) < volume.capacity
+            PersistentVolume.amount(claim.status.capacity.json["storage"]) < volume.capacity
         let isHandedOver: Bool =
             conditions["FileSystemResizePending"] != nil
-            || claim["status"]["allocatedResourceStatuses"]["storage"].stringValue?.hasPrefix(
+            || claim.status.allocatedResourceStatuses["storage"]?.hasPrefix(
                 "NodeResize") == true
         if isBehind, !isHandedOver { return .awaited }
         // Another node of a shared volume may have finished the claim's expansion.
         let hasGrown: Bool =
             size.map { $0 < volume.capacity } == true
             && request.accessModes.contains("ReadWriteMany")
-            && claim["metadata"]["annotations"]["volume.kubernetes.io/node-expansion-not-required"]
-                == nil
+            && claim.annotation("volume.kubernetes.io/node-expansion-not-required") == nil
         let plugin: CSIPlugin = try await node.registry.plugin(handle.driver)
         if isBehind || hasGrown, plugin.capabilities.contains(.expandVolume) {
             let secrets: [String: String] = try await secrets("nodeExpandSecretRef", of: request)
@@ -56,11 +55,11 @@ extension VolumeMounter {
         size = volume.capacity
         guard isBehind else { return .none }
         for type in Self.conditions { conditions.remove(type) }
-        claim["status"]["capacity"]["storage"] = volume.json["spec"]["capacity"]["storage"]
-        claim["status"]["conditions"] = conditions.list.isEmpty ? nil : conditions.json
-        claim["status"]["allocatedResourceStatuses"] = nil
+        claim.status.capacity["storage"] = volume.spec.capacity["storage"]
+        claim.status[optional: \.conditions] = conditions.list.isEmpty ? nil : conditions.views()
+        claim.status.allocatedResourceStatuses = .absent
         address.subresource = "status"
-        _ = try await node.client.update(claim, at: address)
+        _ = try await node.client.update(claim.json, at: address)
         return .done
     }
 }

@@ -31,13 +31,13 @@ struct VolumeMounter: Sendable {
             try await mountNFS(request)
             return false
         }
-        let driver: JSON? = try await node.client.find(
+        let driver: StorageV1.CSIDriver? = try await node.client.findView(
             ObjectClient.Address(.csiDriver, name: handle.driver))
         try request.checkLifecycle(driver)
         let plugin: CSIPlugin = try await node.registry.plugin(handle.driver)
         (record.driver, record.volumeID) = (handle.driver, handle.id)
         var context: [String: String] = [:]
-        if request.volume != nil, driver["spec"]["attachRequired"] != false {
+        if request.volume != nil, driver?.spec.attachRequired != false {
             record.isAttached = true
             // First: from then on the attachment that is read here is not taken away.
             try await markInUse()
@@ -52,32 +52,30 @@ struct VolumeMounter: Sendable {
         {
             let path: String = node.directory.path + request.target
             let isRootEnough: Bool =
-                request.pod.json["spec"]["securityContext"]["fsGroupChangePolicy"]
-                == "OnRootMismatch"
+                Pod(request.pod).spec.securityContext?.fsGroupChangePolicy == "OnRootMismatch"
             try await offPoolUntilCancelled {
                 try VolumeTree.own(
                     path, group: group, isReadOnly: false, isRootEnough: isRootEnough)
             }
             try change { $0.publications[request.target]?.isOwned = true }
         }
-        return driver["spec"]["requiresRepublish"] == true
+        return driver?.spec.requiresRepublish == true
     }
 
     private func publishContext(of handle: CSIHandle) async throws -> [String: String] {
         let name: String = handle.attachmentName(on: node.name)
-        let attachment: JSON? = try await node.client.find(
+        let attachment: StorageV1.VolumeAttachment? = try await node.client.findView(
             ObjectClient.Address(.volumeAttachment, name: name))
-        if let message = attachment["status"]["attachError"]["message"].stringValue,
-            attachment["status"]["attached"] != true
+        if let message = attachment?.status.attachError?.message,
+            attachment?.status.attached != true
         {
             throw MountFailure("failed to attach: \(message)")
         }
-        guard attachment["status"]["attached"] == true,
-            attachment["metadata"]["deletionTimestamp"] == nil
+        guard let attachment, attachment.status.attached, !attachment.isTerminating
         else {
             throw MountFailure.waiting("waiting for the VolumeAttachment \(name) to be attached")
         }
-        return MountRequest.strings(attachment["status"]["attachmentMetadata"])
+        return MountRequest.strings(attachment.status.attachmentMetadata.json)
     }
 
     private mutating func stage(
@@ -108,14 +106,15 @@ struct VolumeMounter: Sendable {
     }
 
     private mutating func publish(
-        _ request: MountRequest, _ plugin: CSIPlugin, _ driver: JSON?, _ context: [String: String]
+        _ request: MountRequest, _ plugin: CSIPlugin, _ driver: StorageV1.CSIDriver?,
+        _ context: [String: String]
     ) async throws {
         var secrets: [String: String] = try await secrets("nodePublishSecretRef", of: request)
         var attributes: [String: String] = request.attributes
-        if driver["spec"]["podInfoOnMount"] == true { attributes.merge(request.podInfo) { $1 } }
+        if driver?.spec.podInfoOnMount == true { attributes.merge(request.podInfo) { $1 } }
         let tokensKey: String = "csi.storage.k8s.io/serviceAccount.tokens"
         attributes[tokensKey] = try await tokens(for: request, driver)
-        if driver["spec"]["serviceAccountTokenInSecrets"] == true {
+        if driver?.spec.serviceAccountTokenInSecrets == true {
             secrets[tokensKey] = attributes.removeValue(forKey: tokensKey)
         }
         let before: MountRecord = record
@@ -266,13 +265,12 @@ struct VolumeMounter: Sendable {
     }
 
     /// The pod's tokens for the audiences of `tokenRequests`, as JSON; nil if there are none.
-    private mutating func tokens(for request: MountRequest, _ driver: JSON?) async throws -> String?
+    private mutating func tokens(for request: MountRequest, _ driver: StorageV1.CSIDriver?)
+        async throws -> String?
     {
         var all: JSON = .emptyObject
         let now: Int64 = node.clockwork.wall().seconds
-        for projection in (driver["spec"]["tokenRequests"].arrayValue ?? []).map(
-            TokenProjection.init)
-        {
+        for projection in (driver?.spec.tokenRequests ?? []).map({ TokenProjection($0.json) }) {
             if tokens[request.target]?[projection.audience]?.renewAt ?? now <= now {
                 let address: ObjectClient.Address = ObjectClient.Address(
                     GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount"),
@@ -283,7 +281,8 @@ struct VolumeMounter: Sendable {
                         projection.request(for: request.pod.json), at: address)[
                         "status"] ?? .null
                 let lifetime: Int64 =
-                    (WallTime(status["expirationTimestamp"])?.seconds ?? now) - now
+                    (AuthenticationV1.TokenRequestStatus(status).expirationTimestamp?.seconds ?? now)
+                    - now
                 tokens[request.target, default: [:]][projection.audience] = (
                     status, now + TokenProjection.renewalSeconds(lifetime: lifetime)
                 )

@@ -3,7 +3,6 @@ internal import HostNetwork
 internal import HostSystem
 internal import Logging
 internal import MachineChecks
-internal import MachineInspection
 internal import NetworkAgent
 internal import Planning
 internal import Reconciliation
@@ -114,8 +113,7 @@ struct MachineMonitor {
         // Without the API nothing can be reported anyway.
         let list: JSON? = try? await client.call(APIRequest("GET", "/api/v1/nodes"))
         let addresses: [String] = (list["items"].arrayValue ?? [])
-            .flatMap { $0["status"]["addresses"].arrayValue ?? [] }
-            .filter { $0["type"] == "InternalIP" }.compactMap { $0["address"].stringValue }
+            .flatMap { Node($0).status.addresses }.filter { $0.type == "InternalIP" }.map(\.address)
         return await runBlocking { addresses.contains(where: PodNetworkHost.isRouted) }
     }
 
@@ -136,7 +134,7 @@ struct MachineMonitor {
         var address: ObjectClient.Address = ObjectClient.Address(.node, name: settings.name)
         var node: JSON = try await client.get(address)
         let before: [MachineProblem] = MachineProblem.all(of: node)
-        let old: [JSON] = node["status"]["conditions"].arrayValue ?? []
+        let old: [JSON] = Conditions(of: node).list
         let new: [JSON] = MachineProblem.conditions(
             old, reporting: problems, at: clockwork.wall().json)
         if new != old {

@@ -1,6 +1,6 @@
 package import APIClient
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 package import ResourceModel
 
 /// A node's heartbeat. It is one request: the usage report goes with it, and the Node is read only
@@ -28,7 +28,7 @@ package struct NodeLease: Sendable {
         let known: JSON? = node.take()
         let current: JSON = try await register(known)
         let version: JSON? = try await send(usage)
-        if version != nil, version == current["metadata"]["resourceVersion"] {
+        if version.stringValue == Resource(current).resourceVersion {
             node = current
         } else if known != nil {
             node = try await register(nil)

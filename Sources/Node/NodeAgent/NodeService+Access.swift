@@ -70,8 +70,8 @@ extension NodeService {
 
     /// - Throws: if a pod is not of this node.
     package nonisolated func checkReach(of pod: JSON) throws(APIFailure) {
-        let pod: Resource = Resource(pod)
-        let node: String = pod.json.value(at: "spec.nodeName").stringValue ?? ""
+        let pod = Pod(pod)
+        let node: String = pod.spec.nodeName
         guard node != settings.name else { return }
         throw .serviceUnavailable(
             "pod \(GoText.quoted(pod.name)) runs on node \(GoText.quoted(node)), which this "

@@ -54,7 +54,7 @@ extension NodeService {
     /// Ends the quarantined pods that were deleted: with SIGTERM and at most 30 s, without hooks.
     func deleteQuarantined() async throws {
         for pod in quarantined.values where pod.isTerminating {
-            let seconds: Int64 = pod.metadata["deletionGracePeriodSeconds"].integerValue ?? 0
+            let seconds = Int64(pod.metadata.deletionGracePeriodSeconds?.count ?? 0)
             for sandbox in try await runtime.sandboxes(ofPod: pod.uid) {
                 for container in try await runtime.containers(in: sandbox.id) {
                     try await runtime.stopContainer(

@@ -8,7 +8,7 @@ internal import Objects
 internal import Planning
 package import PodModel
 internal import Primitives
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 package import Runtimes
 internal import VolumeData

@@ -1,3 +1,4 @@
+internal import Objects
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
@@ -6,7 +7,8 @@ internal import Runtimes
 extension PodWorker {
     /// The container whose PID namespace an ephemeral container joins. A host process has none.
     func target(of name: String) async throws -> String? {
-        guard let target = spec(of: name)["targetContainerName"].stringValue, !target.isEmpty else {
+        let target: String = CoreV1.EphemeralContainer(spec(of: name)).targetContainerName
+        guard !target.isEmpty else {
             return nil
         }
         guard
@@ -18,7 +20,7 @@ extension PodWorker {
                 "target container \(GoText.quoted(target)) is not running")
         }
         guard run.imageID.isEmpty else { return run.id }
-        let image: String = spec(of: name)["image"].stringValue ?? ""
+        let image: String = Container(spec(of: name)).image
         guard runtime.images == nil || ImageReference.isHost(image) else {
             throw PodFailure.configuration(
                 "target container \(GoText.quoted(target)) is a host process: debug it with --image=host"
@@ -28,9 +30,7 @@ extension PodWorker {
     }
 
     func refusal(of wanted: JSON) async -> ResizeRejection? {
-        let others: [JSON] = await node.activePods().filter {
-            $0["metadata"]["uid"] != .string(uid)
-        }
+        let others: [JSON] = await node.activePods().filter { Pod($0).uid != uid }
         return ResizeRejection(
             wanted, present: life.pod, beside: others,
             allocatable: NodeResources(node.settings).allocatable)

@@ -1,6 +1,7 @@
 internal import HostSystem
 internal import Logging
 internal import NetworkAgent
+internal import Objects
 internal import PodModel
 internal import Reconciliation
 internal import ResourceModel
@@ -33,7 +34,7 @@ extension PodWorker {
 
     /// A good answer to a readiness probe, or a bad one if another program has given it.
     private func verified(_ answer: ProbeAnswer, to action: ProbeAction) async -> ProbeAnswer {
-        guard runtime.images == nil, life.pod["spec"]["hostNetwork"] != true,
+        guard runtime.images == nil, !Pod(life.pod).spec.hostNetwork,
             let (host, port) = action.place, host == life.podAddress
         else { return answer }
         var processes: [Int32] = []
@@ -79,7 +80,7 @@ extension PodWorker {
         -> Bool
     {
         let container: JSON = spec(of: name)
-        guard let handler = container["lifecycle"][hook] else { return true }
+        guard let handler = Container(container).lifecycle?.json[hook] else { return true }
         do throws(ConfigurationFailure) {
             let action: ProbeAction = try ProbeAction(
                 handler, of: container, podAddress: life.podAddress)
@@ -137,8 +138,6 @@ extension PodWorker {
 
     /// Whether the API has what became of the pod.
     var hasReportedShutdown: Bool {
-        (life.pod["status"]["containerStatuses"].arrayValue ?? []).allSatisfy {
-            $0["state"]["running"] == nil
-        }
+        Pod(life.pod).status.containerStatuses.allSatisfy { $0.state.running == nil }
     }
 }

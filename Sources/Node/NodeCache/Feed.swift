@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostSystem
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -70,8 +71,7 @@ struct Feed {
     }
 
     static func key(of object: JSON) -> String {
-        let metadata: JSON? = object["metadata"]
-        return "\(metadata["namespace"].stringValue ?? "")/\(metadata["name"].stringValue ?? "")"
+        "\(Resource(object).namespace)/\(Resource(object).name)"
     }
 
     /// A list has shown that the server has the same.

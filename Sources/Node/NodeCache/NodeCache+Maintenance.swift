@@ -41,9 +41,9 @@ extension NodeCache {
             watch: { (version) async throws(APIFailure) in
                 try await reporting(selection) { () async throws(APIFailure) in
                     let timeout: String = try await watchTimeout(selection)
-                    let answer: any APIAnswer = try await client.openWatch(
+                    let answer: any APIAnswer = try await client.stream(
                         selection.target(
-                            "watch=true&allowWatchBookmarks=true&resourceVersion=\(version)\(timeout)"
+                            ObjectWatch.query(after: "\(version)") + timeout
                         ))
                     await change(selection) { $0.isCurrent = true }
                     await endTurn(of: selection)

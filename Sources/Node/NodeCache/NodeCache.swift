@@ -1,7 +1,8 @@
 package import APIClient
 package import Logging
+internal import Objects
 internal import Primitives
-package import Reconciliation
+internal import Reconciliation
 package import ResourceModel
 
 /// Stands between everything on a node and the API. Each selection is listed and watched once, however
@@ -168,7 +169,8 @@ package actor NodeCache: APITransport {
         let name: String = request.target + String(decoding: request.body, as: UTF8.self)
         // The node has encoded it.
         let pod: String =
-            (try? JSON(parsing: request.body))["spec"]["boundObjectRef"]["uid"].stringValue ?? ""
+            AuthenticationV1.TokenRequest((try? JSON(parsing: request.body)) ?? .null).spec
+            .boundObjectRef.uid
         func known() -> Bytes? { tokens[name]?.response ?? disk?.read(name)?.encoded }
         var response: Bytes? = isAway ? known() : nil
         var isNew: Bool = tokens[name]?.isUnsaved ?? false

@@ -1,5 +1,6 @@
 internal import Authorization
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 
 /// What the cache has to know about a pod.
@@ -9,9 +10,8 @@ enum PodDependencies {
 
     /// The paths of the objects that its containers are created from, but for volumes.
     static func paths(of pod: JSON) -> [String] {
-        let namespace: String =
-            "/api/v1/namespaces/\(pod["metadata"]["namespace"].stringValue ?? "")"
-        let runtime: String = pod["spec"]["runtimeClassName"].stringValue ?? ""
+        let namespace: String = "/api/v1/namespaces/" + Pod(pod).namespace
+        let runtime: String = Pod(pod).spec.runtimeClassName ?? ""
         return NodeRules.references(of: pod).map { "\(namespace)/\($0)" }
             + [namespace, "/apis/node.k8s.io/v1/runtimeclasses/\(runtime)"]
     }
@@ -21,30 +21,28 @@ enum PodDependencies {
     /// deleted with the node.
     /// - Parameter localClaims: those whose volumes are directories of a node, as `NAMESPACE/NAME`.
     static func mayStartUnconfirmed(_ pod: JSON, localClaims: Set<String>) -> Bool {
-        guard pod["spec"]["restartPolicy"] ?? "Always" == "Always" else { return false }
-        let volumes: [JSON] = pod["spec"]["volumes"].arrayValue ?? []
-        let isShared: Bool = volumes.contains {
-            $0["nfs"] != nil
-                || $0["csi"] != nil
-                    && $0["csi"]["driver"].stringValue?.hasSuffix(".keelson.dev") != true
+        let spec: PodSpec = Pod(pod).spec
+        guard ["", "Always"].contains(spec.restartPolicy) else { return false }
+        let isShared: Bool = spec.volumes.contains {
+            $0.nfs != nil || $0.csi?.driver.hasSuffix(".keelson.dev") == false
         }
-        let namespace: String = pod["metadata"]["namespace"].stringValue ?? ""
+        let namespace: String = Pod(pod).namespace
         let prefix: String = "persistentvolumeclaims/"
         let claims: [String] = NodeRules.references(of: pod).filter { $0.hasPrefix(prefix) }
             .map { "\(namespace)/\($0.dropFirst(prefix.count))" }
-        let hasIdentity: Bool = (pod["metadata"]["ownerReferences"].arrayValue ?? []).contains {
-            $0["kind"] == "StatefulSet"
+        let hasIdentity: Bool = Pod(pod).metadata.ownerReferences.contains {
+            $0.kind == "StatefulSet"
         }
         let isChosen: Bool =
-            pod["metadata"]["annotations"][offlineAnnotation] == "true"
+            Pod(pod).annotation(offlineAnnotation) == "true"
             || PlantedBug.startsStatefulPodsFromDisk.isActive
         return !isShared && localClaims.isSuperset(of: claims) && (!hasIdentity || isChosen)
     }
 
     static func localClaims(among volumes: [JSON]) -> Set<String> {
         Set(
-            volumes.filter { $0["spec"]["local"] != nil }.map {
-                Feed.key(of: ["metadata": $0["spec"]["claimRef"] ?? .emptyObject])
+            volumes.map { PersistentVolume($0).spec }.filter { $0.local != nil }.map {
+                "\($0.claimRef?.namespace ?? "")/\($0.claimRef?.name ?? "")"
             })
     }
 }

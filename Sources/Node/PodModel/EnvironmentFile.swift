@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// The file of a `fileKeyRef`: comments and entries such as `NAME='value'`, whose value may span lines and has no escapes.
@@ -8,10 +9,10 @@ package enum EnvironmentFile {
     static func value(of reference: JSON, _ surroundings: PodSurroundings)
         throws(ConfigurationFailure) -> String?
     {
-        let (key, path): (String, String) = (
-            reference["key"].stringValue ?? "", reference["path"].stringValue ?? ""
-        )
-        let volume: String = reference["volumeName"].stringValue ?? ""
+        let reference = CoreV1.FileKeySelector(reference)
+        let key: String = reference.key
+        let path: String = reference.path
+        let volume: String = reference.volumeName
         let file: String = "file \(GoText.quoted(path)) of volume \(GoText.quoted(volume))"
         let bytes: [UInt8]? = surroundings.readFile(volume, path)
         guard bytes?.count ?? 0 <= bytesMax else {
@@ -29,7 +30,7 @@ package enum EnvironmentFile {
             }
             if name.elementsEqual(key.utf8) { return value }
         }
-        if reference["optional"] == true { return nil }
+        if reference.optional == true { return nil }
         throw ConfigurationFailure(
             bytes == nil ? "\(file) not found" : "key \(GoText.quoted(key)) not found in \(file)")
     }

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// What a pod takes of its node's disk, and the kubelet's rules for when that evicts it.
@@ -16,29 +17,28 @@ package struct EphemeralStorage: Sendable {
     /// Whether a pod has any limit that `excess` checks.
     package static func isLimited(_ pod: JSON) -> Bool {
         PodResources(of: pod).ephemeralBytesMax != nil
-            || (pod["spec"]["volumes"].arrayValue ?? []).contains {
-                VolumeContent.sizeLimit(of: $0) != nil
+            || Pod(pod).spec.volumes.contains {
+                VolumeContent.sizeLimit(of: $0.json) != nil
             }
     }
 
     /// The message of the eviction; nil while the pod is within its limits.
     package func excess(of pod: JSON) -> String? {
-        for volume in pod["spec"]["volumes"].arrayValue ?? [] {
-            let name: String = volume["name"].stringValue ?? ""
-            guard volumeBytes[name] ?? 0 > VolumeContent.sizeLimit(of: volume) ?? .max else {
+        for volume in Pod(pod).spec.volumes {
+            let name: String = volume.name
+            guard volumeBytes[name] ?? 0 > VolumeContent.sizeLimit(of: volume.json) ?? .max else {
                 continue
             }
-            let limit: String = GoText.quoted(volume["emptyDir"]["sizeLimit"].stringValue ?? "")
+            let limit: String = GoText.quoted(volume.emptyDir?.sizeLimit?.description ?? "")
             return "Usage of EmptyDir volume \(GoText.quoted(name)) exceeds the limit \(limit)."
         }
         if let limit = PodResources(of: pod).ephemeralBytesMax, totalBytes > limit {
             return "Pod ephemeral local storage usage exceeds the total limit of containers "
                 + "\(Self.text(bytes: limit))."
         }
-        for container in PodContainers.all(of: pod) {
-            let name: String = container["name"].stringValue ?? ""
-            let limit: Int64 = PodResources.amount(
-                container["resources"]["limits"], "ephemeral-storage")
+        for container in PodContainers.all(of: pod).map(Container.init) {
+            let name: String = container.name
+            let limit: Int64 = container.resources.limits.units(of: "ephemeral-storage")
             guard limit > 0, containerBytes[name] ?? 0 > limit else { continue }
             return "Container \(name) exceeded its local ephemeral storage limit "
                 + "\(GoText.quoted(Self.text(bytes: limit)))."

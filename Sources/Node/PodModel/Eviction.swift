@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// When a node is short of memory or disk, and which pod it evicts then.
@@ -61,7 +62,7 @@ package struct Eviction: Sendable, Equatable {
         among pods: [(pod: JSON, usedBytes: Int64)], for signal: Signal
     ) -> Int? {
         func priority(_ index: Int) -> Int64 {
-            pods[index].pod["spec"]["priority"].integerValue ?? 0
+            Int64(Pod(pods[index].pod).spec.priority ?? 0)
         }
         func rank(_ index: Int) -> (Int, Int64, Int64) {
             let request: Int64 = PodResources.request(signal.resource, of: pods[index].pod)

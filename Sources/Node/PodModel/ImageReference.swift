@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -51,7 +52,7 @@ package enum PullPolicy: String, Sendable {
 
     package init(of container: JSON, _ image: ImageReference) {
         self =
-            container["imagePullPolicy"].stringValue.flatMap(PullPolicy.init(rawValue:))
+            PullPolicy(rawValue: Container(container).imagePullPolicy)
             ?? (image.version == ":latest" ? .always : .ifNotPresent)
     }
 }

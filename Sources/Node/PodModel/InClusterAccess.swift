@@ -16,21 +16,24 @@ package struct TokenProjection: Sendable, Hashable {
 
     package static func all(of pod: JSON) -> Set<TokenProjection> {
         Set(
-            PodReferences.projections(of: pod).compactMap { $0["serviceAccountToken"] }
-                .map(TokenProjection.init))
+            PodReferences.projections(of: pod).compactMap {
+                CoreV1.VolumeProjection($0).serviceAccountToken?.json
+            }
+            .map(TokenProjection.init))
     }
 
     /// The TokenRequest for a token that ends with the pod.
     package func request(for pod: JSON) -> JSON {
-        var spec: JSON = [
-            "expirationSeconds": .integer(expirationSeconds),
-            "boundObjectRef": [
-                "apiVersion": "v1", "kind": "Pod", "name": .string(pod.metadata("name")),
-                "uid": .string(pod.metadata("uid")),
-            ],
-        ]
-        if !audience.isEmpty { spec["audiences"] = [.string(audience)] }
-        return ["apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec]
+        AuthenticationV1.TokenRequest.with {
+            $0.spec.expirationSeconds = Seconds(.integer(expirationSeconds))
+            $0.spec.boundObjectRef = .with {
+                $0.apiVersion = "v1"
+                $0.kind = "Pod"
+                $0.name = Pod(pod).name
+                $0.uid = Pod(pod).uid
+            }
+            if !audience.isEmpty { $0.spec.audiences = [audience] }
+        }.json
     }
 
     /// As the kubelet does: at four fifths of its life, and daily at least.
@@ -60,9 +63,10 @@ package enum InClusterAccess {
     /// Containers get the same files either way. But the node's own mount is left out where it is
     /// impossible, as for a host process without privileges, while a pod's own volume is not.
     package static func replacingAdmittedVolume(in pod: JSON) -> JSON {
-        guard var spec = pod["spec"], spec["automountServiceAccountToken"] != false,
+        var spec: JSON = Pod(pod).spec.json
+        guard PodSpec(spec).automountServiceAccountToken != false,
             let name = TokenVolume.name(in: spec),
-            spec["volumes"].arrayValue?.contains(TokenVolume.volume(named: name)) == true
+            PodSpec(spec).volumes.map(\.json).contains(TokenVolume.volume(named: name))
         else { return pod }
         let isAsAdmitted: Bool = PodContainers.all(of: pod).allSatisfy { container in
             isMounted(in: container)
@@ -75,10 +79,10 @@ package enum InClusterAccess {
         }
         guard isAsAdmitted, !isMountedLater else { return pod }
         TokenVolume.remove(name, from: &spec)
-        spec["automountServiceAccountToken"] = true
-        var result: JSON = pod
-        result["spec"] = spec
-        return result
+        var result = Pod(pod)
+        result.spec.json = spec
+        result.spec.automountServiceAccountToken = true
+        return result.json
     }
 
     /// The pod with the volume of token, CA certificate and namespace.
@@ -94,10 +98,9 @@ package enum InClusterAccess {
             ["configMap": authority], ["downwardAPI": ["items": [namespace]]],
         ]
         let volume: JSON = ["name": .string(volumeName), "projected": ["sources": sources]]
-        var pod: JSON = pod
-        pod.setValue(
-            .array((pod.value(at: "spec.volumes").arrayValue ?? []) + [volume]), at: "spec.volumes")
-        return pod
+        var pod = Pod(pod)
+        pod.spec.volumes.append(CoreV1.Volume(volume))
+        return pod.json
     }
 
     /// `NAME_SERVICE_HOST`, `NAME_SERVICE_PORT` and the Docker link variables of Services. Of two

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// What a node does with each field of a PodSpec, so that none is accepted and silently ignored.
@@ -169,15 +170,17 @@ package enum PodFieldSupport {
             let isOwn: Bool = steps.first == "containers"
             if isOwn { steps.removeFirst() }
             // The API fills in hostPort for a pod on the host's network.
-            if row.path.hasSuffix("hostPort"), pod["spec"]["hostNetwork"] == true { return nil }
-            let isUsed: Bool = values(at: steps, in: isOwn ? container : pod["spec"]).contains {
-                !row.neutral.contains($0) && (!row.neutral.isEmpty && $0 == false || !isEmpty($0))
-            }
+            if row.path.hasSuffix("hostPort"), Pod(pod).spec.hostNetwork { return nil }
+            let isUsed: Bool = values(at: steps, in: isOwn ? container : Pod(pod).spec.json)
+                .contains {
+                    !row.neutral.contains($0)
+                        && (!row.neutral.isEmpty && $0 == false || !isEmpty($0))
+                }
             guard isUsed else { return nil }
             let path: String = steps.joined(separator: ".")
             let field: String =
                 isOwn
-                ? "\(path) of container \(container["name"].stringValue ?? "")" : "spec.\(path)"
+                ? "\(path) of container \(Container(container).name)" : "spec.\(path)"
             return Finding(
                 handling: handling,
                 message: handling == .warned

@@ -6,16 +6,16 @@ struct RestartRules {
     static let never = RestartRules(["restartPolicy": "Never"], in: .null)
 
     let policy: RestartPolicy
-    private let rules: [JSON]
+    private let rules: [CoreV1.ContainerRestartRule]
 
     init(_ container: JSON, in pod: JSON) {
         policy =
             Container(container).restartPolicy.flatMap(RestartPolicy.init(rawValue:))
             ?? RestartPolicy(of: pod)
-        rules = container["restartPolicyRules"].arrayValue ?? []
+        rules = Container(container).restartPolicyRules
     }
 
-    var canRestartAll: Bool { rules.contains { $0["action"] == "RestartAllContainers" } }
+    var canRestartAll: Bool { rules.contains { $0.action == "RestartAllContainers" } }
 
     func restarts(exitCode: Int32) -> Bool {
         action(exitCode) == "Restart" || policy.restarts(exitCode: exitCode)
@@ -23,12 +23,11 @@ struct RestartRules {
 
     func restartsAll(exitCode: Int32) -> Bool { action(exitCode) == "RestartAllContainers" }
 
-    private func action(_ exitCode: Int32) -> JSON? {
+    private func action(_ exitCode: Int32) -> String? {
         rules.first { rule in
-            let codes: JSON? = rule["exitCodes"]
-            return (codes["values"].arrayValue ?? []).contains(.integer(Int64(exitCode)))
-                == (codes["operator"] == "In")
-        }["action"]
+            (rule.exitCodes?.values ?? []).contains(Int(exitCode))
+                == (rule.exitCodes?.operator == "In")
+        }?.action
     }
 }
 

@@ -1,3 +1,4 @@
+internal import APIClient
 internal import Transport
 
 /// A client that listens before it has streams for what it hears, and throws that away: output is
@@ -21,7 +22,7 @@ struct HastyListener {
     }
 
     /// Waits until it surely has its streams.
-    func makesStreams(on socket: WebSocket, _ clock: any Clock<Duration>) async {
+    func makesStreams(on socket: WebSocket, _ clock: Clockwork) async {
         await socket.firstSign()
         // Cancelled: nobody will be told anything.
         try? await clock.sleep(for: Self.pause)

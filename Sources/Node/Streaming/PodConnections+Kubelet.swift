@@ -1,5 +1,6 @@
 internal import APIClient
 internal import APIServer
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Transport
@@ -22,13 +23,14 @@ extension PodConnections {
         let keys: RegistryKeys = RegistryKeys(group: "", resource: "nodes", isNamespaced: false)
         guard cluster != nil,
             let stored = try await store.object(keys.key(namespace: nil, name: name)),
-            let status = StoredObject(stored.bytes)?.value(at: "status"), !Self.isKeelson(status),
-            let port = status["daemonEndpoints"]["kubeletEndpoint"]["Port"].integerValue,
+            let status = StoredObject(stored.bytes)?.value(at: "status").map(NodeStatus.init),
+            !Self.isKeelson(status),
+            case let port = status.daemonEndpoints.kubeletEndpoint.Port,
             (1...65_535).contains(port)
         else { return nil }
-        let addresses: [JSON] = status["addresses"].arrayValue ?? []
-        let address: JSON? = addresses.first { $0["type"] == "InternalIP" } ?? addresses.first
-        guard let host = address["address"].stringValue else {
+        let address: CoreV1.NodeAddress? =
+            status.addresses.first { $0.type == "InternalIP" } ?? status.addresses.first
+        guard let host = address?.address else {
             throw .serviceUnavailable("node \(GoText.quoted(name)) has no address")
         }
         var target: RequestRelay.Target = RequestRelay.Target(

@@ -1,4 +1,5 @@
 internal import APIServer
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -21,17 +22,17 @@ extension KubeletReadOnlyAPI {
 /// node whose port this server cannot reach.
 extension PodConnections {
     /// - Parameter status: of a Node.
-    static func isKeelson(_ status: JSON?) -> Bool {
-        status["nodeInfo"]["kubeletVersion"].stringValue?.hasSuffix("-keelson") == true
+    static func isKeelson(_ status: NodeStatus) -> Bool {
+        status.nodeInfo.kubeletVersion.hasSuffix("-keelson")
     }
 
     /// Nil if the request is for a stock kubelet, or for another port of the node.
     func nodePage(
         of node: JSON, _ proxy: ProxyRequest, _ call: ResourceCall, _ exchange: Exchange
     ) async throws(APIFailure) -> Outcome? {
-        let port: JSON? = node["status"]["daemonEndpoints"]["kubeletEndpoint"]["Port"]
-        guard Self.isKeelson(node["status"]),
-            proxy.port.isEmpty || Int64(proxy.port) == port.integerValue
+        let status: NodeStatus = Node(node).status
+        guard Self.isKeelson(status),
+            proxy.port.isEmpty || Int(proxy.port) == status.daemonEndpoints.kubeletEndpoint.Port
         else { return nil }
         if proxy.name == facts.nodeName {
             if try await passOnToOwnNode(call, exchange) { return .stream }

@@ -1,5 +1,6 @@
 internal import APIServer
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Transport
@@ -16,7 +17,7 @@ extension PodConnections {
             of: pod, named: call.request.query["container"] ?? "", call.name)
         let query = try PodLogQuery(
             call.request.query, container: container, nowSeconds: surroundings.now())
-        guard pod.value(at: "spec.nodeName").stringValue != nil else {
+        guard Pod(pod).nodeName != nil else {
             throw .badRequest("pod \(call.name) does not have a host assigned")
         }
         if try await passOn(call, of: pod, exchange) { return }

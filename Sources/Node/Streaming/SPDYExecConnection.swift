@@ -1,3 +1,4 @@
+internal import APIClient
 internal import Primitives
 internal import ResourceModel
 internal import Transport
@@ -45,7 +46,7 @@ struct SPDYExecConnection: ExecConnection {
     }
 
     /// Nil if the client does not open the streams that it has asked for.
-    static func accept(_ wanted: PodStreamSet, on socket: WebSocket, _ clock: any Clock<Duration>)
+    static func accept(_ wanted: PodStreamSet, on socket: WebSocket, _ clock: Clockwork)
         async -> SPDYExecConnection?
     {
         await withTaskGroup(of: SPDYExecConnection?.self) { group in

@@ -1,4 +1,3 @@
-internal import AccessControl
 internal import Primitives
 internal import StoreModel
 

@@ -1,4 +1,3 @@
-package import AccessControl
 package import Primitives
 internal import StoreModel
 

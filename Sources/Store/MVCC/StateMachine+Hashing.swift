@@ -1,4 +1,3 @@
-internal import AccessControl
 package import Primitives
 package import StoreModel
 

@@ -1,4 +1,3 @@
-package import AccessControl
 internal import Environment
 package import Primitives
 package import StoreModel

@@ -1,4 +1,3 @@
-package import AccessControl
 package import Environment
 package import Primitives
 package import StoreModel

@@ -1,5 +1,4 @@
-package import AccessControl
-internal import MVCC
+package import MVCC
 package import Primitives
 package import StoreModel
 

@@ -1,4 +1,3 @@
-internal import Leasing
 internal import MVCC
 internal import Primitives
 internal import Raft

@@ -1,5 +1,4 @@
 package import Environment
-internal import Leasing
 internal import MVCC
 internal import Primitives
 internal import Raft

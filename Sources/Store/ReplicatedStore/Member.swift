@@ -1,5 +1,4 @@
 internal import Environment
-internal import Leasing
 package import MVCC
 package import Primitives
 package import Raft

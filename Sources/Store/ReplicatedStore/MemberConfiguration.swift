@@ -1,7 +1,7 @@
-package import AccessControl
-public import StoreModel
+package import MVCC
 public import Primitives
 public import Raft
+public import StoreModel
 
 /// What a member is told once.
 public struct MemberConfiguration: Sendable {

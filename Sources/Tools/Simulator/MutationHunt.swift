@@ -1,4 +1,4 @@
-package import AccessControl
+package import MVCC
 package import Primitives
 
 /// How a deliberate bug is looked for: in which profiles, and in how many seeds it must be found.

@@ -1,4 +1,4 @@
-package import AccessControl
+package import MVCC
 package import Paxos
 package import Primitives
 

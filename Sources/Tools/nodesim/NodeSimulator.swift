@@ -1,7 +1,6 @@
 import APIClient
 import ArgumentParser
 import Certificates
-import ControllerHost
 import Dispatch
 import FoundationEssentials
 import HostSystem

@@ -1,5 +1,5 @@
-internal import AccessControl
 internal import ArgumentParser
+internal import MVCC
 internal import Primitives
 internal import Simulator
 internal import Synchronization

@@ -1,5 +1,5 @@
-internal import AccessControl
 public import ArgumentParser
+internal import MVCC
 internal import Paxos
 public import Primitives
 internal import Simulator

@@ -2,6 +2,7 @@ import ClusterHost
 import Foundation
 import ModelKinds
 import PodModel
+import Runtimes
 import TestSupport
 import Testing
 

@@ -57,7 +57,8 @@ import Testing
     @Test(arguments: [("fd00::1", "[fd00::1]:/x"), ("--bind", "--bind:/x")])
     func `a pod's NFS server is never an option of mount`(server: String, source: String) throws {
         let request = try #require(
-            MountRequest(inline: ["name": "v", "nfs": ["path": "/x", "readOnly": true]], of: pod))
+            MountRequest(
+                inline: .init(["name": "v", "nfs": ["path": "/x", "readOnly": true]]), of: pod))
         #expect(
             NFSMount.arguments(request, server: server, target: "/t") == [
                 "-t", "nfs", "-o", "retry=0,ro,nosuid,nodev", "--", source, "/t",

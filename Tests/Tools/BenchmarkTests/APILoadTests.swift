@@ -1,6 +1,6 @@
 import Testing
 
-@testable import benchmark
+@testable import Benchmarks
 
 @Suite struct APILoadTests {
     @Test func `only calls with a body name its type`() {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import benchmark
+@testable import Benchmarks
 
 /// What the comparison with etcd computes from its measurements.
 @Suite struct ComparisonFigureTests {

@@ -4,7 +4,7 @@ import StoreModel
 import Testing
 import Wire
 
-@testable import benchmark
+@testable import Benchmarks
 
 /// What the load sends, and what it reads of the answers.
 @Suite struct LoadRequestTests {

@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@testable import benchmark
+@testable import Benchmarks
 
 /// What `benchmark reconcile` reads of pods, names and processes.
 @Suite struct ReconcileLoadTests {

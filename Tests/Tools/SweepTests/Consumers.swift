@@ -1,6 +1,6 @@
 import AdmissionControl
+import Authorization
 import Describing
-import FlowControl
 import GatewayModel
 import ModelGateway
 import ModelKinds

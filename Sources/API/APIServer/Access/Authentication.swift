@@ -1,4 +1,4 @@
-internal import OpenIDConnect
+internal import Authorization
 internal import Primitives
 internal import ResourceModel
 

@@ -1,5 +1,6 @@
 internal import ClusterRecords
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -66,10 +67,12 @@ package struct Authenticator: Sendable {
 
     /// Who shows a token, for those who are shown one and cannot read it.
     func reviewToken(_ spec: JSON?) async throws(APIFailure) -> JSON {
-        guard let token = spec["token"].stringValue, !token.isEmpty else {
+        let spec = AuthenticationV1.TokenReviewSpec(spec ?? .null)
+        let token: String = spec.token
+        guard !token.isEmpty else {
             throw .badRequest("token is required for TokenReview in authentication")
         }
-        let named = (spec["audiences"].arrayValue ?? []).compactMap(\.stringValue)
+        let named: [String] = spec.audiences
         let audiences = named.isEmpty ? [AccountTokens.issuer] : named
         var found = accounts.user(of: token, for: audiences)
         if found == nil, audiences.contains(AccountTokens.issuer) {

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -96,14 +97,15 @@ extension TokenIssuer {
         _ reference: JSON?, of account: ServiceAccountName
     ) async throws(APIFailure) -> BoundObject? {
         guard reference.objectValue != nil else { return nil }
-        let version: String = reference["apiVersion"].stringValue ?? ""
-        let kindName: String = reference["kind"].stringValue ?? ""
+        let reference = AuthenticationV1.BoundObjectReference(reference ?? .null)
+        let version: String = reference.apiVersion
+        let kindName: String = reference.kind
         guard ["", "v1"].contains(version), let kind = BoundObject.Kind(rawValue: kindName),
             let resource = registry.contents.stored(kind.resource)
         else {
             throw .badRequest("cannot bind token to object of type \(version), Kind=\(kindName)")
         }
-        let name: String = reference["name"].stringValue ?? ""
+        let name: String = reference.name
         let key: Bytes = resource.keys.key(namespace: account.namespace, name: name)
         guard let stored = try await store.object(key), let object = StoredObject(stored.bytes)
         else { throw .notFound(kind.resource, name) }
@@ -117,7 +119,7 @@ extension TokenIssuer {
             }
         }
         let uid: String = object.value(at: "metadata.uid").stringValue ?? ""
-        if let wanted = reference["uid"].stringValue, !wanted.isEmpty, wanted != uid {
+        if case let wanted = reference.uid, !wanted.isEmpty, wanted != uid {
             throw .conflict(
                 GroupName(kindName, group: ""), name,
                 "the UID in the bound object reference (\(wanted)) does not match the UID in "

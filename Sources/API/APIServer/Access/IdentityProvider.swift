@@ -1,8 +1,9 @@
+internal import APIClient
+internal import Authorization
 internal import Certificates
 internal import HTTPClient
 internal import HostSystem
 internal import Logging
-internal import OpenIDConnect
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -122,7 +123,7 @@ final class IdentityProvider: Sendable {
     }
 
     /// Has the keys fetched again, and waits for that for up to ten seconds.
-    func refresh(_ clock: any Clock<Duration>) async {
+    func refresh(_ clock: Clockwork) async {
         let begun: Int = state.withLock { $0.fetchesBegun }
         wakeups.send()
         for _ in 0..<100 where state.withLock({ $0.fetchesEnded <= begun }) {
@@ -131,7 +132,7 @@ final class IdentityProvider: Sendable {
     }
 
     /// Runs until its task is cancelled, which also ends each sleep.
-    func maintainKeys(_ clock: any Clock<Duration>, log: Logger) async {
+    func maintainKeys(_ clock: Clockwork, log: Logger) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 var round: Int = 0

@@ -1,5 +1,6 @@
+internal import APIClient
+package import Authorization
 internal import Logging
-package import OpenIDConnect
 internal import ResourceModel
 internal import Synchronization
 
@@ -31,7 +32,7 @@ package final class IdentityProviders: Sendable {
     var anonymousPaths: [String]? { state.withLock { $0.configuration.anonymousPaths } }
 
     /// Keeps the providers' keys current and follows the file, until the task is cancelled.
-    func maintain(_ clock: any Clock<Duration>, log: Logger) async {
+    func maintain(_ clock: Clockwork, log: Logger) async {
         repeat {
             await withDiscardingTaskGroup { group in
                 for provider in all {
@@ -50,7 +51,7 @@ package final class IdentityProviders: Sendable {
     }
 
     /// Nil without a file, and once the task is cancelled.
-    private func nextConfiguration(_ clock: any Clock<Duration>, log: Logger) async
+    private func nextConfiguration(_ clock: Clockwork, log: Logger) async
         -> AuthenticationConfiguration?
     {
         guard let reread else { return nil }

@@ -1,5 +1,6 @@
 internal import Authorization
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -39,7 +40,7 @@ extension RequestAuthorizer {
         guard let node = call.user.node else { return }
         let resource: String = "\(call.kind.group)/\(call.kind.resource)"
         let namespace: String = call.address.namespace ?? ""
-        let name: String = object["metadata"]["name"].stringValue ?? ""
+        let name: String = Resource(object).name
         var objection: String? = NodeRules.objection(
             toWriting: object, old: old, resource: resource, namespace: namespace, node: node)
         if objection == nil, resource == "coordination.k8s.io/leases",
@@ -64,10 +65,12 @@ extension RequestAuthorizer {
         func forbidden(_ reason: String) -> APIFailure {
             .forbidden(GroupName("serviceaccounts", group: ""), account.name, reason)
         }
-        let bound: JSON? = spec["boundObjectRef"]
-        guard bound["kind"] == "Pod",
-            let pod = try await stored("pods", bound["name"].stringValue, in: account.namespace),
-            pod["spec"]["nodeName"].stringValue == user.node
+        let bound: AuthenticationV1.BoundObjectReference = AuthenticationV1.TokenRequestSpec(
+            spec ?? .null
+        ).boundObjectRef
+        guard bound.kind == "Pod",
+            let pod = try await stored("pods", bound.name, in: account.namespace),
+            Pod(pod).nodeName == user.node
         else { throw forbidden("node requested token not bound to one of its pods") }
         let given: [String] = (spec["audiences"].arrayValue ?? []).map { $0.stringValue ?? "" }
         guard given.count <= 1 else { throw forbidden("node may only request 0 or 1 audiences") }
@@ -86,22 +89,18 @@ extension RequestAuthorizer {
     private func driverAudiences(of pod: JSON, in namespace: String) async throws(APIFailure)
         -> [String]
     {
-        var drivers: [String?] = (pod["spec"]["volumes"].arrayValue ?? []).map {
-            $0["csi"]["driver"].stringValue
-        }
+        var drivers: [String?] = Pod(pod).spec.volumes.map { $0.csi?.driver }
         for reference in NodeRules.references(of: pod).map(BytePath.init)
         where reference.head == "persistentvolumeclaims" {
             let claim: JSON? = try await stored(reference.head, reference.tail, in: namespace)
             let volume: JSON? = try await stored(
-                "persistentvolumes", claim["spec"]["volumeName"].stringValue)
-            drivers.append(volume["spec"]["csi"]["driver"].stringValue)
+                "persistentvolumes", claim.map { PersistentVolumeClaim($0).spec.volumeName })
+            drivers.append(volume.flatMap { PersistentVolume($0).spec.csi?.driver })
         }
         var audiences: [String] = []
         for name in drivers {
             let driver: JSON? = try await stored("csidrivers", group: "storage.k8s.io", name)
-            audiences += (driver["spec"]["tokenRequests"].arrayValue ?? []).map {
-                $0["audience"].stringValue ?? ""
-            }
+            audiences += StorageV1.CSIDriver(driver ?? .null).spec.tokenRequests.map(\.audience)
         }
         return audiences
     }
@@ -149,9 +148,10 @@ extension RequestAuthorizer {
             }
             return found["spec"]["nodeName"].stringValue == node
         case .podToken:
-            let bound: JSON? = try decoder.body(of: request).json["spec"]["boundObjectRef"]
-            guard bound["kind"] == "Pod", let pod = bound["name"].stringValue else { return false }
-            return try await boundNode(attributes.namespace, pod) == node
+            let token = AuthenticationV1.TokenRequest(try decoder.body(of: request).json)
+            let bound: AuthenticationV1.BoundObjectReference = token.spec.boundObjectRef
+            guard bound.kind == "Pod" else { return false }
+            return try await boundNode(attributes.namespace, bound.name) == node
         case .usedByPod:
             if try await isUsed(attributes, by: node) { return true }
             // The node may have heard of its pod from a faster server.
@@ -196,11 +196,10 @@ extension RequestAuthorizer {
             let name: String = String(reference.drop { $0 != "/" }.dropFirst())
             let account: VersionedObject? = try await store.object(
                 accounts.key(namespace: attributes.namespace, name: name))
-            let secrets: JSON? = account.flatMap { try? JSON(parsing: $0.bytes) }[
-                "imagePullSecrets"]
-            if secrets.arrayValue?.contains(where: { $0["name"].stringValue == attributes.name })
-                == true
-            {
+            let secrets: [CoreV1.LocalObjectReference] = CoreV1.ServiceAccount(
+                account.flatMap { try? JSON(parsing: $0.bytes) } ?? .null
+            ).imagePullSecrets
+            if secrets.contains(where: { $0.name == attributes.name }) {
                 return true
             }
         }
@@ -220,11 +219,12 @@ extension RequestAuthorizer {
             where reference.head == "persistentvolumeclaims" {
                 let claim: JSON? = try await stored(
                     reference.head, reference.tail,
-                    in: pod["metadata"]["namespace"].stringValue ?? "")
+                    in: Pod(pod).namespace)
                 let volume: JSON? = try await stored(
-                    "persistentvolumes", claim["spec"]["volumeName"].stringValue)
+                    "persistentvolumes", claim.map { PersistentVolumeClaim($0).spec.volumeName })
                 // A claim can name any volume; it has only the one that names it.
-                if volume["spec"]["claimRef"]["uid"] == claim["metadata"]["uid"],
+                if let volume, let claim,
+                    PersistentVolume(volume).spec.claimRef?.uid == Resource(claim).uid,
                     NodeRules.volume(volume, needsSecret: secret.name, in: secret.namespace)
                 {
                     return true
@@ -243,7 +243,7 @@ extension RequestAuthorizer {
         ).answer
         let isNamed: Bool = found.keyValues.contains { entry in
             (StoredObject(entry.value)?.value(at: "spec.tls").arrayValue ?? []).contains {
-                $0["secretName"].stringValue == secret.name
+                NetworkingV1.IngressTLS($0).secretName == secret.name
             }
         }
         guard isNamed else { return false }

@@ -1,5 +1,6 @@
 internal import Authorization
 package import Certificates
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -7,7 +8,7 @@ package import ResourceModel
 package enum SigningRequestAdmission {
     /// Refuses a new request that is malformed, or would make an administrator.
     static func check(_ object: JSON, _ kind: KindDefinition) throws(APIFailure) {
-        let name: String = object["metadata"]["name"].stringValue ?? ""
+        let name: String = Resource(object).name
         let request: SigningRequest
         do {
             request = try signingRequest(of: object)
@@ -15,7 +16,7 @@ package enum SigningRequestAdmission {
             throw .invalid(kind, name, [.invalid("spec.request", "...", error.description)])
         }
         let signer: String = BuiltInSigner.client.rawValue
-        guard object["spec"]["signerName"] == .string(signer),
+        guard CertificatesV1.CertificateSigningRequest(object).spec.signerName == signer,
             request.subject.organizations.contains(UserInfo.mastersGroup)
         else { return }
         throw .forbidden(
@@ -24,7 +25,8 @@ package enum SigningRequestAdmission {
     }
 
     package static func signingRequest(of object: JSON) throws(CertificateError) -> SigningRequest {
-        let pem: Bytes = Base64.decode(object["spec"]["request"].stringValue ?? "") ?? []
+        let pem: Bytes =
+            Base64.decode(CertificatesV1.CertificateSigningRequest(object).spec.request) ?? []
         return try SigningRequest(pem: String(decoding: pem, as: UTF8.self))
     }
 }

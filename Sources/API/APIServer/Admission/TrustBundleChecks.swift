@@ -1,11 +1,12 @@
 internal import Certificates
+internal import Objects
 internal import ResourceModel
 
 /// Every pod can read a ClusterTrustBundle, so it holds nothing but certificates.
 enum TrustBundleChecks {
     static func errors(of bundle: JSON) -> [FieldError] {
         let path: String = "spec.trustBundle"
-        let text: String = bundle["spec"]["trustBundle"].stringValue ?? ""
+        let text: String = CertificatesV1.ClusterTrustBundle(bundle).spec.trustBundle
         guard text.utf8.count <= 1 << 20 else { return [.tooLong(path, bytesMax: 1 << 20)] }
         let blocks: ArraySlice<Substring> = text.split(
             separator: "-----BEGIN ", omittingEmptySubsequences: false

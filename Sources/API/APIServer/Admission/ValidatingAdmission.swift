@@ -1,5 +1,5 @@
 internal import AdmissionControl
-internal import FlowControl
+internal import Authorization
 internal import HostSystem
 internal import ResourceModel
 internal import ServiceModel

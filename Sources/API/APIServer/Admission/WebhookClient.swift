@@ -1,5 +1,6 @@
 internal import CEL
 internal import HTTPClient
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -72,7 +73,8 @@ package final class WebhookClient: Sendable {
 
     /// Trusts the `caBundle` of a configuration, or the system's CAs if it has none.
     static func identity(_ config: JSON) -> HTTPIdentity {
-        let bundle: Bytes = Base64.decode(config["caBundle"].stringValue ?? "") ?? []
+        let bundle: Bytes =
+            Base64.decode(AdmissionregistrationV1.WebhookClientConfig(config).caBundle) ?? []
         return HTTPIdentity(authorities: bundle.isEmpty ? nil : bundle)
     }
 
@@ -101,17 +103,18 @@ package final class WebhookClient: Sendable {
     /// A Service is reached at one of its ready endpoints, which works without Service rules on
     /// this machine.
     func endpoint(of config: JSON) async throws(CallFailure) -> Endpoint {
-        guard let service = config["service"] else {
-            let url: String = config["url"].stringValue ?? ""
+        let config = AdmissionregistrationV1.WebhookClientConfig(config)
+        guard let service = config.service else {
+            let url: String = config.url ?? ""
             guard url.hasPrefix("https://") else {
                 throw CallFailure("the URL must start with https://")
             }
             return Endpoint(origin: url, url: url)
         }
-        let name: String = service["name"].stringValue ?? ""
-        let namespace: String = service["namespace"].stringValue ?? ""
-        let port: Int64 = service["port"].integerValue ?? 443
-        let given: String = service["path"].stringValue ?? ""
+        let name: String = service.name
+        let namespace: String = service.namespace
+        let port = Int64(service.port ?? 443)
+        let given: String = service.path ?? ""
         let path: String = given.isEmpty || given.hasPrefix("/") ? given : "/" + given
         let addresses: [String]
         do throws(APIFailure) {
@@ -135,12 +138,10 @@ package final class WebhookClient: Sendable {
         let services: RegistryKeys = RegistryKeys(
             group: "", resource: "services", isNamespaced: true)
         guard let stored = try await store.object(services.key(namespace: namespace, name: name)),
-            let spec = (try? JSON(parsing: stored.bytes))["spec"]
+            let spec = try? CoreV1.Service(JSON(parsing: stored.bytes)).spec
         else { throw .notFound(GroupName("service", group: ""), name) }
-        if spec["type"] == "ExternalName" {
-            return ["\(spec["externalName"].stringValue ?? ""):\(port)"]
-        }
-        guard let exposed = spec["ports"].arrayValue?.first(where: { $0["port"] == .integer(port) })
+        if spec.type == "ExternalName" { return ["\(spec.externalName):\(port)"] }
+        guard let exposed = spec.ports.first(where: { $0.port == port })
         else {
             throw .serviceUnavailable(
                 "no service port \(port) found for service \(GoText.quoted(name))")
@@ -153,16 +154,12 @@ package final class WebhookClient: Sendable {
             guard
                 StoredObject(keyValue.value)?.value(at: "metadata.labels")[
                     "kubernetes.io/service-name"] == .string(name),
-                let slice = try? JSON(parsing: keyValue.value),
-                let target = slice["ports"].arrayValue?.first(where: {
-                    $0["name"] ?? "" == exposed["name"] ?? ""
-                }),
-                let number = target["port"].integerValue
+                let slice = try? DiscoveryV1.EndpointSlice(JSON(parsing: keyValue.value)),
+                let number = slice.ports.first(where: { $0.name ?? "" == exposed.name })?.port
             else { return [] }
-            return (slice["endpoints"].arrayValue ?? []).filter {
-                $0["conditions"]["ready"] != false
-            }
-            .compactMap { $0["addresses"][0].stringValue }
+            return slice.endpoints.filter { $0.conditions.ready != false }.compactMap(
+                \.addresses.first
+            )
             .map { $0.contains(":") ? "[\($0)]:\(number)" : "\($0):\(number)" }
         }
     }

@@ -29,7 +29,7 @@ extension AggregatedAPIs {
             if services.contains(where: Self.isRemote) {
                 try await publishAuthentication(clientCA())
             }
-            let names: [String] = services.compactMap { $0["metadata"]["name"].stringValue }
+            let names: [String] = services.map { Resource($0).name }
             aggregator.resourceLists.withLock { lists in
                 lists = lists.filter { names.contains($0.key) }
             }
@@ -41,19 +41,19 @@ extension AggregatedAPIs {
     }
 
     private func probe(_ service: JSON) async throws {
-        let name: String = service["metadata"]["name"].stringValue ?? ""
-        var condition: JSON = Self.localCondition
+        let name: String = Resource(service).name
+        var condition = ApiregistrationV1.APIServiceCondition(Self.localCondition)
         if Self.isRemote(service) {
             var list: JSON?
             do {
                 list = try await resourceList(of: service)
-                condition["reason"] = "Passed"
-                condition["message"] = "all checks passed"
+                condition.reason = "Passed"
+                condition.message = "all checks passed"
             } catch {
                 let text: String = "\(error)"
-                condition["status"] = "False"
-                condition["message"] = .string(text)
-                condition["reason"] =
+                condition.status = "False"
+                condition.message = text
+                condition.reason =
                     text.hasPrefix("no endpoints")
                     ? "MissingEndpoints"
                     : text.hasPrefix("service ") ? "ServiceNotFound" : "FailedDiscoveryCheck"
@@ -65,16 +65,16 @@ extension AggregatedAPIs {
         var object: JSON = try JSON(parsing: stored.bytes)
         var conditions: Conditions = Conditions(of: object)
         // Messages differ from one attempt to the next; each write would start another round.
-        guard conditions["Available"]["reason"] != condition["reason"] else { return }
-        condition["lastTransitionTime"] = WallTime(seconds: surroundings.now()).json
-        conditions.put(condition)
+        guard conditions.condition("Available")?.reason != condition.reason else { return }
+        condition.lastTransitionTime = WallTime(seconds: surroundings.now())
+        conditions.put(condition.json)
         object["status"] = ["conditions": conditions.json]
         _ = try await store.write(VersionedObject(object), to: key, expecting: stored.revision)
     }
 
     private func resourceList(of service: JSON) async throws -> JSON {
-        let path: String =
-            "/apis/\(service["spec"]["group"].stringValue ?? "")/\(service["spec"]["version"].stringValue ?? "")"
+        let spec: ApiregistrationV1.APIServiceSpec = ApiregistrationV1.APIService(service).spec
+        let path: String = "/apis/\(spec.group)/\(spec.version)"
         let answer: HTTPAnswer = try await send(
             HTTPClient.HTTPRequest(
                 "GET", path, headers: [HTTPHeader("Accept", "application/json")],

@@ -1,4 +1,5 @@
 internal import HTTPClient
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -11,11 +12,11 @@ extension AggregatedAPIs {
     /// The available APIServices by their place, as in `apis/GROUP/VERSION`.
     var availableServices: [(place: String, service: JSON)] {
         let names: Set<String> = aggregator.resourceLists.withLock { Set($0.keys) }
-        return remoteAPIServices.filter { names.contains($0["metadata"]["name"].stringValue ?? "") }
+        return remoteAPIServices.filter { names.contains(Resource($0).name) }
             .map {
-                let spec: JSON? = $0["spec"]
+                let spec: ApiregistrationV1.APIServiceSpec = ApiregistrationV1.APIService($0).spec
                 return (
-                    "apis/\(spec["group"].stringValue ?? "")/\(spec["version"].stringValue ?? "")",
+                    "apis/\(spec.group)/\(spec.version)",
                     $0
                 )
             }
@@ -23,7 +24,7 @@ extension AggregatedAPIs {
 
     /// Nil if the server has no such document, or does not respond: the others are served anyway.
     func document(at path: String, of service: JSON) async -> Bytes? {
-        let key: String = (service["metadata"]["uid"].stringValue ?? "") + path
+        let key: String = Resource(service).uid + path
         let now: Int64 = surroundings.now()
         if let known = aggregator.documents.withLock({ $0[key] }),
             abs(now - known.seconds) < Self.documentSeconds

@@ -1,5 +1,6 @@
 internal import HTTPClient
 internal import Logging
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -21,8 +22,9 @@ struct AggregatedAPIs: Sendable {
     var remoteAPIServices: [JSON] { admission.objects(.apiServices).filter(Self.isRemote) }
 
     static func isRemote(_ service: JSON) -> Bool {
-        service["spec"]["service"]["name"] != nil
-            && !["", "apiregistration.k8s.io"].contains(service["spec"]["group"].stringValue ?? "")
+        let spec: ApiregistrationV1.APIServiceSpec = ApiregistrationV1.APIService(service).spec
+        return spec.service?.name.isEmpty == false
+            && !["", "apiregistration.k8s.io"].contains(spec.group)
     }
 
     /// Proxies a request that is authorized already.
@@ -35,7 +37,7 @@ struct AggregatedAPIs: Sendable {
         guard path.count >= 3, path[0] == "apis",
             let service = admission.object(.apiServices, named: "\(path[2]).\(path[1])"),
             Self.isRemote(service),
-            service["spec"]["group"] == .string(path[1])
+            ApiregistrationV1.APIService(service).spec.group == path[1]
         else { return false }
 
         // The other server must see the path and the user that were authorized.
@@ -89,10 +91,10 @@ struct AggregatedAPIs: Sendable {
     func send(_ given: HTTPClient.HTTPRequest, to service: JSON, as user: UserInfo)
         async throws(CallFailure) -> HTTPAnswer
     {
-        let spec: JSON = service["spec"] ?? .emptyObject
-        let endpoint: WebhookClient.Endpoint = try await webhooks.endpoint(of: spec)
-        var identity: HTTPIdentity = WebhookClient.identity(spec)
-        identity.trustsAnyone = spec["insecureSkipTLSVerify"] == true
+        let spec: ApiregistrationV1.APIServiceSpec = ApiregistrationV1.APIService(service).spec
+        let endpoint: WebhookClient.Endpoint = try await webhooks.endpoint(of: spec.json)
+        var identity: HTTPIdentity = WebhookClient.identity(spec.json)
+        identity.trustsAnyone = spec.insecureSkipTLSVerify
         do throws(APIFailure) {
             let credentials: Aggregator.Credentials = try await proxyCredentials()
             identity.certificate = Bytes(credentials.certificate.utf8)

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
@@ -25,7 +26,7 @@ final class Aggregator: Sendable {
         var lists: [String: JSON] = resourceLists.withLock { $0 }
         var services: [JSON] = remote
         if !remote.contains(where: {
-            $0["metadata"]["name"] == .string(ResourceMetrics.serviceName)
+            Resource($0).name == ResourceMetrics.serviceName
         }) {
             lists[ResourceMetrics.serviceName] = ResourceMetrics.resourceList
             let spec: JSON = [
@@ -34,14 +35,15 @@ final class Aggregator: Sendable {
             ]
             services.append(["spec": spec])
         }
-        let ordered: [JSON] = services.sorted {
-            $0["spec"]["versionPriority"].integerValue ?? 0 > $1["spec"]["versionPriority"]
-                .integerValue ?? 0
+        let ordered: [ApiregistrationV1.APIService] = services.map(
+            ApiregistrationV1.APIService.init
+        ).sorted {
+            $0.spec.versionPriority > $1.spec.versionPriority
         }
         document[isAggregated ? "items" : "groups"]?.withItems { groups in
             for service in ordered {
-                let group: String = service["spec"]["group"].stringValue ?? ""
-                let version: String = service["spec"]["version"].stringValue ?? ""
+                let group: String = service.spec.group
+                let version: String = service.spec.version
                 let path: String = isAggregated ? "metadata.name" : "name"
                 let index: Int =
                     groups.firstIndex { $0.value(at: path) == .string(group) } ?? groups.count

@@ -1,4 +1,4 @@
-internal import FlowControl
+internal import Authorization
 internal import NIOCore
 internal import Transport
 

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -50,10 +51,11 @@ extension ObjectReader {
             return error.message
         }
         for case let lease? in leases {
-            let spec: JSON? = StoredObject(lease.bytes)?.value(at: "spec")
-            guard spec["holderIdentity"].stringValue?.isEmpty == false,
-                let renewal = Timestamp.seconds(spec["renewTime"].stringValue ?? ""),
-                let duration = spec["leaseDurationSeconds"].integerValue
+            let spec = CoordinationV1.LeaseSpec(
+                StoredObject(lease.bytes)?.value(at: "spec") ?? .null)
+            guard spec.holderIdentity?.isEmpty == false,
+                let renewal = Timestamp.seconds(spec.renewTime ?? ""),
+                let duration = spec.leaseDurationSeconds.map({ Int64($0.count) })
             else { continue }
             if surroundings.now() - renewal <= duration { return nil }
         }

@@ -8,7 +8,7 @@ extension Subresources {
     func bind(_ call: ResourceCall) async throws(APIFailure) -> Answer {
         let options: WriteOptions = try WriteOptions(call.request, type: "CreateOptions")
         let binding: JSON = try decoder.body(of: call.request).json
-        let name: String = binding["metadata"]["name"].stringValue ?? ""
+        let name: String = Resource(binding).name
         guard call.address.name ?? name == name else {
             throw .badRequest("name in URL does not match name in Binding object")
         }
@@ -47,8 +47,9 @@ extension Subresources {
     }
 
     private static func target(of binding: JSON, _ name: String) throws(APIFailure) -> String {
-        let kind: String = binding["target"]["kind"].stringValue ?? ""
-        let node: String = binding["target"]["name"].stringValue ?? ""
+        let target = CoreV1.ObjectReference(binding["target"] ?? .null)
+        let kind: String = target.kind
+        let node: String = target.name
         var errors: [FieldError] = []
         if !kind.isEmpty, kind != "Node" {
             errors.append(.notSupported("target.kind", .string(kind), ["Node", "<empty>"]))
@@ -71,13 +72,13 @@ extension Subresources {
                 return "the binding's \(field) is not that of pod \(name)"
             }
         }
-        if pod["metadata"]["deletionTimestamp"].stringValue != nil {
+        if Pod(pod).isTerminating {
             return "pod \(name) is being deleted, cannot be assigned to a host"
         }
-        if let node = pod["spec"]["nodeName"].stringValue, !node.isEmpty {
+        if let node = Pod(pod).nodeName {
             return "pod \(name) is already assigned to node \(GoText.quoted(node))"
         }
-        let isGated: Bool = pod["spec"]["schedulingGates"][0] != nil
+        let isGated: Bool = !Pod(pod).spec.schedulingGates.isEmpty
         return isGated ? "pod \(name) has non-empty .spec.schedulingGates" : nil
     }
 

@@ -12,12 +12,12 @@ extension Subresources {
     private static let disruptedPodsMax: Int = 2_000
 
     func evict(_ call: ResourceCall) async throws(APIFailure) -> Answer {
-        let eviction: JSON = try decoder.body(of: call.request).json
-        guard eviction["metadata"]["name"] == .string(call.name) else {
+        let eviction = PolicyV1.Eviction(try decoder.body(of: call.request).json)
+        guard eviction.name == call.name else {
             throw .badRequest("name in URL does not match name in Eviction object")
         }
         var options: DeleteOptions = try DeleteOptions(
-            eviction["deleteOptions"], call.request.query)
+            eviction.deleteOptions?.json, call.request.query)
         var isCharged: Bool = false
         for _ in 0..<ObjectStore.attemptsMax {
             guard let stored = try await store.object(call.key) else {
@@ -25,7 +25,7 @@ extension Subresources {
             }
             var pod: JSON = try call.kind.parsed(stored)
             try deleter.check(options, pod, call.kind, call.name)
-            options.uid = pod["metadata"]["uid"].stringValue
+            options.uid = Pod(pod).uid
             if !isCharged, let budget = try await budget(protecting: pod) {
                 let charged: JSON = try charged(budget.json, for: call.name)
                 if !options.isDryRun {
@@ -59,12 +59,12 @@ extension Subresources {
         var found: [Budget] = []
         try await store.forEachObject(
             RegistryKeys(group: "policy", resource: "poddisruptionbudgets", isNamespaced: true),
-            in: pod["metadata"]["namespace"].stringValue
+            in: Pod(pod).namespace
         ) { keyValue in
             guard let json = try? JSON(parsing: keyValue.value),
-                let given = json["spec"]["selector"],
-                let selector = try? LabelSelector(object: given),
-                selector.matches(pod["metadata"]["labels"])
+                let given = PolicyV1.PodDisruptionBudget(json).spec.selector,
+                let selector = try? LabelSelector(object: given.json),
+                selector.matches(Pod(pod).labels)
             else { return }
             found.append((keyValue.key, keyValue.modRevision, json))
         }
@@ -76,34 +76,33 @@ extension Subresources {
         }
         guard let budget = found.first else { return nil }
         guard !Pod(pod).isReady else { return budget }
-        let desired: Int64 = budget.json["status"]["desiredHealthy"].integerValue ?? 0
-        let healthy: Int64 = budget.json["status"]["currentHealthy"].integerValue ?? 0
-        let isAlwaysAllowed: Bool =
-            budget.json["spec"]["unhealthyPodEvictionPolicy"] == "AlwaysAllow"
+        let view = PolicyV1.PodDisruptionBudget(budget.json)
+        let desired: Int = view.status.desiredHealthy
+        let healthy: Int = view.status.currentHealthy
+        let isAlwaysAllowed: Bool = view.spec.unhealthyPodEvictionPolicy == "AlwaysAllow"
         return isAlwaysAllowed || (desired > 0 && healthy >= desired) ? nil : budget
     }
 
     /// The budget with one disruption less.
     private func charged(_ given: JSON, for pod: String) throws(APIFailure) -> JSON {
-        var budget: JSON = given
-        let name: String = given["metadata"]["name"].stringValue ?? ""
-        func number(_ field: String) -> Int64 { given["status"][field].integerValue ?? 0 }
-        guard number("observedGeneration") >= given["metadata"]["generation"].integerValue ?? 0,
-            given["status"]["disruptedPods"].objectValue?.count ?? 0 < Self.disruptedPodsMax
+        var budget = PolicyV1.PodDisruptionBudget(given)
+        let name: String = budget.name
+        guard budget.status.observedGeneration >= budget.generation,
+            budget.status.disruptedPods.objectValue?.count ?? 0 < Self.disruptedPodsMax
         else {
             throw Self.refusal(
                 "\(name) is still being processed by the server.", retryAfterSeconds: 10)
         }
-        let allowed: Int64 = number("disruptionsAllowed")
+        let allowed: Int = budget.status.disruptionsAllowed
         guard allowed > 0 else {
             throw Self.refusal(
-                "\(name) needs \(number("desiredHealthy")) healthy pods and has "
-                    + "\(number("currentHealthy")) currently", retryAfterSeconds: 0)
+                "\(name) needs \(budget.status.desiredHealthy) healthy pods and has "
+                    + "\(budget.status.currentHealthy) currently", retryAfterSeconds: 0)
         }
-        budget["status"]["disruptionsAllowed"] = .integer(allowed - 1)
-        budget["status"]["disruptedPods"][pod] = .string(
+        budget.status.disruptionsAllowed = allowed - 1
+        budget.status.disruptedPods[pod] = .string(
             Timestamp.text(seconds: surroundings.now()))
-        return budget
+        return budget.json
     }
 
     private static func refusal(_ cause: String, retryAfterSeconds: Int) -> APIFailure {

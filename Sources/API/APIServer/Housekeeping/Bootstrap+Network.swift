@@ -1,4 +1,5 @@
 internal import Logging
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -48,7 +49,7 @@ extension Bootstrap {
         var pool: AddressPool = ServiceAddresses.pool(of: network)
         var outside: [(found: KeyValue, json: JSON, address: IPv4Address)] = []
         for (found, json) in try await objects(of: "services") {
-            guard let address = IPv4Address(json["spec"]["clusterIP"].stringValue ?? "") else {
+            guard let address = IPv4Address(CoreV1.Service(json).spec.clusterIP) else {
                 continue
             }
             if network.services.contains(address) {
@@ -59,16 +60,14 @@ extension Bootstrap {
             }
         }
         for (found, old, before) in outside {
-            var service: JSON = old
-            let metadata: JSON? = service["metadata"]
-            let name: String =
-                "\(metadata["namespace"].stringValue ?? "")/\(metadata["name"].stringValue ?? "")"
+            var service = CoreV1.Service(old)
+            let name: String = "\(service.namespace)/\(service.name)"
             let address: String =
                 name == "default/kubernetes"
-                ? "\(network.apiAddress)" : try ServiceAllocator.freeAddress(for: service, &pool)
-            service["spec"]["clusterIP"] = .string(address)
-            service["spec"]["clusterIPs"] = [.string(address)]
-            try await rewrite(found, as: service)
+                ? "\(network.apiAddress)" : try ServiceAllocator.freeAddress(for: old, &pool)
+            service.spec.clusterIP = address
+            service.spec.clusterIPs = [address]
+            try await rewrite(found, as: service.json)
             log.info(
                 "renumbered Service",
                 metadata: ["service": "\(name)", "from": "\(before)", "to": "\(address)"])
@@ -78,7 +77,8 @@ extension Bootstrap {
     /// The node IPAM controller then assigns new subnets.
     private func clearSubnets(outside network: ClusterNetwork) async throws(APIFailure) {
         for (found, old) in try await objects(of: "nodes") {
-            guard let text = old["spec"]["podCIDR"].stringValue else { continue }
+            let text: String = Node(old).spec.podCIDR
+            guard !text.isEmpty else { continue }
             if let subnet = IPv4Range(cidr: text), network.pods.contains(subnet.first),
                 subnet.prefixBits == network.nodePrefixBits
             {

@@ -1,5 +1,4 @@
 internal import Authorization
-internal import FlowControl
 internal import Kinds
 internal import Logging
 internal import Primitives

@@ -61,9 +61,9 @@ struct DeletionConditions {
                 "Some content in the namespace has finalizers remaining: "
                     + Self.list(finalizerCounts, "in"))
         }
-        var result: JSON = namespace
-        result["status", default: .emptyObject]["conditions"] = conditions.json
-        return result
+        var result = CoreV1.Namespace(namespace)
+        result.status.conditions = conditions.views()
+        return result.json
     }
 
     private static func list(_ counts: [String: Int], _ word: String) -> String {

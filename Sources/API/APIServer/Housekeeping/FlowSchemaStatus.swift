@@ -21,9 +21,9 @@ struct FlowSchemaStatus: Sendable {
         conditions.set(
             "Dangling", hasLevel ? "False" : "True", hasLevel ? "Found" : "NotFound", message,
             at: WallTime(seconds: now))
-        var result: JSON = schema
-        result["status", default: .emptyObject]["conditions"] = conditions.json
-        return result
+        var result = FlowcontrolV1.FlowSchema(schema)
+        result.status.conditions = conditions.views()
+        return result.json
     }
 
     /// Runs until the task is cancelled.
@@ -36,7 +36,7 @@ struct FlowSchemaStatus: Sendable {
                 let hasLevel: Bool =
                     admission.object(.priorityLevels, named: Self.level(of: schema)) != nil
                 guard Self.updated(schema, hasLevel: hasLevel, now: 0) != schema else { continue }
-                try await correct(schema["metadata"]["name"].stringValue ?? "")
+                try await correct(Resource(schema).name)
             }
         }
     }
@@ -58,6 +58,6 @@ struct FlowSchemaStatus: Sendable {
     }
 
     private static func level(of schema: JSON) -> String {
-        schema["spec"]["priorityLevelConfiguration"]["name"].stringValue ?? ""
+        FlowcontrolV1.FlowSchema(schema).spec.priorityLevelConfiguration.name
     }
 }

@@ -1,3 +1,4 @@
+internal import APIClient
 internal import Logging
 internal import Primitives
 internal import StoreModel
@@ -10,7 +11,7 @@ struct HistoryCompaction: Sendable {
     static let interval = Duration.seconds(300)
 
     let client: any KeyValueClient
-    let clock: any Clock<Duration>
+    let clock: Clockwork
     let log: Logger
 
     /// Runs until its task is cancelled.

@@ -1,5 +1,4 @@
 internal import Authorization
-internal import FlowControl
 internal import NIOCore
 internal import ResourceModel
 internal import Synchronization

@@ -1,6 +1,5 @@
 package import Authorization
 package import Kinds
-package import OpenIDConnect
 package import ServiceModel
 
 /// What an operator can decide about an API server.

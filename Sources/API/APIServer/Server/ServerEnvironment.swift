@@ -1,41 +1,36 @@
+package import APIClient
 internal import Environment
 internal import HostSystem
 internal import Logging
+internal import Objects
 internal import ResourceModel
 
 /// What the server takes from the world around it.
 package struct ServerEnvironment: Sendable {
-    /// Seconds since 1970.
-    package var now: @Sendable () -> Int64
-    /// Nanoseconds of a clock that never goes back.
-    package var monotonic: @Sendable () -> Int64
     /// Bits that nobody can guess.
     package var random: @Sendable () -> UInt64
-    /// What passes between attempts is measured by it.
-    package var clock: any Clock<Duration>
-    /// Watchers that wish it are told so often how far things are known.
+    package var clock: Clockwork
+    /// The interval between the bookmarks of a watch.
     package var bookmarkMilliseconds: Int64 = 5_000
     /// Why the store of this process lacks space, if it does; /readyz fails meanwhile.
     package var storeSpaceProblem: @Sendable () -> String? = { nil }
 
-    /// Names them.
-    package init(
-        now: @escaping @Sendable () -> Int64, monotonic: @escaping @Sendable () -> Int64,
-        random: @escaping @Sendable () -> UInt64, clock: any Clock<Duration>
-    ) {
-        self.now = now
-        self.monotonic = monotonic
-        self.random = random
+    package init(clock: Clockwork, random: @escaping @Sendable () -> UInt64) {
         self.clock = clock
+        self.random = random
     }
+
+    /// Seconds since 1970.
+    package func now() -> Int64 { clock.wall().seconds }
+
+    /// Nanoseconds of a clock that never goes back.
+    package func monotonic() -> Int64 { clock.monotonic().nanoseconds }
 }
 
 extension ServerEnvironment {
     /// The machine's clocks and its entropy.
     package static var ofMachine: ServerEnvironment {
-        ServerEnvironment(
-            now: { HostClock.unixSeconds }, monotonic: { HostClock.instant.nanoseconds },
-            random: { .random(in: 0 ... .max) }, clock: ContinuousClock())
+        ServerEnvironment(clock: .ofMachine) { .random(in: 0 ... .max) }
     }
 
     func uid() -> String { GeneratedName.uid(random(), random()) }

@@ -1,3 +1,4 @@
+internal import APIClient
 internal import Logging
 internal import NIOCore
 internal import Primitives
@@ -16,7 +17,7 @@ struct CacheFeed: Sendable {
     let client: any KeyValueClient
     let cache: NIOLoopBound<ResourceCache>
     let loop: any EventLoop
-    let clock: any Clock<Duration>
+    let clock: Clockwork
     let log: Logger
 
     func run() async {
@@ -116,7 +117,7 @@ package final class CacheDirectory {
     private let client: any KeyValueClient
     let webhooks: WebhookClient
     private let loop: any EventLoop
-    private let clock: any Clock<Duration>
+    private let clock: Clockwork
     private let log: Logger
     private var isStopped = false
     private let budget = WindowBudget()
@@ -131,7 +132,7 @@ package final class CacheDirectory {
 
     /// Feeds that a task has to run are sent to `starts`.
     init(
-        client: any KeyValueClient, loop: any EventLoop, clock: any Clock<Duration>, log: Logger,
+        client: any KeyValueClient, loop: any EventLoop, clock: Clockwork, log: Logger,
         starts: AsyncStream<CacheFeed>.Continuation
     ) {
         self.client = client

@@ -1,4 +1,4 @@
-internal import FlowControl
+internal import Authorization
 internal import Synchronization
 
 /// Bounds the open watches, and shares them among clients.

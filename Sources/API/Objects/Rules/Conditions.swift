@@ -15,6 +15,20 @@ public struct Conditions: Sendable {
 
     public subscript(type: String) -> JSON? { list.first { $0["type"].stringValue == type } }
 
+    /// The conditions of all kinds have the fields of this one.
+    package func condition(_ type: String) -> MetaV1.Condition? {
+        self[type].map(MetaV1.Condition.init)
+    }
+
+    package func views<View: JSONView>() -> [View] { list.map(View.init) }
+
+    /// The status of an object, with these conditions in place of its own.
+    package func status(of object: some ObjectView) -> JSON {
+        var status: JSON = object.json["status"] ?? .emptyObject
+        status["conditions"] = json
+        return status
+    }
+
     public func isTrue(_ type: String) -> Bool { self[type]["status"] == "True" }
 
     /// Sets a condition. Nothing changes if status, reason and message are as they were, unless

@@ -4,7 +4,6 @@ internal import BackupArchive
 internal import CMalloc
 internal import ClusterAccess
 internal import CommandSupport
-internal import ControllerHost
 internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials

@@ -7,7 +7,6 @@ internal import Glibc
 internal import HostNetwork
 internal import HostSystem
 internal import MachineChecks
-internal import MachineInspection
 internal import Objects
 internal import ResourceModel
 internal import Runtimes

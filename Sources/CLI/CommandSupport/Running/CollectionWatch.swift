@@ -1,3 +1,4 @@
+internal import APIClient
 package import ClusterAccess
 internal import HTTPClient
 internal import HostSystem
@@ -9,7 +10,6 @@ package import ResourceModel
 package final class CollectionWatch {
     /// How long a server may stay away, unless `--request-timeout` says otherwise.
     private static let patience = Duration.seconds(30)
-    private static let pause = Duration.milliseconds(200)
 
     private let session: Session
     private let kind: ResourceKind
@@ -47,8 +47,11 @@ package final class CollectionWatch {
     ) throws -> Bool {
         var isDone = false
         var isExpired = false
+        var retry = WatchRetry(longestDelay: .milliseconds(300))
         var awaySince: ContinuousClock.Instant?
         while deadline.map({ clock.now < $0 }) ?? true {
+            let before: String = version
+            var expiry: APIFailure?
             do {
                 if isExpired { isDone = try readAnew(onEvent) }
                 isExpired = false
@@ -68,7 +71,7 @@ package final class CollectionWatch {
                     return !isDone
                 }
             } catch let failure as APIFailure where failure.needsRelist {
-                isExpired = true
+                expiry = failure
             } catch where Self.mayPass(error) {
                 let patience = session.client.requestTimeout ?? Self.patience
                 let since = awaySince ?? clock.now
@@ -76,7 +79,9 @@ package final class CollectionWatch {
                 guard isPatient || clock.now - since < patience else { throw error }
             }
             guard !isDone else { return true }
-            Standard.pause(Self.pause)
+            let step: WatchRetry.Step = retry.next(after: expiry, openFor: .zero, hasAdvanced: version != before)
+            isExpired = isExpired || step.needsList
+            Standard.pause(step.delay)
         }
         return false
     }

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import CommandSupport
-internal import Drafting
 internal import FoundationEssentials
 internal import HostSystem
 internal import Primitives

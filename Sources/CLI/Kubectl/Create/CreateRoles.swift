@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
-internal import Drafting
 internal import HostSystem
 internal import ResourceModel
 

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import CommandSupport
-internal import Drafting
 internal import ResourceModel
 
 /// `keelson create service`.

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
-internal import Drafting
 internal import ResourceModel
 
 /// `keelson create tenant`. Its `--user` gets the namespace, and is not who asks.

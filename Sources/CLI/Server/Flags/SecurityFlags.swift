@@ -6,7 +6,6 @@ internal import Glibc
 internal import HostSystem
 internal import Manifests
 internal import ObjectStorage
-internal import OpenIDConnect
 internal import ResourceModel
 
 /// The server's flags for certificates, authentication, encryption at rest and auditing.

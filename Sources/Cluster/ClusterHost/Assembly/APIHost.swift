@@ -1,7 +1,6 @@
 internal import APIServer
 internal import BackupPolicies
 internal import Backups
-internal import ControllerHost
 internal import Controllers
 internal import Encryption
 internal import EtcdClient

@@ -1,5 +1,4 @@
 internal import APIClient
-internal import ControllerHost
 internal import Controllers
 internal import HostSystem
 internal import Logging

@@ -2,7 +2,6 @@ internal import APIClient
 internal import APIServer
 internal import ChildProcesses
 internal import Containerd
-internal import ControllerHost
 internal import FoundationEssentials
 internal import Gateway
 internal import HTTPClient

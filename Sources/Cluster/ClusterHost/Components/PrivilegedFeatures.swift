@@ -1,3 +1,5 @@
+internal import Runtimes
+
 /// A feature that acts with a node's permissions for a namespaced object, outside its pod.
 /// Kubernetes' guards do not know Keelson's own features, so each needs a guard of its own.
 ///

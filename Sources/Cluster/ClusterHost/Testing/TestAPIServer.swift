@@ -1,5 +1,4 @@
 package import APIServer
-internal import ControllerHost
 internal import Controllers
 package import EtcdClient
 internal import EtcdServer

@@ -9,7 +9,7 @@ package struct AutoscalerStep {
     private let autoscaler: Resource
     private let now: WallTime
     private var conditions: Conditions
-    private var fields: JSON
+    private var fields: AutoscalingV2.HorizontalPodAutoscalerStatus
     /// Why the size changes.
     private var cause: String = ""
 
@@ -17,20 +17,25 @@ package struct AutoscalerStep {
         self.autoscaler = autoscaler
         self.now = now
         conditions = Conditions(autoscaler)
-        fields = autoscaler.json["status"] ?? ["desiredReplicas": 0]
+        fields = HorizontalPodAutoscaler(autoscaler.json).status
+        if fields.isAbsent { fields.desiredReplicas = 0 }
     }
 
-    package var behavior: JSON? { autoscaler.json["spec"]["behavior"] }
+    private var spec: AutoscalingV2.HorizontalPodAutoscalerSpec {
+        HorizontalPodAutoscaler(autoscaler.json).spec
+    }
+
+    package var behavior: ScalingBehavior? { spec.behavior }
 
     package var metrics: [MetricSpec] {
-        (autoscaler.json["spec"]["metrics"].arrayValue ?? []).map(MetricSpec.init)
+        spec.metrics.map { MetricSpec($0.json) }
     }
 
     package var status: JSON {
-        var status: JSON = fields
-        status["conditions"] = conditions.json
-        status["observedGeneration"] = .integer(autoscaler.generation)
-        return status
+        var status: AutoscalingV2.HorizontalPodAutoscalerStatus = fields
+        status.conditions = conditions.views()
+        status.observedGeneration = Int(autoscaler.generation)
+        return status.json
     }
 
     /// The target's scale cannot be read or written.
@@ -45,9 +50,9 @@ package struct AutoscalerStep {
         current: Int, _ results: [Result<ReplicaProposal, AutoscalingFailure>],
         _ history: inout ScalingHistory
     ) -> Int {
-        let least: Int = autoscaler.integer("spec.minReplicas") ?? 1
-        let most: Int = autoscaler.integer("spec.maxReplicas") ?? least
-        fields["currentReplicas"] = current == 0 ? nil : JSON.integer(Int64(current))
+        let least: Int = spec.minReplicas ?? 1
+        let most: Int = max(least, spec.maxReplicas)
+        fields[optional: \.currentReplicas] = current == 0 ? nil : current
         var desired: Int = current
         var ability: (String, String) = ("SucceededGetScale", "the target's scale was read")
         // Zero replicas that a user has set pause the autoscaler.
@@ -72,7 +77,7 @@ package struct AutoscalerStep {
                 desired > current ? "\(proposal.title) above target" : "All metrics below target"
         }
         conditions.set("AbleToScale", "True", ability.0, ability.1, at: now)
-        fields["desiredReplicas"] = .integer(Int64(desired))
+        fields.desiredReplicas = desired
         return desired
     }
 
@@ -86,7 +91,7 @@ package struct AutoscalerStep {
 
     package mutating func noteRescale(to replicas: Int) {
         if replicas > 0, conditions.isTrue("ScaledToZero") { noteZero(false) }
-        fields["lastScaleTime"] = now.json
+        fields.lastScaleTime = now
         conditions.set(
             "AbleToScale", "True", "SucceededRescale", "the target was scaled to \(replicas)",
             at: now)
@@ -111,7 +116,8 @@ package struct AutoscalerStep {
                 tell(.warning, failure.reason, failure.message)
             }
         }
-        fields["currentMetrics"] = best == nil ? nil : JSON.array(statuses)
+        fields[optional: \.currentMetrics] =
+            best == nil ? nil : statuses.map(AutoscalingV2.MetricStatus.init)
         if let problem, best?.replicas ?? -1 < current {
             conditions.set("ScalingActive", "False", problem.reason, problem.message, at: now)
             return nil
@@ -153,3 +159,6 @@ package struct AutoscalerStep {
                 message: message, component: Self.component))
     }
 }
+
+package typealias HorizontalPodAutoscaler = AutoscalingV2.HorizontalPodAutoscaler
+package typealias ScalingBehavior = AutoscalingV2.HorizontalPodAutoscalerBehavior

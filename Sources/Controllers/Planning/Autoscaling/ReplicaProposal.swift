@@ -20,12 +20,22 @@ package struct MetricSpec: Sendable {
     package let source: JSON
 
     package init(_ json: JSON) {
-        type = json["type"].stringValue ?? ""
+        type = AutoscalingV2.MetricSpec(json).type
         source = json[type.prefix(1).lowercased() + type.dropFirst()] ?? .emptyObject
     }
 
     package var isResource: Bool { type == "Resource" || type == "ContainerResource" }
-    package var name: String { (source["name"] ?? source["metric"]["name"]).stringValue ?? "" }
+    package var name: String { isResource ? resource.name : identifier.name }
+    /// Pods, object and external metrics have this field in common.
+    package var identifier: AutoscalingV2.MetricIdentifier {
+        AutoscalingV2.PodsMetricSource(source).metric
+    }
+    /// The container is empty for a resource of the whole pod.
+    var resource: AutoscalingV2.ContainerResourceMetricSource { .init(source) }
+
+    func covers(container: String) -> Bool {
+        resource.container.isEmpty || resource.container == container
+    }
 
     package func failure(_ message: String) -> AutoscalingFailure {
         AutoscalingFailure("FailedGet\(type)Metric", message)
@@ -40,10 +50,10 @@ package struct MetricSpec: Sendable {
     }
 
     /// In thousandths.
-    func target(_ field: String) -> Double? { Self.thousandths(source["target"][field]) }
+    func target(_ field: String) -> Double? { Self.thousandths(resource.target.json[field]) }
 
     static func thousandths(_ value: JSON?) -> Double? {
-        value.flatMap { try? Quantity($0) }.map { Double($0.billionths / 1_000) / 1_000 }
+        value.flatMap { try? Quantity($0) }?.thousandths
     }
 }
 
@@ -64,13 +74,14 @@ package struct ReplicaProposal: Sendable {
 
     /// - Parameter items: of the list that the metric's API returned.
     package init(
-        for metric: MetricSpec, items: [JSON], pods: [Pod], current: Int, behavior: JSON?,
+        for metric: MetricSpec, items: [JSON], pods: [Pod], current: Int,
+        behavior: ScalingBehavior?,
         at now: WallTime
     ) throws(AutoscalingFailure) {
         replicas = current
         title = "\(metric.type.lowercased()) metric \(metric.name)"
-        let down: Double = MetricSpec.thousandths(behavior["scaleDown"]["tolerance"]) ?? 100
-        let up: Double = MetricSpec.thousandths(behavior["scaleUp"]["tolerance"]) ?? 100
+        let down: Double = behavior?.scaleDown?.tolerance?.thousandths ?? 100
+        let up: Double = behavior?.scaleUp?.tolerance?.thousandths ?? 100
         tolerated = (1 - max(0, down) / 1_000)...(1 + max(0, up) / 1_000)
         guard !items.isEmpty else {
             throw metric.failure("no metrics returned for \(metric.name)")
@@ -109,7 +120,7 @@ package struct ReplicaProposal: Sendable {
     private mutating func average(
         _ metric: MetricSpec, _ items: [JSON], _ pods: [Pod], at now: WallTime
     ) throws(AutoscalingFailure) {
-        let percent: Double? = metric.source["target"]["averageUtilization"].numberValue
+        let percent: Double? = metric.resource.target.averageUtilization.map { Double($0) }
         guard let target = percent.map({ $0 / 100 }) ?? metric.target("averageValue"), target > 0
         else { throw metric.failure("the target has neither a utilization nor an averageValue") }
         var byPod: [String: JSON] = [:]
@@ -155,30 +166,27 @@ package struct ReplicaProposal: Sendable {
         if assumed.isEmpty || (wanted > replicas) == (ratio > 1) { replicas = wanted }
     }
 
-    private static func containers(in list: [JSON], _ metric: MetricSpec) -> [JSON] {
-        list.filter {
-            metric.source["container"] == nil || $0["name"] == metric.source["container"]
-        }
-    }
-
     private static func value(in item: JSON, _ metric: MetricSpec) -> Double? {
         guard metric.isResource else { return MetricSpec.thousandths(item["value"]) }
-        let values: [Double] = containers(in: item["containers"].arrayValue ?? [], metric)
-            .compactMap { MetricSpec.thousandths($0["usage"][metric.name]) }
+        let values: [Double] = (item["containers"].arrayValue ?? []).filter {
+            metric.covers(container: $0["name"].stringValue ?? "")
+        }
+        .compactMap { MetricSpec.thousandths($0["usage"][metric.name]) }
         return values.isEmpty ? nil : values.reduce(0, +)
     }
 
     private static func request(of pod: Pod, _ metric: MetricSpec) throws(AutoscalingFailure)
         -> Double
     {
-        if metric.source["container"] == nil, pod.spec.podLevelRequests[metric.name] != nil {
+        if metric.resource.container.isEmpty, pod.spec.podLevelRequests[metric.name] != nil {
             return Double(pod.spec.effectiveRequests[metric.name]?.thousandthsRoundedUp ?? 0)
         }
         var sum: Double = 0
-        for container in containers(in: pod.spec.longRunningContainers.map(\.json), metric) {
-            let given: JSON? = container["resources"]["requests"][metric.name]
-            guard let request = MetricSpec.thousandths(given) else {
-                let name: String = container["name"].stringValue ?? ""
+        for container in pod.spec.longRunningContainers
+        where metric.covers(container: container.name) {
+            let given: Quantity? = container.resources.requests[metric.name]
+            guard let request = given?.thousandths else {
+                let name: String = container.name
                 throw metric.failure(
                     "missing request for \(metric.name) in container \(name) of Pod \(pod.name)")
             }
@@ -209,4 +217,8 @@ package struct ReplicaProposal: Sendable {
     private static func whole(_ count: Double) -> Int {
         max(0, Int((count - 1e-9).rounded(.up).saturated(to: Int32.self)))
     }
+}
+
+extension Quantity {
+    fileprivate var thousandths: Double { Double(billionths / 1_000) / 1_000 }
 }

@@ -17,12 +17,14 @@ package struct ScalingHistory: Sendable {
     }
 
     /// The size nearest to `proposed` that all recommendations within the windows agree with.
-    mutating func stabilized(_ proposed: Int, current: Int, _ behavior: JSON?, at now: WallTime)
+    mutating func stabilized(
+        _ proposed: Int, current: Int, _ behavior: ScalingBehavior?, at now: WallTime
+    )
         -> Int
     {
         if recommendations.isEmpty { recommendations = [(now, current)] }
-        let up: Int64 = behavior["scaleUp"]["stabilizationWindowSeconds"].integerValue ?? 0
-        let down: Int64 = behavior["scaleDown"]["stabilizationWindowSeconds"].integerValue ?? 300
+        let up = Int64(behavior?.scaleUp?.stabilizationWindowSeconds?.count ?? 0)
+        let down = Int64(behavior?.scaleDown?.stabilizationWindowSeconds?.count ?? 300)
         var (least, most): (Int, Int) = (proposed, proposed)
         for (time, replicas) in recommendations {
             if now.seconds(since: time) < up { least = min(least, replicas) }
@@ -34,22 +36,22 @@ package struct ScalingHistory: Sendable {
     }
 
     /// The furthest that the policies of one direction allow now.
-    func limit(isUp: Bool, current: Int, _ behavior: JSON?, at now: WallTime) -> Int {
-        let rules: JSON? = behavior[isUp ? "scaleUp" : "scaleDown"]
-        guard let policies = rules["policies"].arrayValue else {
+    func limit(isUp: Bool, current: Int, _ behavior: ScalingBehavior?, at now: WallTime) -> Int {
+        guard let rules = isUp ? behavior?.scaleUp : behavior?.scaleDown, !rules.policies.isEmpty
+        else {
             return isUp ? max(2 * current, 4) : 0
         }
-        guard rules["selectPolicy"] != "Disabled" else { return current }
-        let steps: [Int] = policies.map { policy in
-            let period: Int64 = policy["periodSeconds"].integerValue ?? 0
-            let value: Int = Int(policy["value"].integerValue ?? 0)
+        guard rules.selectPolicy != "Disabled" else { return current }
+        let steps: [Int] = rules.policies.map { policy in
+            let period = Int64(policy.periodSeconds.count)
             let recent: Int = changes.filter { now.seconds(since: $0.time) < period }
                 .reduce(0) { $0 + $1.replicas }
             let start: Int = min(max(0, current - recent), Int(Int32.max))
-            let step: Int = policy["type"] == "Pods" ? value : (max(1, start) * value + 99) / 100
+            let step: Int =
+                policy.type == "Pods" ? policy.value : (max(1, start) * policy.value + 99) / 100
             return max(0, isUp ? start + step - current : current - start + step)
         }
-        let step: Int = (rules["selectPolicy"] == "Min" ? steps.min() : steps.max()) ?? 0
+        let step: Int = (rules.selectPolicy == "Min" ? steps.min() : steps.max()) ?? 0
         return isUp ? current + step : current - step
     }
 }

@@ -33,7 +33,8 @@ package struct DisruptionPlanner: Planner {
         var disrupted: JSONObject = JSONObject()
         var healthy: Int = 0
         for pod in pods where !pod.isTerminating {
-            let time: JSON? = budget.json["status"]["disruptedPods"][pod.name]
+            let time: JSON? = PolicyV1.PodDisruptionBudget(budget.json).status.disruptedPods[
+                pod.name]
             let left: Int64 =
                 WallTime(time)?.adding(seconds: Self.deletionSecondsMax).seconds(since: now) ?? 0
             // A StatefulSet's next pod has the name of the one that was evicted.
@@ -53,9 +54,9 @@ package struct DisruptionPlanner: Planner {
             counts == nil ? Self.unknownCount : "",
             at: now)
         let stamped: [JSON] = conditions.list.map { condition in
-            var condition: JSON = condition
-            condition["observedGeneration"] = .integer(budget.generation)
-            return condition
+            var condition = MetaV1.Condition(condition)
+            condition.observedGeneration = Int(budget.generation)
+            return condition.json
         }
         var status: JSON = [
             "observedGeneration": .integer(budget.generation), "conditions": .array(stamped),
@@ -72,7 +73,9 @@ package struct DisruptionPlanner: Planner {
             status["observedGeneration"] = budget.json["status"]["observedGeneration"]
         }
         plan.updateStatus(of: budget, to: status)
-        guard budget.integer("spec.minAvailable") == nil else { return plan }
+        guard PolicyV1.PodDisruptionBudget(budget.json).spec.minAvailable.integerValue == nil else {
+            return plan
+        }
         if pods.contains(where: { $0.controller == nil }) {
             plan.emit(
                 .warning, "UnmanagedPods",
@@ -95,9 +98,9 @@ package struct DisruptionPlanner: Planner {
     private static func counts(
         for budget: Resource, _ pods: [Pod], in observed: Observed
     ) -> (expected: Int, desired: Int)? {
-        if let least = budget.integer("spec.minAvailable") { return (pods.count, least) }
-        let spec: JSON? = budget.json["spec"]
-        guard let share = spec["maxUnavailable"] ?? spec["minAvailable"] else { return (0, 0) }
+        let spec: PolicyV1.PodDisruptionBudgetSpec = PolicyV1.PodDisruptionBudget(budget.json).spec
+        if let least = spec.minAvailable.integerValue { return (pods.count, Int(least)) }
+        guard let share = spec.maxUnavailable ?? spec.minAvailable else { return (0, 0) }
         var replicas: [String: Int] = [:]
         for pod in pods where pod.controller != nil {
             guard let owner = controller(of: pod, in: observed) else { return nil }
@@ -108,7 +111,7 @@ package struct DisruptionPlanner: Planner {
         let percent: Int = share.stringValue.flatMap { Int($0.dropLast()) } ?? 0
         let count: Int =
             share.integerValue.map { Int(clamping: $0) } ?? (percent * expected + 99) / 100
-        return (expected, spec["maxUnavailable"] == nil ? count : max(0, expected - count))
+        return (expected, spec.maxUnavailable == nil ? count : max(0, expected - count))
     }
 
     private static func controller(of object: some ObjectView, in observed: Observed) -> Resource? {
@@ -131,7 +134,8 @@ enum DisruptionBudget {
             where budget.selector?.matches(pod.labels) == true {
                 let count: Int = taken[budget.key, default: 0] + 1
                 taken[budget.key] = count
-                let allowed: Int = budget.integer("status.disruptionsAllowed") ?? 0
+                let allowed: Int = PolicyV1.PodDisruptionBudget(budget.json).status
+                    .disruptionsAllowed
                 if count > allowed { violators.insert(pod.uid) }
             }
         }

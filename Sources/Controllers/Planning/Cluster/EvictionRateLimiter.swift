@@ -29,7 +29,7 @@ struct EvictionRateLimiter {
 
     init(_ nodes: [Resource]) {
         for node in nodes where !node.name.isEmpty {
-            let labels: JSON? = node.json["metadata"]["labels"]
+            let labels: JSON? = node.labels
             let name: String = ["region", "zone"].map {
                 labels["topology.kubernetes.io/" + $0].stringValue ?? ""
             }.joined(separator: "/")
@@ -67,29 +67,32 @@ struct EvictionRateLimiter {
     ) {
         // Its NoSchedule taint comes first.
         let next: Resource? = zone.failed.first { node in
-            let key: JSON = .string(NodeLifecyclePlanner.taintKey(of: node) ?? "")
-            return Self.taints(of: node).contains { $0["key"] == key }
+            let key: String? = NodeLifecyclePlanner.taintKey(of: node)
+            return Self.taints(of: node).contains { Taint($0).key == key }
                 && !Self.taints(of: node).contains(where: Self.evicts)
         }
         guard let node = next else { return }
         let last: WallTime? = zone.failed.flatMap(Self.taints).filter(Self.evicts)
-            .compactMap { WallTime($0["timeAdded"]) }.filter { $0 <= now }.max()
+            .compactMap { Taint($0).timeAdded }.filter { $0 <= now }.max()
         let left: Int64 = last?.adding(seconds: interval).seconds(since: now) ?? 0
         guard left <= 0 else { return plan.append(.requeue(afterSeconds: left)) }
-        let key: JSON = .string(NodeLifecyclePlanner.taintKey(of: node) ?? "")
-        let taint: JSON = ["key": key, "effect": "NoExecute", "timeAdded": now.json]
+        let taint: JSON = Taint.with {
+            $0.key = NodeLifecyclePlanner.taintKey(of: node) ?? ""
+            $0.effect = .noExecute
+            $0.timeAdded = now
+        }.json
         plan.setTaints(of: node, to: Self.taints(of: node) + [taint])
     }
 
     private static func taints(of node: Resource) -> [JSON] {
-        node.json.value(at: "spec.taints").arrayValue ?? []
+        Node(node.json).spec.taints.map(\.json)
     }
 
     /// Whether a taint is one of those that this hands out.
     static func evicts(_ taint: JSON) -> Bool {
-        taint["effect"] == "NoExecute"
+        Taint(taint).effect == .noExecute
             && [NodeLifecyclePlanner.notReady, NodeLifecyclePlanner.unreachable]
-                .contains(taint["key"].stringValue ?? "")
+                .contains(Taint(taint).key)
     }
 }
 

@@ -32,10 +32,10 @@ package struct IdleNodePlanner: Planner {
         }
         guard reference.kind == .pod else { return plan }
         if object.isTerminating {
-            if object.metadata["deletionGracePeriodSeconds"] != 0 {
+            if object.metadata.deletionGracePeriodSeconds != 0 {
                 plan.append(.remove(reference, uid: object.uid))
             }
-        } else if object.json["status"]["phase"] == "Pending" {
+        } else if Pod(object).status.phase == .pending {
             // Later changes of the status are the test's.
             plan.updateStatus(of: object, to: Self.started(object, at: now))
         }

@@ -19,7 +19,6 @@ final class SchedulingPod: Sendable {
     /// - Parameter isPlaced: its tolerations are not needed.
     init(_ pod: Pod, isPlaced: Bool = false) {
         let requests: Amounts = pod.requests
-        let spec: JSON? = pod.json["spec"]
         self.pod = pod
         self.requests = requests
         key = pod.key
@@ -31,7 +30,7 @@ final class SchedulingPod: Sendable {
         terms = AffinityTerm.all(of: pod)
         priority = pod.priority
         group = pod.isTerminating ? nil : ReplicaGroup(of: pod)
-        choosesNodes = spec["nodeSelector"] != nil || spec["affinity"]["nodeAffinity"] != nil
+        choosesNodes = !pod.spec.nodeSelector.isEmpty || pod.spec.affinity?.nodeAffinity != nil
         tolerations = isPlaced ? [] : pod.spec.tolerations
     }
 

@@ -11,33 +11,34 @@ struct AffinityTerm {
     private let namespaceSelector: LabelSelector?
 
     static func all(of pod: Pod) -> [AffinityTerm] {
-        guard let affinity = pod.json["spec"]["affinity"] else { return [] }
+        guard let affinity = pod.spec.affinity else { return [] }
         var terms: [AffinityTerm] = []
-        for (name, repels) in [("podAffinity", false), ("podAntiAffinity", true)] {
-            for term in affinity[name]["requiredDuringSchedulingIgnoredDuringExecution"].arrayValue
-                ?? []
-            {
+        // Both have the same fields.
+        for (json, repels) in [
+            (affinity.podAffinity?.json, false), (affinity.podAntiAffinity?.json, true),
+        ] {
+            let rules = CoreV1.PodAffinity(json ?? .null)
+            for term in rules.requiredDuringSchedulingIgnoredDuringExecution {
                 terms.append(AffinityTerm(term, of: pod, weight: nil, repels: repels))
             }
-            for term in affinity[name]["preferredDuringSchedulingIgnoredDuringExecution"].arrayValue
-                ?? []
-            {
-                let weight: Int64 = term["weight"].integerValue ?? 0
+            for term in rules.preferredDuringSchedulingIgnoredDuringExecution {
                 terms.append(
-                    AffinityTerm(term["podAffinityTerm"], of: pod, weight: weight, repels: repels))
+                    AffinityTerm(
+                        term.podAffinityTerm, of: pod, weight: Int64(term.weight), repels: repels))
             }
         }
         return terms
     }
 
-    private init(_ term: JSON?, of pod: Pod, weight: Int64?, repels: Bool) {
+    private init(_ term: CoreV1.PodAffinityTerm, of pod: Pod, weight: Int64?, repels: Bool) {
         self.weight = weight
         self.repels = repels
-        topologyKey = term["topologyKey"].stringValue ?? ""
-        selector = LabelSelector(term: term, of: pod)
-        namespaceSelector = term["namespaceSelector"].flatMap { try? LabelSelector(object: $0) }
-        let named: [String] = (term["namespaces"].arrayValue ?? []).compactMap(\.stringValue)
-        namespaces = named.isEmpty && term["namespaceSelector"] == nil ? [pod.namespace] : named
+        topologyKey = term.topologyKey
+        selector = LabelSelector(term: term.json, of: pod)
+        namespaceSelector = term.namespaceSelector.flatMap { try? LabelSelector(object: $0.json) }
+        namespaces =
+            term.namespaces.isEmpty && term.namespaceSelector == nil
+            ? [pod.namespace] : term.namespaces
     }
 
     func matches(_ pod: Pod, _ known: ObjectCache) -> Bool {
@@ -121,7 +122,7 @@ struct PodTopology {
         }
         isFirstOfGroup =
             attracting.isEmpty && attractions.allSatisfy { $0.matches(pod.pod, namespaces) }
-        let constraints: [JSON] = pod.pod.json["spec"]["topologySpreadConstraints"].arrayValue ?? []
+        let constraints: [CoreV1.TopologySpreadConstraint] = pod.pod.spec.topologySpreadConstraints
         spreads = constraints.map { Self.spread($0, among: constraints, of: pod, nodes) }
     }
 
@@ -138,21 +139,19 @@ struct PodTopology {
     }
 
     private static func spread(
-        _ constraint: JSON, among all: [JSON], of pod: SchedulingPod, _ nodes: [NodeState]
+        _ constraint: CoreV1.TopologySpreadConstraint, among all: [CoreV1.TopologySpreadConstraint],
+        of pod: SchedulingPod, _ nodes: [NodeState]
     ) -> Spread {
-        let mode: JSON? = constraint["whenUnsatisfiable"]
-        var spread: Spread = Spread(
-            key: constraint["topologyKey"].stringValue ?? "", isRequired: mode == "DoNotSchedule")
-        let keys: [String] = all.filter { $0["whenUnsatisfiable"] == mode }.compactMap {
-            $0["topologyKey"].stringValue
-        }
-        let selector: LabelSelector? = LabelSelector(term: constraint, of: pod.pod)
+        let mode: String = constraint.whenUnsatisfiable
+        var spread = Spread(key: constraint.topologyKey, isRequired: mode == "DoNotSchedule")
+        let keys: [String] = all.filter { $0.whenUnsatisfiable == mode }.map(\.topologyKey)
+        let selector: LabelSelector? = LabelSelector(term: constraint.json, of: pod.pod)
         for state in nodes {
             guard let domain = Domain(spread.key, of: state.node),
                 keys.allSatisfy({ state.node.labels[$0] != nil }),
-                constraint["nodeAffinityPolicy"] == "Ignore"
+                constraint.nodeAffinityPolicy == "Ignore"
                     || NodeChoice.allows(state.node, for: pod.pod),
-                constraint["nodeTaintsPolicy"] != "Honor" || state.untoleratedTaint(for: pod) == nil
+                constraint.nodeTaintsPolicy != "Honor" || state.untoleratedTaint(for: pod) == nil
             else { continue }
             let count: Int = state.residents.count { other in
                 other.pod.namespace == pod.pod.namespace && !other.pod.isTerminating
@@ -160,11 +159,10 @@ struct PodTopology {
             }
             spread.counts[domain, default: 0] += Int64(count)
         }
-        let domainsMin: Int64 = constraint["minDomains"].integerValue ?? 1
-        let hasEnoughDomains: Bool = Int64(spread.counts.count) >= domainsMin
+        let hasEnoughDomains: Bool = spread.counts.count >= constraint.minDomains ?? 1
         let least: Int64 = hasEnoughDomains ? spread.counts.values.min() ?? 0 : 0
         let own: Int64 = selector?.matches(pod.pod.labels) == true ? 1 : 0
-        spread.countMax = least + (constraint["maxSkew"].integerValue ?? 1) - own
+        spread.countMax = least + Int64(max(1, constraint.maxSkew)) - own
         return spread
     }
 

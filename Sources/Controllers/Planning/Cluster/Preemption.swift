@@ -12,9 +12,9 @@ extension Placement {
         for pod: SchedulingPod, _ claims: inout PodClaims, budgets: ObjectCache
     ) -> Preemption? {
         guard pod.priority > priorityMin, claims.obstacle == nil,
-            pod.pod.json["spec"]["preemptionPolicy"] != "Never"
+            pod.pod.spec.preemptionPolicy != "Never"
         else { return nil }
-        let nominated: String? = pod.pod.json["status"]["nominatedNodeName"].stringValue
+        let nominated: String = pod.pod.status.nominatedNodeName
         var best: (place: Int, victims: [SchedulingPod], cost: [Int])?
         for place in nodes.indices where claims.problem(on: nodes[place].node) == nil {
             guard let found = victims(on: place, for: pod, budgets) else { continue }
@@ -81,9 +81,7 @@ extension Plan {
     {
         var conditions: Conditions = Conditions(pod)
         conditions.set("DisruptionTarget", "True", reason, message, at: now)
-        var status: JSON = pod.json["status"] ?? .emptyObject
-        status["conditions"] = conditions.json
-        updateStatus(of: pod, to: status)
+        updateStatus(of: pod, to: conditions.status(of: pod))
     }
 
     mutating func evict(_ preemption: Preemption, for pod: Pod, at now: WallTime) {

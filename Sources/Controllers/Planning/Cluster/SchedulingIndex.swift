@@ -70,10 +70,9 @@ final class WaitingPod: Sendable {
 
     fileprivate init?(_ object: Resource) {
         let pod: Pod = Pod(object)
-        let spec: JSON? = pod.json["spec"]
         guard pod.nodeName == nil, pod.isActive, pod.json["kind"] == "Pod",
-            spec["schedulingGates"][0] == nil,
-            spec["schedulerName"].stringValue ?? SchedulerPlanner.name == SchedulerPlanner.name
+            pod.spec.schedulingGates.isEmpty,
+            ["", SchedulerPlanner.name].contains(pod.spec.schedulerName)
         else { return nil }
         (self.pod, rank) = (pod, (~pod.priority, pod.creation, pod.key))
     }

@@ -57,12 +57,13 @@ package struct EndpointsPlanner: Planner {
     }
 
     private static func subsets(of service: Resource, _ pods: [Pod]) -> [JSON] {
-        let publishesAll: Bool = service.json.value(at: "spec.publishNotReadyAddresses") == true
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
+        let publishesAll: Bool = spec.publishNotReadyAddresses
         var groups: [[EndpointPorts.Port]: [Pod]] = [:]
         for pod in pods
         where pod.address != nil && !pod.isFinished && (publishesAll || !pod.isTerminating) {
             let ports: [EndpointPorts.Port] = EndpointPorts(of: service, for: pod).ports
-            if !ports.isEmpty || service.json["spec"]["ports"] == nil {
+            if !ports.isEmpty || spec.ports.isEmpty {
                 groups[ports, default: []].append(pod)
             }
         }
@@ -81,23 +82,28 @@ package struct EndpointsPlanner: Planner {
     }
 
     private static func json(of port: EndpointPorts.Port) -> JSON {
-        var json: JSON = ["port": .integer(port.number), "protocol": .string(port.transport)]
-        if !port.name.isEmpty { json["name"] = .string(port.name) }
-        json["appProtocol"] = port.application.map(JSON.string)
-        return json
+        CoreV1.EndpointPort.with {
+            $0.port = Int(port.number)
+            $0.protocol = port.transport
+            if !port.name.isEmpty { $0.name = port.name }
+            $0.appProtocol = port.application
+        }.json
     }
 
     private static func address(of pod: Pod, _ service: Resource) -> JSON {
-        var address: JSON = ["ip": .string(pod.address ?? "")]
-        if pod.json["spec"]["subdomain"].stringValue == service.name {
-            address["hostname"] = pod.json["spec"]["hostname"]
-        }
-        address["nodeName"] = pod.nodeName.map(JSON.string)
-        address["targetRef"] = [
-            "kind": "Pod", "namespace": .string(pod.namespace), "name": .string(pod.name),
-            "uid": .string(pod.uid),
-        ]
-        return address
+        CoreV1.EndpointAddress.with {
+            $0.ip = pod.address ?? ""
+            if pod.spec.subdomain == service.name, !pod.spec.hostname.isEmpty {
+                $0.hostname = pod.spec.hostname
+            }
+            $0.nodeName = pod.nodeName
+            $0.targetRef = .with {
+                $0.kind = "Pod"
+                $0.namespace = pod.namespace
+                $0.name = pod.name
+                $0.uid = pod.uid
+            }
+        }.json
     }
 
     private func write(
@@ -105,7 +111,7 @@ package struct EndpointsPlanner: Planner {
     ) {
         var labels: JSON = service.labels ?? [:]
         labels[Self.managerLabel] = .string(Self.name)
-        if service.json["spec"]["clusterIP"] == "None" {
+        if CoreV1.Service(service.json).spec.clusterIP == "None" {
             labels["service.kubernetes.io/headless"] = ""
         }
         guard let present else {
@@ -119,7 +125,10 @@ package struct EndpointsPlanner: Planner {
                     "subsets": .array(subsets),
                 ]))
         }
-        guard present.json["subsets"].arrayValue ?? [] != subsets || present.labels != labels else {
+        guard
+            CoreV1.Endpoints(present.json).subsets.map(\.json) != subsets
+                || present.labels != labels
+        else {
             return
         }
         for label in present.labels.objectValue?.members ?? [] where labels[label.name] == nil {
@@ -133,24 +142,27 @@ package struct EndpointsPlanner: Planner {
 
     /// A slice for each subset that has IPv4 addresses.
     private static func slices(mirroring endpoints: Resource) -> [JSON] {
-        (endpoints.json["subsets"].arrayValue ?? []).enumerated().compactMap {
+        CoreV1.Endpoints(endpoints.json).subsets.enumerated().compactMap {
             index, subset -> JSON? in
             var items: [JSON] = []
-            for (field, isReady) in [("addresses", true), ("notReadyAddresses", false)] {
-                for address in subset[field].arrayValue ?? []
-                where IPAddress.isV4(address["ip"].stringValue ?? "") {
+            for (addresses, isReady) in [
+                (subset.addresses, true), (subset.notReadyAddresses, false),
+            ] {
+                for address in addresses where IPAddress.isV4(address.ip) {
                     var item: JSON = [
-                        "addresses": [address["ip"] ?? ""], "conditions": ["ready": .bool(isReady)],
+                        "addresses": [.string(address.ip)], "conditions": ["ready": .bool(isReady)],
                     ]
-                    for name in ["hostname", "nodeName", "targetRef"] { item[name] = address[name] }
+                    for name in ["hostname", "nodeName", "targetRef"] {
+                        item[name] = address.json[name]
+                    }
                     items.append(item)
                 }
             }
             guard !items.isEmpty else { return nil }
-            let ports: [JSON] = (subset["ports"].arrayValue ?? []).map { port in
-                var port: JSON = port
-                port["name"] = port["name"] ?? ""
-                return port
+            let ports: [JSON] = subset.ports.map { given in
+                var port = DiscoveryV1.EndpointPort(given.json)
+                port.name = given.name
+                return port.json
             }
             let labels: JSON = [
                 EndpointSlicePlanner.serviceLabel: .string(endpoints.name),

@@ -15,7 +15,7 @@ package enum IngressContract {
     package static let peerLabels: JSON = ["app.kubernetes.io/name": "keelson-ingress"]
 
     package static func className(of ingress: Resource) -> String? {
-        ingress.json["spec"]["ingressClassName"].stringValue
+        NetworkingV1.Ingress(ingress.json).spec.ingressClassName
             ?? ingress.annotation("kubernetes.io/ingress.class")
     }
 
@@ -32,7 +32,7 @@ package enum IngressContract {
             } else {
                 defaultClass(among: classes)
             }
-        return chosen?.json["spec"]["controller"].stringValue == controller
+        return chosen.map { NetworkingV1.IngressClass($0.json).spec.controller } == controller
     }
 
     package static func isEntry(_ object: Resource) -> Bool {

@@ -57,11 +57,9 @@ package struct IngressHosts: Sendable {
     }
 
     private static func hosts(of ingress: Resource) -> [String] {
-        let spec: JSON? = ingress.json["spec"]
-        let served: [JSON] = (spec["rules"].arrayValue ?? []).compactMap { $0["host"] }
-        let secured: [JSON] = (spec["tls"].arrayValue ?? []).flatMap {
-            $0["hosts"].arrayValue ?? []
-        }
-        return (served + secured).compactMap(\.stringValue).filter { !$0.isEmpty }
+        let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
+        let served: [String] = spec.rules.map(\.host)
+        let secured: [String] = spec.tls.flatMap(\.hosts)
+        return (served + secured).filter { !$0.isEmpty }
     }
 }

@@ -33,8 +33,10 @@ struct PodSlots<Owner: ObjectView> {
             name = ChildNames.name(of: owner, infix + suffix)
             attempt += 1
         } while cache[ObjectKey(owner.namespace, name)] != nil || !names.insert(name).inserted
-        pod["metadata"]["name"] = .string(name)
-        pod["metadata"]["generateName"] = .string(String(name.dropLast(slot.count)))
-        pod["metadata"]["annotations"][PodSlot.annotation] = .string(slot)
+        var named = Pod(pod)
+        named.metadata.name = name
+        named.metadata.generateName = String(name.dropLast(slot.count))
+        named.metadata.annotations[PodSlot.annotation] = slot
+        pod = named.json
     }
 }

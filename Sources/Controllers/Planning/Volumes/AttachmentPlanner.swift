@@ -137,19 +137,21 @@ package struct AttachmentPlanner: Planner {
             }
         }
         // A kubelet waits for this list.
-        let attached: [JSON] = observed[.volumeAttachment].all {
+        let attached: [CoreV1.AttachedVolume] = observed[.volumeAttachment].all {
             $0.attachedNode == node.name && !$0.isTerminating
                 && StorageV1.VolumeAttachment($0.json).status.attached
         }
         .compactMap { observed.object($0.attachedVolume).flatMap { PersistentVolume($0.json).csi } }
-        .map { ["name": .string($0.uniqueName), "devicePath": ""] }
-        var status: JSON = node.json["status"] ?? .emptyObject
-        guard
-            (status["volumesAttached"].arrayValue ?? []).map({ $0["name"] })
-                != attached.map({ $0["name"] })
-        else { return plan }
-        status["volumesAttached"] = attached.isEmpty ? nil : .array(attached)
-        plan.updateStatus(of: node, to: status)
+        .map { handle in
+            .with {
+                $0.name = handle.uniqueName
+                $0.devicePath = ""
+            }
+        }
+        var status: NodeStatus = Node(node.json).status
+        guard status.volumesAttached.map(\.name) != attached.map(\.name) else { return plan }
+        status[optional: \.volumesAttached] = attached.isEmpty ? nil : attached
+        plan.updateStatus(of: node, to: status.json)
         return plan
     }
 }

@@ -12,7 +12,8 @@ package struct ClaimUsagePlanner: Planner {
         let isUser: Bool = observed[.pod].object(uid: object.uid) != nil && !Pod(object).isFinished
         // A plan reads all pods of the namespace, so most changes of a pod must not cause one.
         return Pod(object).claims.filter {
-            !isUser || Conditions(of: observed.object($0)?.json)["Unused"]["status"] != "False"
+            !isUser
+                || Conditions(of: observed.object($0)?.json).condition("Unused")?.status != "False"
         }
     }
 
@@ -28,9 +29,7 @@ package struct ClaimUsagePlanner: Planner {
         } else {
             conditions.set("Unused", "False", "PodUsingPVC", "A pod uses this claim", at: now)
         }
-        var status: JSON = claim.json["status"] ?? .emptyObject
-        status["conditions"] = conditions.json
-        plan.updateStatus(of: claim, to: status)
+        plan.updateStatus(of: claim, to: conditions.status(of: claim))
         return plan
     }
 }

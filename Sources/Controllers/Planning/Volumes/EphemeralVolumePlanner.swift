@@ -30,7 +30,7 @@ package struct EphemeralVolumePlanner: Planner {
         }
         var failure: APIFailure? = observed.failures[reference]
         for volume in pod.ephemeralVolumes {
-            let volumeName: String = volume["name"].stringValue ?? ""
+            let volumeName: String = CoreV1.Volume(volume).name
             let name: String = pod.claimName(of: volume) ?? ""
             if let present = observed[.persistentVolumeClaim][ObjectKey(pod.namespace, name)] {
                 if let problem = pod.objection(to: VolumeClaim(present.json)) {
@@ -39,17 +39,18 @@ package struct EphemeralVolumePlanner: Planner {
                 continue
             }
             if let failure = failure.take() { warn(volumeName, failure.message) }
-            let template: JSON? = volume["ephemeral"]["volumeClaimTemplate"]
-            var metadata: JSON = [
-                "name": .string(name), "namespace": .string(pod.namespace),
-                "ownerReferences": [pod.controllerReference],
-            ]
-            for field in ["labels", "annotations"] { metadata[field] = template["metadata"][field] }
-            plan.append(
-                .create([
-                    "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata,
-                    "spec": template["spec"] ?? .emptyObject,
-                ]))
+            let template: CoreV1.PersistentVolumeClaimTemplate? = CoreV1.Volume(volume).ephemeral?
+                .volumeClaimTemplate
+            let claim: PersistentVolumeClaim = .with {
+                $0.metadata.name = name
+                $0.metadata.namespace = pod.namespace
+                $0.metadata.ownerReferences = [MetaV1.OwnerReference(pod.controllerReference)]
+                guard let template else { return }
+                $0.metadata.labels = template.metadata.labels
+                $0.metadata.annotations = template.metadata.annotations
+                $0.spec = template.spec
+            }
+            plan.append(.create(claim.json))
         }
         return plan
     }

@@ -22,7 +22,7 @@ struct FinishedReplicas {
     /// is as long as the time since the first failure, so it doubles; nil if it is over.
     func backOffSeconds(at now: WallTime) -> Int64? {
         guard let first = pods.first, let last = pods.last, last.creation <= now,
-            last.json["status"]["message"].stringValue?.hasPrefix("Pod was rejected") == true
+            last.status.message.hasPrefix("Pod was rejected")
         else { return nil }
         let pause: Int64 = min(
             Self.backOffSecondsMax, last.creation.seconds(since: first.creation) + 1)

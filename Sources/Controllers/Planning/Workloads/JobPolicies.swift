@@ -51,8 +51,8 @@ struct JobIndexes {
     init(of job: Job, pods: [Pod]) {
         self.job = job
         all = 0..<max(0, job.completions ?? 0)
-        completed = RangeSet(indexes: job.json.value(at: "status.completedIndexes"))
-        failed = RangeSet(indexes: job.json.value(at: "status.failedIndexes"))
+        completed = RangeSet(indexes: job.status.completedIndexes)
+        failed = RangeSet(indexes: job.status.failedIndexes ?? "")
         // The pods that a failed Job stops say nothing about their indexes.
         let hasFailed: Bool = Conditions(job).isTrue("FailureTarget")
         for pod in pods {
@@ -108,7 +108,7 @@ struct JobIndexes {
     var metSuccessRule: Int? {
         job.spec.successPolicy?.rules.firstIndex { rule in
             let named: RangeSet<Int> =
-                rule.succeededIndexes.map { RangeSet(indexes: .string($0)) } ?? RangeSet(all)
+                rule.succeededIndexes.map { RangeSet(indexes: $0) } ?? RangeSet(all)
             let needed: Int = rule.succeededCount ?? named.total
             return !completed.isEmpty && named.intersection(completed).total >= needed
         }
@@ -144,9 +144,9 @@ struct JobIndexes {
 
 extension RangeSet<Int> {
     /// Reads a text such as `1,3-5`.
-    fileprivate init(indexes text: JSON?) {
+    fileprivate init(indexes text: String) {
         self.init()
-        for part in (text.stringValue ?? "").split(separator: ",") {
+        for part in text.split(separator: ",") {
             let ends: [Int] = part.split(separator: "-").compactMap { Int32($0) }.map { Int($0) }
             if let low = ends.first, let high = ends.last, low <= high {
                 insert(contentsOf: low..<high + 1)
@@ -178,6 +178,6 @@ extension Job {
 
     private var waitsForTermination: Bool {
         spec.podReplacementPolicy == "Failed"
-            || json.value(at: "spec.podFailurePolicy") != nil
+            || spec.podFailurePolicy != nil
     }
 }

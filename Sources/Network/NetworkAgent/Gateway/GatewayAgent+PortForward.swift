@@ -13,15 +13,15 @@ extension GatewayAgent {
             let service = caches[.service]?[ObjectKey(pod.namespace, name)], policy.serves(service)
         else { return nil }
         let number: JSON = .integer(Int64(port))
-        let names: [JSON?] = (json["spec"]["containers"].arrayValue ?? [])
-            .flatMap { $0["ports"].arrayValue ?? [] }.filter { $0["containerPort"] == number }
-            .map { $0["name"] }
-        let entry: JSON? = GatewayRoutes.ports(of: service).first {
-            $0["name"] != "metrics" && (names + [number]).contains($0["targetPort"])
+        let names: [JSON?] = Pod(json).spec.containers.flatMap(\.ports).filter {
+            $0.containerPort == port
+        }.map { .string($0.name) }
+        let entry: CoreV1.ServicePort? = GatewayRoutes.ports(of: service).first {
+            $0.name != "metrics" && (names + [number]).contains($0.targetPort)
         }
         guard let entry else { return nil }
         let target: GatewayListener.Target = policy.target(
-            of: service, port: entry["name"].stringValue ?? "")
+            of: service, port: entry.name)
         return configuration.listeners.first { $0.target == target }.map { ($0.address, $0.port) }
     }
 }

@@ -5,7 +5,7 @@ internal import GatewayModel
 internal import HostSystem
 package import Logging
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 internal import ServiceModel
 internal import ServiceRules
@@ -130,8 +130,8 @@ package actor GatewayAgent {
             return configuration.routes["\(slice.namespace)/\(service)"].map {
                 $0.policy != .emptyObject
             } == true
-                && (slice.json["endpoints"].arrayValue ?? []).contains {
-                    $0["addresses"][0].stringValue == address
+                && DiscoveryV1.EndpointSlice(slice.json).endpoints.contains {
+                    $0.addresses.first == address
                 }
         }.isEmpty == false
     }
@@ -255,9 +255,7 @@ package actor GatewayAgent {
         // Until the pod network is up, a running gateway keeps the listeners that it has.
         guard
             bridge != nil
-                || served.allSatisfy({
-                    $0.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
-                })
+                || served.allSatisfy(GatewayRoutes.isOnLoopback)
         else { return }
         var routes: GatewayRoutes = GatewayRoutes(
             policy: policy, slices: slices, bridge: bridge, previous: configuration,

@@ -1,6 +1,6 @@
 internal import GatewayModel
 package import Planning
-package import ResourceModel
+internal import ResourceModel
 
 /// Computes a gateway's configuration from Services and their EndpointSlices.
 package struct GatewayRoutes {
@@ -19,36 +19,32 @@ package struct GatewayRoutes {
     var configuration: GatewayConfiguration = GatewayConfiguration()
 
     static func isOnLoopback(_ service: Resource) -> Bool {
-        service.json["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
+        CoreV1.Service(service.json).spec.clusterIP.hasPrefix("127.")
     }
 
-    package static func ports(of service: Resource) -> [JSON] {
-        (service.json["spec"]["ports"].arrayValue ?? []).filter {
-            $0["protocol"].stringValue ?? "TCP" == "TCP"
-        }
+    package static func ports(of service: Resource) -> [CoreV1.ServicePort] {
+        CoreV1.Service(service.json).spec.ports.filter { $0.transport == "TCP" }
     }
 
     package static func http2Ports(of service: Resource) -> [String] {
         ports(of: service).filter {
-            $0["appProtocol"] == "kubernetes.io/h2c" || $0["targetPort"] == "h2c"
-        }.map { $0["name"].stringValue ?? "" }
+            $0.appProtocol == "kubernetes.io/h2c" || $0.targetPort == "h2c"
+        }.map(\.name)
     }
 
     /// The port of a Service that may be called. One without a selector may lead anywhere.
-    package static func calledPort(_ number: Int, of service: Resource) -> JSON? {
-        guard service.json["spec"]["selector"].objectValue?.members.isEmpty == false else {
-            return nil
-        }
-        return ports(of: service).first { $0["port"].integerValue == Int64(number) }
+    package static func calledPort(_ number: Int, of service: Resource) -> CoreV1.ServicePort? {
+        guard !CoreV1.Service(service.json).spec.selector.isEmpty else { return nil }
+        return ports(of: service).first { $0.port == number }
     }
 
     mutating func listen(for service: Resource) {
-        let address: String = service.json["spec"]["clusterIP"].stringValue ?? ""
+        let address: String = CoreV1.Service(service.json).spec.clusterIP
         for port in Self.ports(of: service) {
-            let name: String = port["name"].stringValue ?? ""
+            let name: String = port.name
             let target: GatewayListener.Target = self.target(of: service, port: name)
             var listener: GatewayListener = GatewayListener(
-                address: address, port: Int(port["port"].integerValue ?? 0), target: target)
+                address: address, port: port.port, target: target)
             if !address.hasPrefix("127.") {
                 guard let bridge, let number = bridgePort(for: target, at: bridge) else { continue }
                 (listener.address, listener.port) = (bridge, number)
@@ -97,15 +93,11 @@ package struct GatewayRoutes {
             else { continue }
             var pods: [(address: String, node: String?, port: Int)] = []
             for slice in slices(of: service) where slice.controller?.uid == service.uid {
-                let target: JSON? = slice.json["ports"].arrayValue?.first {
-                    ($0["name"].stringValue ?? "") == (port["name"].stringValue ?? "")
-                }
-                for endpoint in slice.json["endpoints"].arrayValue ?? []
-                where endpoint["conditions"]["ready"] != false {
-                    guard let address = endpoint["addresses"][0].stringValue,
-                        let number = target["port"].integerValue
-                    else { continue }
-                    pods.append((address, endpoint["nodeName"].stringValue, Int(number)))
+                let slice = DiscoveryV1.EndpointSlice(slice.json)
+                let target: Int? = slice.ports.first { $0.name ?? "" == port.name }?.port
+                for endpoint in slice.endpoints where endpoint.conditions.ready != false {
+                    guard let address = endpoint.addresses.first, let target else { continue }
+                    pods.append((address, endpoint.nodeName, target))
                 }
             }
             guard let first = pods.min(by: { $0.address < $1.address }), first.node == node else {
@@ -127,15 +119,13 @@ package struct GatewayRoutes {
         var found: [String: Replica] = [:]
         for slice in slices(of: service) {
             let revision: String = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
-            for endpoint in slice.json["endpoints"].arrayValue ?? []
-            where endpoint["conditions"]["ready"] != false {
-                guard let address = endpoint["addresses"][0].stringValue else { continue }
+            for endpoint in DiscoveryV1.EndpointSlice(slice.json).endpoints
+            where endpoint.conditions.ready != false {
+                guard let address = endpoint.addresses.first else { continue }
                 var replica: Replica =
                     found[address] ?? Replica(address: address, revision: revision, ports: [:])
-                for port in slice.json["ports"].arrayValue ?? [] {
-                    replica.ports[port["name"].stringValue ?? ""] = port["port"].integerValue.map {
-                        Int($0)
-                    }
+                for port in DiscoveryV1.EndpointSlice(slice.json).ports {
+                    replica.ports[port.name ?? ""] = port.port
                 }
                 found[address] = replica
             }

@@ -19,8 +19,7 @@ struct IngressCertificates {
     static func secrets(of ingresses: [Resource]) -> Set<ObjectKey> {
         Set(
             ingresses.flatMap { ingress in
-                (ingress.json["spec"]["tls"].arrayValue ?? [])
-                    .compactMap { $0["secretName"].stringValue }.filter { !$0.isEmpty }
+                NetworkingV1.Ingress(ingress.json).spec.tls.map(\.secretName).filter { !$0.isEmpty }
                     .map { ObjectKey(ingress.namespace, $0) }
             })
     }
@@ -39,7 +38,7 @@ struct IngressCertificates {
                 error.code == 404 ? "does not exist" : "cannot be read: \(error.message)")
         }
         func entry(_ name: String) -> [UInt8]? {
-            secret.json["data"][name].stringValue.flatMap { Base64.decode($0) }
+            CoreV1.Secret(secret.json).data[name].flatMap { Base64.decode($0) }
         }
         guard let chain = entry("tls.crt"), let privateKey = entry("tls.key") else {
             return .unusable("has no tls.crt and tls.key")

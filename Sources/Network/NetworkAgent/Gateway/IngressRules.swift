@@ -120,9 +120,7 @@ struct IngressRules {
         if name.isEmpty {
             problem = "Only Services are supported as backends"
         } else if let service {
-            let port: CoreV1.ServicePort? = GatewayRoutes.ports(of: service).map(
-                CoreV1.ServicePort.init
-            ).first {
+            let port: CoreV1.ServicePort? = GatewayRoutes.ports(of: service).first {
                 wanted.name.isEmpty ? $0.port == wanted.number : $0.name == wanted.name
             }
             if CoreV1.Service(service.json).spec.type == "ExternalName"

@@ -23,7 +23,7 @@ package protocol RoutePolicy: Sendable {
 
 extension RoutePolicy {
     func isGateway(_ service: Resource) -> Bool {
-        let address: String = service.json["spec"]["clusterIP"].stringValue ?? ""
+        let address: String = CoreV1.Service(service.json).spec.clusterIP
         return address.first?.isNumber == true
             && (serves(service) || isNamespaceEntry(service) || IngressContract.isEntry(service))
     }

@@ -9,7 +9,7 @@ extension MountRequest {
         let countsWriters: Bool = offered.contains(.singleNodeMultiWriter)
         var capability: ProtobufMessage<CSI.VolumeCapability> = ProtobufMessage()
         capability.accessMode.mode =
-            switch accessModes.first?.stringValue {
+            switch accessModes.first {
             case "ReadOnlyMany": .multiNodeReaderOnly
             case "ReadWriteMany": .multiNodeMultiWriter
             case "ReadWriteOncePod": countsWriters ? .singleNodeSingleWriter : .singleNodeWriter
@@ -20,7 +20,7 @@ extension MountRequest {
             return capability
         }
         capability.mount = ProtobufMessage {
-            $0.fsType = source["fsType"].stringValue ?? ""
+            $0.fsType = csi.fsType
             $0.mountFlags = mountOptions
             if let fsGroup, offered.contains(.volumeMountGroup) {
                 $0.volumeMountGroup = String(fsGroup)
@@ -29,7 +29,10 @@ extension MountRequest {
         return capability
     }
 
-    var attributes: [String: String] { Self.strings(source["volumeAttributes"]) }
+    /// An inline source has the same fields, as far as they are read here.
+    private var csi: CoreV1.CSIPersistentVolumeSource { .init(source) }
+
+    var attributes: [String: String] { Self.strings(csi.volumeAttributes.json) }
 
     /// What `podInfoOnMount` adds. It replaces attributes of the same names, which a pod can set.
     var podInfo: [String: String] {
@@ -43,24 +46,24 @@ extension MountRequest {
     }
 
     /// The group to which the node gives the volume's files; nil if it leaves them alone.
-    func owningGroup(_ driver: JSON?, _ offered: Set<CSI.NodeCapability>) -> Int64? {
+    func owningGroup(_ driver: StorageV1.CSIDriver?, _ offered: Set<CSI.NodeCapability>) -> Int64? {
         guard !isBlock, !isReadOnly, !offered.contains(.volumeMountGroup) else { return nil }
-        switch driver["spec"]["fsGroupPolicy"].stringValue {
+        switch driver?.spec.fsGroupPolicy {
         case "File": return fsGroup
         case "None": return nil
         default:
             let isExclusive: Bool =
                 volume == nil
                 || accessModes.contains { $0 == "ReadWriteOnce" || $0 == "ReadWriteOncePod" }
-            return isExclusive && source["fsType"] ?? "" != "" ? fsGroup : nil
+            return isExclusive && !csi.fsType.isEmpty ? fsGroup : nil
         }
     }
 
     /// - Parameter driver: the CSIDriver; a driver without one has only persistent volumes.
-    func checkLifecycle(_ driver: JSON?) throws(MountFailure) {
+    func checkLifecycle(_ driver: StorageV1.CSIDriver?) throws(MountFailure) {
         let mode: String = volume == nil ? "Ephemeral" : "Persistent"
-        let modes: [JSON] = driver["spec"]["volumeLifecycleModes"].arrayValue ?? ["Persistent"]
-        guard !modes.contains(.string(mode)) else { return }
+        let modes: [String] = driver?.spec.volumeLifecycleModes ?? []
+        guard !(modes.isEmpty ? ["Persistent"] : modes).contains(mode) else { return }
         throw MountFailure(
             "volume mode \(GoText.quoted(mode)) not supported by driver \(handle?.driver ?? ""): "
                 + (driver == nil ? "it has no CSIDriver object" : "see its volumeLifecycleModes"))

@@ -174,7 +174,7 @@ actor PluginRegistry {
         let ordered: [CSIPlugin] = plugins.values.sorted { $0.name < $1.name }
         let address: ObjectClient.Address = ObjectClient.Address(.node, name: node)
         let own: Resource = Resource(try await client.get(address))
-        var patch: JSON = .emptyObject
+        var patch = Node(.emptyObject)
         var identifiers: JSON = .emptyObject
         for plugin in ordered {
             identifiers[plugin.name] = .string(plugin.nodeID)
@@ -184,27 +184,29 @@ actor PluginRegistry {
                         "detected topology value collision: driver \(plugin.name) reported \(key)=\(value), "
                             + "but the node has the label \(key)=\(present)")
                 }
-                patch["metadata"]["labels"][key] = .string(value)
+                patch.metadata.labels[key] = value
             }
         }
         let annotation: String? = ordered.isEmpty ? nil : identifiers.encodedText
         if own.annotation(Self.nodeIDAnnotation) != annotation {
-            patch["metadata"]["annotations"][Self.nodeIDAnnotation] =
+            patch.metadata.annotations.json[Self.nodeIDAnnotation] =
                 annotation.map(JSON.string) ?? .null
         }
-        if patch != .emptyObject { _ = try await client.patch(address, patch) }
+        if patch.json != .emptyObject { _ = try await client.patch(address, patch.json) }
         try await publish(ordered.map(Self.entry), ownedBy: own)
     }
 
     private static func entry(_ plugin: CSIPlugin) -> JSON {
-        var entry: JSON = ["name": .string(plugin.name), "nodeID": .string(plugin.nodeID)]
+        var entry = StorageV1.CSINodeDriver(.emptyObject)
+        entry.name = plugin.name
+        entry.nodeID = plugin.nodeID
         if !plugin.topology.isEmpty {
-            entry["topologyKeys"] = .array(plugin.topology.keys.sorted().map(JSON.string))
+            entry.topologyKeys = plugin.topology.keys.sorted()
         }
         if plugin.volumesMax > 0 {
-            entry["allocatable"] = ["count": .integer(min(plugin.volumesMax, Int64(Int32.max)))]
+            entry.allocatable = .with { $0.count = Int(Int32(clamping: plugin.volumesMax)) }
         }
-        return entry
+        return entry.json
     }
 
     private func publish(_ drivers: [JSON], ownedBy own: Resource) async throws {
@@ -221,12 +223,14 @@ actor PluginRegistry {
             _ = try await client.create(wanted, at: ObjectClient.Address(.csiNode))
             return
         }
-        let listed: [JSON] = (present["spec"]["drivers"].arrayValue ?? []).map { entry in
-            var entry: JSON = entry
-            if entry["topologyKeys"].arrayValue?.isEmpty != false { entry["topologyKeys"] = nil }
+        let listed: [JSON] = StorageV1.CSINode(present).spec.drivers.map { driver in
+            var entry: JSON = driver.json
+            if driver.topologyKeys.isEmpty { entry["topologyKeys"] = nil }
             return entry
         }
-        guard listed != drivers || present["metadata"]["ownerReferences"] != owners else { return }
+        guard listed != drivers || Resource(present).owners.map(\.json) != owners.arrayValue else {
+            return
+        }
         _ = try await client.patch(address, wanted)
     }
 }
@@ -240,5 +244,9 @@ extension ObjectClient {
             guard error.reason == .notFound else { throw error }
             return nil
         }
+    }
+
+    func findView<View: JSONView>(_ address: Address) async throws(APIFailure) -> View? {
+        try await find(address).map(View.init)
     }
 }

@@ -20,7 +20,7 @@ extension ContainerFactory {
             automounts = true
             return
         }
-        let own: Bool? = pod.value(at: "spec.automountServiceAccountToken").boolValue
+        let own: Bool? = podSpec.automountServiceAccountToken
         let lacking: [JSON] = PodContainers.all(of: pod).filter {
             !InClusterAccess.isMounted(in: $0)
         }
@@ -29,17 +29,17 @@ extension ContainerFactory {
             return
         }
         let name: String = InClusterAccess.accountName(of: pod)
-        let account: JSON? = try await object("ServiceAccount", name)
-        if own ?? account["automountServiceAccountToken"].boolValue == false {
+        let account = CoreV1.ServiceAccount(try await object("ServiceAccount", name) ?? .null)
+        if own ?? account.automountServiceAccountToken == false {
             automounts = false
             return
         }
-        if account == nil, name != "default" {
+        if account.isAbsent, name != "default" {
             throw PodFailure.delay(
                 reason: "FailedMount", message: "serviceaccount \(GoText.quoted(name)) not found",
                 milliseconds: PodStateMachine.retryInterval.milliseconds)
         }
-        guard account != nil,
+        guard !account.isAbsent,
             try await object("ConfigMap", InClusterAccess.authorityConfigMap) != nil
         else {
             // Without an address of the API there is nothing to wait for.
@@ -71,13 +71,12 @@ extension ContainerFactory {
                 GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount"),
                 namespace: Resource(pod).namespace, name: InClusterAccess.accountName(of: pod),
                 subresource: "token")
-            let status: JSON? = try await client.create(projection.request(for: pod), at: address)[
-                "status"]
-            let expiry: Int64? = status["expirationTimestamp"].stringValue.flatMap(
-                Timestamp.seconds)
+            let issued = AuthenticationV1.TokenRequest(
+                try await client.create(projection.request(for: pod), at: address))
+            let expiry: Int64? = issued.status.expirationTimestamp?.seconds
             let lifetime: Int64 = expiry.map { $0 - wallSeconds } ?? projection.expirationSeconds
             tokens[projection] = (
-                status["token"].stringValue ?? "",
+                issued.status.token,
                 wallSeconds..<wallSeconds
                     + max(0, TokenProjection.renewalSeconds(lifetime: lifetime))
             )
@@ -89,7 +88,7 @@ extension ContainerFactory {
     /// pod's namespace.
     func serviceVariables() async throws(APIFailure) -> [String: String] {
         var services: [JSON] = []
-        if pod.value(at: "spec.enableServiceLinks") != false {
+        if podSpec.enableServiceLinks != false {
             services = try await client.list(
                 .service, fieldSelector: "metadata.namespace=\(Resource(pod).namespace)"
             ).objects

@@ -18,13 +18,13 @@ struct ExternalVolume: Sendable {
 
 /// CSI, NFS, raw block and image volumes.
 extension ContainerFactory {
-    var podVolumes: [JSON] { pod["spec"]["volumes"].arrayValue ?? [] }
+    var podSpec: PodSpec { Pod(pod).spec }
 
     /// Has the volumes mounted that the pod itself describes.
     func requestInlineMounts() async throws {
-        for volume in podVolumes {
-            let name: String = volume["name"].stringValue ?? ""
-            let driver: String? = volume["csi"]["driver"].stringValue
+        for volume in podSpec.volumes {
+            let name: String = volume.name
+            let driver: String? = volume.csi?.driver
             guard foreign[name] == nil, driver == nil || driver != node.driver?.name,
                 var request = MountRequest(inline: volume, of: pod)
             else { continue }
@@ -41,27 +41,27 @@ extension ContainerFactory {
     /// Has a claim's volume mounted.
     /// - Returns: nil if it is a plain directory of the node.
     func requestMount(of volume: PersistentVolume, claim: String) async -> ExternalVolume? {
-        let uses: [JSON] = podVolumes.filter { PodReferences.claim(of: $0, in: pod) == claim }
-        let isReadOnly: Bool = uses.allSatisfy { $0["persistentVolumeClaim"]["readOnly"] == true }
-        let spec: JSON? = volume.json["spec"]
+        let uses: [CoreV1.Volume] = podSpec.volumes.filter {
+            PodReferences.claim(of: $0.json, in: pod) == claim
+        }
+        let isReadOnly: Bool = uses.allSatisfy { $0.persistentVolumeClaim?.readOnly == true }
         var found: ExternalVolume
         if let request = MountRequest(volume, of: pod, isReadOnly: isReadOnly) {
             found = ExternalVolume(
                 path: await node.mounts.request(request), isReadOnly: request.isReadOnly)
-        } else if volume.isBlock, let path = (spec["local"] ?? spec["hostPath"])["path"].stringValue
-        {
+        } else if volume.isBlock, let path = volume.spec.local?.path ?? volume.spec.hostPath?.path {
             found = ExternalVolume(path: path, isReadOnly: isReadOnly)
         } else {
             return nil
         }
         found.isBlock = volume.isBlock
-        for use in uses { foreign[use["name"].stringValue ?? ""] = found }
+        for use in uses { foreign[use.name] = found }
         return found
     }
 
     /// - Throws: a delay until all that was requested is mounted, and the images are there.
     func awaitForeignVolumes() async throws {
-        for volume in podVolumes where volume["image"] != nil { try await findImage(of: volume) }
+        for volume in podSpec.volumes where volume.image != nil { try await findImage(of: volume) }
         guard !foreign.isEmpty, let obstacle = await node.mounts.obstacle(toStarting: uid) else {
             return
         }
@@ -75,22 +75,21 @@ extension ContainerFactory {
         let make: @Sendable () throws -> ContainerSpec = { [pod] in
             try ContainerSpec(container, of: pod, attempt: attempt, environment, ground)
         }
-        let mounts: [JSON] = container["volumeMounts"].arrayValue ?? []
+        let mounts: [CoreV1.VolumeMount] = Container(container).volumeMounts
         for mount in mounts {
-            let name: String = mount["name"].stringValue ?? ""
+            let name: String = mount.name
             if foreign[name]?.isBlock == true {
                 throw ConfigurationFailure(
                     "volume \(name) has volumeMode Block, but is specified in volumeMounts")
             }
-            if foreign[name]?.isImage == true, mount["subPath"] ?? mount["subPathExpr"] ?? "" != ""
-            {
+            if foreign[name]?.isImage == true, !(mount.subPath + mount.subPathExpr).isEmpty {
                 throw ConfigurationFailure("subPath is not supported for the image volume \(name)")
             }
         }
         guard !foreign.isEmpty else { return try make() }
         var spec: ContainerSpec = try await offPoolUntilCancelled(make)
         for (index, mount) in mounts.enumerated() {
-            guard let volume = foreign[mount["name"].stringValue ?? ""] else { continue }
+            guard let volume = foreign[mount.name] else { continue }
             if volume.isReadOnly { spec.mounts[index].isReadOnly = true }
             spec.mounts[index].isImage = volume.isImage
         }
@@ -100,14 +99,14 @@ extension ContainerFactory {
     func addVolumeDevices(of container: JSON, to spec: inout ContainerSpec)
         throws(ConfigurationFailure)
     {
-        for device in container["volumeDevices"].arrayValue ?? [] {
-            let name: String = device["name"].stringValue ?? ""
+        for device in Container(container).volumeDevices {
+            let name: String = device.name
             guard let volume = foreign[name], volume.isBlock else {
                 throw ConfigurationFailure(
                     "volume \(name) has volumeMode Filesystem, but is specified in volumeDevices")
             }
             spec.devices.add(
-                device: volume.path, at: device["devicePath"].stringValue ?? "",
+                device: volume.path, at: device.devicePath,
                 isReadOnly: volume.isReadOnly)
         }
     }
@@ -129,8 +128,8 @@ extension ContainerFactory {
 
     // MARK: Images
 
-    private func findImage(of volume: JSON) async throws {
-        let name: String = volume["name"].stringValue ?? ""
+    private func findImage(of volume: CoreV1.Volume) async throws {
+        let name: String = volume.name
         guard foreign[name] == nil else { return }
         let status: RuntimeStatus = await runtime.status()
         let version: [Int] = (status.version ?? "").split { !$0.isNumber }.prefix(2).compactMap {
@@ -145,13 +144,14 @@ extension ContainerFactory {
                 "the image volume \(name) needs containerd 2.1 or later; this node has "
                     + "\(status.name) \(status.version ?? "")")
         }
-        let given: String = volume["image"]["reference"].stringValue ?? ""
+        let given: String = volume.image?.reference ?? ""
         guard let reference = ImageReference(given) else {
             throw ConfigurationFailure(
                 "invalid image name \(GoText.quoted(given)) of volume \(name)")
         }
         let policy: PullPolicy = PullPolicy(
-            of: ["imagePullPolicy": volume["image"]["pullPolicy"] ?? ""], reference)
+            of: Container.with { $0.imagePullPolicy = volume.image?.pullPolicy ?? "" }.json,
+            reference)
         if policy != .always || volumePulls[given] == .done,
             let image = try await store.image(reference.description)
         {

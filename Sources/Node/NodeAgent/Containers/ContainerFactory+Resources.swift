@@ -1,5 +1,6 @@
 internal import APIClient
 internal import HostSystem
+internal import Objects
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
@@ -8,7 +9,7 @@ internal import Runtimes
 extension ContainerFactory {
     /// The handler of the pod's RuntimeClass; empty if it names none.
     func runtimeHandler() async throws -> String {
-        guard let name = pod["spec"]["runtimeClassName"].stringValue, !name.isEmpty, hasEngine
+        guard let name = podSpec.runtimeClassName, !name.isEmpty, hasEngine
         else {
             return ""
         }
@@ -21,7 +22,7 @@ extension ContainerFactory {
                     "Failed to create pod sandbox: RuntimeClass \(GoText.quoted(name)) not found",
                 milliseconds: PodStateMachine.refreshInterval.milliseconds)
         }
-        return found["handler"].stringValue ?? ""
+        return NodeV1.RuntimeClass(found).handler
     }
 
     private func runtimeClass(at address: ObjectClient.Address) async throws(APIFailure) -> JSON? {
@@ -44,12 +45,11 @@ extension ContainerFactory {
 
     /// Measures the pod's emptyDir volumes on disk, its logs and its writable layers.
     func ephemeralStorage(of running: [ContainerRun]) async -> EphemeralStorage {
-        let volumes: [String] = (pod["spec"]["volumes"].arrayValue ?? []).filter {
-            $0["emptyDir"] != nil
-                && ($0["emptyDir"]["medium"] != "Memory" || !ProcessRuntime.mayMount)
-        }.compactMap { $0["name"].stringValue }
-        let containers: [String] = PodContainers.includingEphemeral(of: pod).compactMap {
-            $0["name"].stringValue
+        let volumes: [String] = podSpec.volumes.filter {
+            $0.emptyDir != nil && ($0.emptyDir?.medium != "Memory" || !ProcessRuntime.mayMount)
+        }.map(\.name)
+        let containers: [String] = PodContainers.includingEphemeral(of: pod).map {
+            Container($0).name
         }
         // Measuring does not throw.
         var usage: EphemeralStorage =

@@ -7,7 +7,7 @@ internal import Runtimes
 
 /// The pod's sandbox and its network files.
 extension ContainerFactory {
-    private var isOnHostNetwork: Bool { pod.value(at: "spec.hostNetwork") == true }
+    private var isOnHostNetwork: Bool { podSpec.hostNetwork }
 
     func sandboxSpec(attempt: Int) throws -> SandboxSpec {
         var spec: SandboxSpec = SandboxSpec(
@@ -29,7 +29,7 @@ extension ContainerFactory {
         spec.runtimeHandler = try await runtimeHandler()
         // After a reboot. Without a server, nobody would learn of a new address.
         if hasEngine {
-            spec.address = podAddress.isEmpty ? pod["status"]["podIP"].stringValue ?? "" : ""
+            spec.address = podAddress.isEmpty ? Pod(pod).status.podIP : ""
         }
         do throws(RuntimeFailure) {
             let id: String = try await runtime.makeSandbox(spec)
@@ -64,7 +64,7 @@ extension ContainerFactory {
     func networkFiles(_ sandbox: SandboxSpec, isProcess: Bool) async throws -> [Mount] {
         let sharesNetwork: Bool = !hasEngine || isOnHostNetwork
         var files: [String: String] = [:]
-        if !sharesNetwork || !(pod.value(at: "spec.hostAliases").arrayValue ?? []).isEmpty {
+        if !sharesNetwork || !podSpec.hostAliases.isEmpty {
             files["hosts"] = PodHosts.file(
                 of: pod, address: podAddress,
                 hostFile: sharesNetwork ? HostFiles.text("/etc/hosts") ?? "" : nil)

@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import Objects
 internal import PodModel
 internal import Primitives
 internal import ResourceModel
@@ -12,10 +13,9 @@ extension ContainerFactory {
 
     /// The file behind `terminationMessagePath`, which any user of the container may write.
     func terminationFile(of container: JSON, _ attempt: Int) throws(HostFailure) -> Mount? {
-        guard let target = container["terminationMessagePath"].stringValue,
-            BytePath(target).isAbsolute
-        else { return nil }
-        let name: String = container["name"].stringValue ?? ""
+        let target: String = Container(container).terminationMessagePath
+        guard BytePath(target).isAbsolute else { return nil }
+        let name: String = Container(container).name
         try HostFiles.makeFolder(folder + "/termination")
         try HostFiles.remove(terminationPath(name, attempt - 2))
         try HostFiles.write([], at: terminationPath(name, attempt), mode: 0o666)
@@ -44,11 +44,12 @@ extension ContainerFactory {
         let path: String = terminationPath(record.spec.name, record.spec.attempt)
         // No file, no message.
         var bytes: [UInt8] = ((try? HostFiles.read(path)) ?? []).suffix(4_096)
-        let container: JSON? = PodContainers.includingEphemeral(of: pod).first {
-            $0["name"].stringValue == record.spec.name
-        }
+        let container: Container? = PodContainers.includingEphemeral(of: pod).map(Container.init)
+            .first {
+                $0.name == record.spec.name
+            }
         if bytes.isEmpty, hasFailed,
-            container["terminationMessagePolicy"] == "FallbackToLogsOnError"
+            container?.terminationMessagePolicy == "FallbackToLogsOnError"
         {
             bytes = await Self.logTail(of: record.id, runtime)
         }

@@ -40,7 +40,7 @@ extension ContainerFactory {
             sandboxID: sandbox.id, volumes: volumes, logFolder: logFolder)
         ground.image = image
         ground.memoryBytes = settings.memoryBytes
-        let name: String = container["name"].stringValue ?? ""
+        let name: String = Container(container).name
         if image != nil {
             let pins: String = "\(folder)/subpaths/\(name)"
             let readOnly: Set<String> = Set(drivenDirectories.values)
@@ -53,21 +53,20 @@ extension ContainerFactory {
         }
         var spec: ContainerSpec = try await makeSpec(of: container, attempt, environment, ground)
         spec.labels[PodWorker.uidLabel] = uid
-        spec.labels[ContainerRecord.imageLabel] = container["image"].stringValue
+        spec.labels[ContainerRecord.imageLabel] = Container(container).image
         if epoch > 0 { spec.labels[ContainerRecord.epochLabel] = String(epoch) }
         spec.sandbox = sandbox.spec
         // Files from the API are the node's to change.
         let projected: [String] = volumes.values.filter {
             $0.hasPrefix(folder) && HostFiles.link($0 + "/..data") != nil
         }
-        for (index, mount) in (container["volumeMounts"].arrayValue ?? []).enumerated() {
-            let source: String = volumes[mount["name"].stringValue ?? ""] ?? ""
+        for (index, mount) in Container(container).volumeMounts.enumerated() {
+            let source: String = volumes[mount.name] ?? ""
             if projected.contains(source) {
                 spec.mounts[index].isReadOnly = true
             }
             let isWritableForeign: Bool =
-                foreign[mount["name"].stringValue ?? ""].map { !$0.isImage && !$0.isReadOnly }
-                ?? false
+                foreign[mount.name].map { !$0.isImage && !$0.isReadOnly } ?? false
             spec.mounts[index].mayRelabel =
                 isWritableForeign
                 || [folder, settings.dataFolder].contains { source.hasPrefix($0 + "/volumes/") }
@@ -181,18 +180,18 @@ extension ContainerFactory {
         _ sources: VolumeSources, _ surroundings: PodSurroundings
     ) async throws -> [String: String] {
         let disk: PodVolumes = PodVolumes(podFolder: folder)
-        let security: JSON? = pod.value(at: "spec.securityContext")
-        let group: Int64? = security["fsGroup"].integerValue
+        let security: CoreV1.PodSecurityContext? = podSpec.securityContext
+        let group: Int64? = security?.fsGroup.map { Int64($0) }
         var paths: [String: String] = [:]
-        for volume in podWithVolumes.value(at: "spec.volumes").arrayValue ?? [] {
-            let name: String = volume["name"].stringValue ?? ""
+        for volume in Pod(podWithVolumes).spec.volumes {
+            let name: String = volume.name
             if let folder = drivenDirectories[name] ?? driven?.caches[name] ?? foreign[name]?.path {
                 paths[name] = folder
                 continue
             }
             // It is looked for when a container is created.
-            if volume["image"] != nil { continue }
-            var content: VolumeContent = try VolumeContent(volume, of: pod, sources, surroundings)
+            if volume.image != nil { continue }
+            var content = try VolumeContent(volume.json, of: pod, sources, surroundings)
             if case .host(let path, let type) = content {
                 content = .host(path: try nodePath(forHostPath: path), type: type)
             }
@@ -212,10 +211,10 @@ extension ContainerFactory {
             paths[name] = path
             if case .host = content { continue }
             guard let group, isProjected || !ownedVolumes.contains(name),
-                volume["persistentVolumeClaim"]["readOnly"] != true
+                volume.persistentVolumeClaim?.readOnly != true
             else { continue }
             let isRootEnough: Bool =
-                !isProjected && security["fsGroupChangePolicy"] == "OnRootMismatch"
+                !isProjected && security?.fsGroupChangePolicy == "OnRootMismatch"
             try await runBlocking { [isProjected] () throws(RuntimeFailure) in
                 try host { () throws(HostFailure) in
                     try VolumeTree.own(

@@ -77,9 +77,10 @@ actor ContainerFactory: VolumeInputs {
             throw ConfigurationFailure(refusal.message)
         }
         for finding in findings { warnOnce("FieldIgnored", finding.message) }
-        let limits: [JSON] = [container, pod["spec"]].compactMap { $0["resources"]["limits"] }
+        let limits: [ResourceAmounts] = [Container(container).resources, podSpec.resources]
+            .compactMap { $0?.limits }.filter { !$0.isEmpty }
         guard isProcess, !limits.isEmpty else { return }
-        let name: String = container["name"].stringValue ?? ""
+        let name: String = Container(container).name
         let resources: [String: String] = ["MemoryLimits": "memory", "CPULimits": "cpu"]
         for feature in await runtime.status().features where !feature.isAvailable {
             guard let resource = resources[feature.name],
@@ -96,14 +97,14 @@ actor ContainerFactory: VolumeInputs {
     func credentials(
         for image: ImageReference
     ) async throws(APIFailure) -> [RegistryCredential] {
-        var references: [JSON] = pod.value(at: "spec.imagePullSecrets").arrayValue ?? []
+        var references: [CoreV1.LocalObjectReference] = podSpec.imagePullSecrets
         if references.isEmpty {
             let account: JSON? = try await object(
                 "ServiceAccount", InClusterAccess.accountName(of: pod))
-            references = account["imagePullSecrets"].arrayValue ?? []
+            references = CoreV1.ServiceAccount(account ?? .null).imagePullSecrets
         }
         var logins: [RegistryCredential] = []
-        for name in references.compactMap({ $0["name"].stringValue }) where !name.isEmpty {
+        for name in references.map(\.name) where !name.isEmpty {
             guard let secret = try await object("Secret", name) else {
                 warnOnce(
                     "FailedToRetrieveImagePullSecret",

@@ -142,12 +142,12 @@ actor DeviceManager {
         var grant: DeviceGrant = DeviceGrant()
         let isTemporary: Bool =
             !Container(container).isSidecar
-            && PodContainers.initial(of: pod).contains { $0["name"] == container["name"] }
+            && Pod(pod).spec.initContainers.contains { $0.name == Container(container).name }
         for limit in container["resources"]["limits"].objectValue?.members ?? []
         where ledger.health[limit.name] != nil {
             guard let count = Self.count(limit.value), count > 0 else { continue }
             let wanted: DeviceAllocations.Claim = DeviceAllocations.Claim(
-                pod: Resource(pod).uid, container: container["name"].stringValue ?? "",
+                pod: Resource(pod).uid, container: Container(container).name,
                 resource: limit.name, isTemporary: isTemporary)
             do {
                 try grant.add(response: try await allocate(count, for: wanted))

@@ -110,10 +110,10 @@ package struct KubeletHandlers: Sendable {
             ])
         let created: Set<String> = Set(records.compactMap { $0.spec.labels[PodWorker.uidLabel] })
         var (desired, actual): (Int, Int) = (0, 0)
-        for pod in await pods() where !Pod(pod).isFinished {
-            let count: Int = pod["spec"]["volumes"].arrayValue?.count ?? 0
+        for pod in await pods().map({ Pod($0) }) where !pod.isFinished {
+            let count: Int = pod.spec.volumes.count
             desired += count
-            if created.contains(pod["metadata"]["uid"].stringValue ?? "") { actual += count }
+            if created.contains(pod.uid) { actual += count }
         }
         page.head(
             "volume_manager_total_volumes", "gauge", "Volumes that pods name, and that are ready.")

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import NodeMetrics
+internal import Objects
 internal import PodModel
 internal import ResourceModel
 internal import Synchronization
@@ -54,7 +55,7 @@ extension PodWorker {
         case .releaseVolumes: volumes("volume_unmount")
         case .updateStatus(let pod):
             // Not by `life.pod`, to which the watch may have brought this write already.
-            guard !hasFailed, awaitsStart, pod["status"]["phase"] == "Running" else { break }
+            guard !hasFailed, awaitsStart, Pod(pod).phase == .running else { break }
             awaitsStart = false
             let wait: Duration = node.now - firstSeen
             node.settings.meter.note { $0.observe(.podStart, [:], wait) }

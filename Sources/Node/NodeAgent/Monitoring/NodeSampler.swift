@@ -1,6 +1,7 @@
 internal import Glibc
 internal import HostSystem
 internal import NodeMetrics
+internal import Objects
 internal import PodModel
 internal import ResourceModel
 internal import Runtimes
@@ -95,7 +96,7 @@ actor NodeSampler {
         }
         for worker in workers {
             let pod: JSON = await worker.life.pod
-            guard pod["status"]["phase"] == "Running" else { continue }
+            guard Pod(pod).phase == .running else { continue }
             if storage[worker.uid] == nil {
                 let volumes: [VolumeSample] = await Self.claims(of: pod, worker.factory)
                 storage[worker.uid] = (Storage(volumes: volumes), .now)
@@ -109,13 +110,11 @@ actor NodeSampler {
 
     private static func claims(of pod: JSON, _ factory: ContainerFactory) async -> [VolumeSample] {
         var found: [VolumeSample] = []
-        for volume in pod["spec"]["volumes"].arrayValue ?? [] {
-            let name: String = volume["name"].stringValue ?? ""
-            let generated: String? = volume["ephemeral"].map { _ in
-                "\(pod["metadata"]["name"].stringValue ?? "")-\(name)"
-            }
+        for volume in Pod(pod).spec.volumes {
+            let name: String = volume.name
+            let generated: String? = volume.ephemeral.map { _ in "\(Pod(pod).name)-\(name)" }
             // What cannot be measured now is left out until the next period.
-            guard let claim = volume["persistentVolumeClaim"]["claimName"].stringValue ?? generated,
+            guard let claim = volume.persistentVolumeClaim?.claimName ?? generated,
                 let path = try? await factory.directory(ofClaim: claim),
                 let usage = await runBlocking({ fileSystem(at: path) })
             else { continue }
@@ -138,7 +137,7 @@ actor NodeSampler {
                 placement: await runtime.placement(of: sandbox))
             (found.pod.sandboxID, found.pod.sandboxImage) = (sandbox, settings.pauseImage)
             found.pod.whole.startSeconds =
-                await worker.life.pod["status"]["startTime"].stringValue.flatMap(Timestamp.seconds)
+                Pod(await worker.life.pod).status.startTime?.seconds
                 ?? newest.createdAt / 1_000_000_000
             for record in running {
                 guard case .running(let process, let start) = record.state else { continue }

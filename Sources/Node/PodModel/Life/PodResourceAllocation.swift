@@ -18,12 +18,12 @@ struct PodResourceAllocation: Sendable {
     init(_ pod: JSON) {
         take(pod)
         allocated = desired
-        for status in Self.statusLists.flatMap({ pod["status"][$0].arrayValue ?? [] }) {
-            guard let name = status["name"].stringValue, desired[name] != nil,
-                let resources = status["resources"]
-            else { continue }
-            allocated[name] = resources
-            applied[name] = (status["containerID"].stringValue ?? "", resources)
+        for status in Pod(pod).status.initContainerStatuses + Pod(pod).status.containerStatuses {
+            guard desired[status.name] != nil, let resources = status.resources?.json else {
+                continue
+            }
+            allocated[status.name] = resources
+            applied[status.name] = (status.containerID, resources)
         }
     }
 

@@ -8,10 +8,10 @@ extension PodStateMachine {
         let status: PodStatus = Pod(pod).status
         let statuses: [ContainerStatus] =
             status.initContainerStatuses + status.containerStatuses
-            + (status.json["ephemeralContainerStatuses"].arrayValue ?? []).map(ContainerStatus.init)
+            + status.ephemeralContainerStatuses
         // The final status of a pod that has been cleaned up stays as it is.
         if view.containers.isEmpty, isTerminating || PodPhase.isToldToBeOver(pod),
-            statuses.allSatisfy({ $0.json["state"]["running"] == nil })
+            statuses.allSatisfy({ $0.state.running == nil })
         {
             return []
         }
@@ -29,8 +29,8 @@ extension PodStateMachine {
             // The lost container stays the `lastState` of the one that replaces it.
             guard known.count == 1, successor.attempt > 0 else { return nil }
             if run.containerID == successor.containerID {
-                guard let last = status.json["lastState"]["terminated"],
-                    last["containerID"].stringValue != successor.containerID
+                guard let last = status.lastState.terminated,
+                    last.containerID != successor.containerID
                 else { return nil }
                 run.state = .terminated(ContainerObservation.Termination(last))
             }
@@ -43,16 +43,16 @@ extension PodStateMachine {
 extension ContainerRun {
     /// Nil if the container has never started.
     fileprivate init?(lastStartedIn status: ContainerStatus, sandboxID: String) {
-        let state: JSON? = status.json["state"]
-        let reportedID: String = status.json["containerID"].stringValue ?? ""
+        let state: CoreV1.ContainerState = status.state
+        let reportedID: String = status.containerID
         let end: ContainerObservation.Termination
-        if let running = state["running"] {
+        if let running = state.running {
             end = ContainerObservation.Termination(
                 exitCode: 137, reason: "ContainerStatusUnknown",
                 message: "The container was running, but the node no longer has it",
-                startedAt: running["startedAt"].stringValue ?? "", finishedAt: "",
+                startedAt: running.startedAt?.json.stringValue ?? "", finishedAt: "",
                 containerID: reportedID)
-        } else if let reported = state["terminated"] ?? status.json["lastState"]["terminated"] {
+        } else if let reported = state.terminated ?? status.lastState.terminated {
             end = ContainerObservation.Termination(reported)
         } else {
             return nil
@@ -62,22 +62,19 @@ extension ContainerRun {
             attempt: min(max(status.restartCount, 0), 1 << 30),
             sandboxID: sandboxID, state: .terminated(end))
         containerID = reportedID
-        imageID = status.json["imageID"].stringValue ?? ""
-        if let waiting = state["waiting"] {
-            stopRecord = .restart(message: waiting["message"].stringValue ?? "")
+        imageID = status.imageID
+        if let waiting = state.waiting {
+            stopRecord = .restart(message: waiting.message)
         }
     }
 }
 
 extension ContainerObservation.Termination {
-    fileprivate init(_ json: JSON) {
+    fileprivate init(_ state: CoreV1.ContainerStateTerminated) {
         self.init(
-            exitCode: Int32(clamping: json["exitCode"].integerValue ?? 0),
-            signal: Int32(clamping: json["signal"].integerValue ?? 0),
-            reason: json["reason"].stringValue ?? "",
-            message: json["message"].stringValue ?? "",
-            startedAt: json["startedAt"].stringValue ?? "",
-            finishedAt: json["finishedAt"].stringValue ?? "",
-            containerID: json["containerID"].stringValue ?? "")
+            exitCode: Int32(clamping: state.exitCode), signal: Int32(clamping: state.signal),
+            reason: state.reason, message: state.message,
+            startedAt: state.startedAt?.json.stringValue ?? "",
+            finishedAt: state.finishedAt?.json.stringValue ?? "", containerID: state.containerID)
     }
 }

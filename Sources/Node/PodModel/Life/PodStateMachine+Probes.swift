@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// The probes of one running container.
@@ -65,10 +66,10 @@ extension PodStateMachine {
         -> ProbeMachine
     {
         var machine: ProbeMachine = ProbeMachine(purpose, timing, startedAt: now)
-        let known: JSON? = ["containerStatuses", "initContainerStatuses"]
-            .flatMap { pod["status"][$0].arrayValue ?? [] }
-            .first { $0["containerID"].stringValue == run.containerID }
-        if purpose != .liveness, known[purpose == .readiness ? "ready" : "started"] == true {
+        let known: ContainerStatus? =
+            (podStatus.containerStatuses + podStatus.initContainerStatuses)
+            .first { $0.containerID == run.containerID }
+        if purpose != .liveness, (purpose == .readiness ? known?.ready : known?.started) == true {
             _ = machine.answered(true, times: timing.successThreshold, at: now)
         }
         return machine

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// Why a node does not allocate a pod's new resources.
@@ -69,8 +70,8 @@ extension PodStateMachine {
             let step: Step = .effect(.resize(run, resources: wanted))
             // What one container gives up, another may need within the pod's limit.
             let grows: Bool =
-                PodResources.amount(wanted["limits"], "memory")
-                > PodResources.amount(present["limits"], "memory")
+                ResourceRequirements(wanted).limits.units(of: "memory")
+                > ResourceRequirements(present).limits.units(of: "memory")
             if grows { growing.append(step) } else { shrinking.append(step) }
         }
         next(shrinking + growing)
@@ -80,9 +81,9 @@ extension PodStateMachine {
         guard let present = sizes.outdated(run), let wanted = sizes.allocated[run.name] else {
             return false
         }
-        return (spec(of: run.name)["resizePolicy"].arrayValue ?? []).contains { policy in
-            let name: String = policy["resourceName"].stringValue ?? ""
-            return policy["restartPolicy"] == "RestartContainer"
+        return container(run.name).resizePolicy.contains { policy in
+            let name: String = policy.resourceName
+            return policy.restartPolicy == "RestartContainer"
                 && ["requests", "limits"].contains { present[$0][name] != wanted[$0][name] }
         }
     }

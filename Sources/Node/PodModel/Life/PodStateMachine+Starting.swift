@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -43,8 +44,10 @@ extension PodStateMachine {
     }
 
     func spec(of name: String) -> JSON? {
-        PodContainers.includingEphemeral(of: pod).first { $0["name"] == .string(name) }
+        PodContainers.includingEphemeral(of: pod).first { Container($0).name == name }
     }
+
+    func container(_ name: String) -> Container { Container(spec(of: name) ?? .null) }
 
     mutating func act(_ action: PodAction) {
         switch action {
@@ -54,11 +57,10 @@ extension PodStateMachine {
             // Why it could not be created says more than that it waits for the next attempt.
             guard self[name].refusedUntil <= now else { return }
             guard view.latest(name) != nil else { return wake() }
-            let metadata: JSON? = pod["metadata"]
+            let metadata: MetaV1.ObjectMeta = Pod(pod).metadata
             let message: String = RestartBackOff.message(
-                wait: wait, container: name, pod: metadata["name"].stringValue ?? "",
-                namespace: metadata["namespace"].stringValue ?? "",
-                uid: metadata["uid"].stringValue ?? "")
+                wait: wait, container: name, pod: metadata.name, namespace: metadata.namespace,
+                uid: metadata.uid)
             if self[name].waiting?.message != message { record(.warning("BackOff", message)) }
             self[name].waiting = ("CrashLoopBackOff", message)
             lookAgain(in: remaining)
@@ -95,14 +97,14 @@ extension PodStateMachine {
             }
             steps = [.effect(.removeContainer(latest))]
         }
-        var image: String? = spec(of: launch.name)["image"].stringValue ?? ""
+        var image: String? = container(launch.name).image
         if !hasEngine || ImageReference.isHost(image ?? "") { image = nil }
         next(steps + [.effect(.admit(launch, image: image, isFirstRun: latest == nil))])
     }
 
     mutating func admitted(_ launch: Launch, hasImage: Bool) {
         let name: String = launch.name
-        let given: String = spec(of: name)["image"].stringValue ?? ""
+        let given: String = self.container(name).image
         guard hasEngine, !ImageReference.isHost(given), let container = spec(of: name) else {
             return create(launch)
         }
@@ -157,7 +159,7 @@ extension PodStateMachine {
         record(.normal("Started", "Started container \(launch.name)"))
         self[launch.name].hasFailedHook = false
         wake()
-        guard spec(of: launch.name)["lifecycle"]["postStart"] != nil else { return }
+        guard container(launch.name).lifecycle?.postStart != nil else { return }
         next([.effect(.runPostStart(launch, id: id))])
     }
 
@@ -225,9 +227,9 @@ extension PodStateMachine {
     /// Turns `ErrImagePull` into `ImagePullBackOff` when its time has come, and gives a container
     /// whose image was changed a fresh start.
     mutating func tendPulls() {
-        for container in PodContainers.includingEphemeral(of: pod) {
-            let name: String = container["name"].stringValue ?? ""
-            let image: String = container["image"].stringValue ?? ""
+        for container in PodContainers.includingEphemeral(of: pod).map(Container.init) {
+            let name: String = container.name
+            let image: String = container.image
             if self[name].image ?? image != image {
                 self[name].refusedUntil = .zero
                 self[name].pullFailures = 0

@@ -7,9 +7,9 @@ extension PodStateMachine {
     private static let drainMilliseconds: Int64 = 10_000
 
     package var graceSeconds: Int64 {
-        let seconds: Int64 =
-            pod["metadata"]["deletionGracePeriodSeconds"].integerValue
-            ?? pod["spec"]["terminationGracePeriodSeconds"].integerValue ?? 30
+        let grace: Seconds? =
+            Pod(pod).metadata.deletionGracePeriodSeconds ?? podSpec.terminationGracePeriodSeconds
+        let seconds = Int64(grace?.count ?? 30)
         // Any number may stand for "for ever".
         return seconds < 0 ? 1 : min(seconds, Int64(Int32.max))
     }

@@ -77,12 +77,14 @@ package struct PodStateMachine: Sendable {
         self.pod = sizes.allocating(InClusterAccess.replacingAdmittedVolume(in: pod))
         (self.podAddress, self.hostAddress) = (podAddress, hostAddress)
         (self.hasEngine, self.pace) = (hasEngine, pace)
-        if pod["status"]["phase"] == "Failed", let reason = pod["status"]["reason"].stringValue {
-            rejection = (reason, pod["status"]["message"].stringValue ?? "")
+        if podStatus.phase == .failed, !podStatus.reason.isEmpty {
+            rejection = (podStatus.reason, podStatus.message)
         }
     }
 
-    package var isTerminating: Bool { pod["metadata"]["deletionTimestamp"].stringValue != nil }
+    var podSpec: PodSpec { Pod(pod).spec }
+    var podStatus: PodStatus { Pod(pod).status }
+    package var isTerminating: Bool { Pod(pod).isTerminating }
 
     /// - Parameter now: of a monotonic clock.
     package mutating func take(_ event: PodEvent, at now: Duration) {
@@ -95,7 +97,7 @@ package struct PodStateMachine: Sendable {
         case .woken: wake()
         case .nodeMoved(let address):
             hostAddress = address
-            if pod["spec"]["hostNetwork"] == true { podAddress = address }
+            if podSpec.hostNetwork { podAddress = address }
             wake()
         case .evicted(let message): reject("Evicted", message)
         case .rejected(let reason, let message): reject(reason, message)
@@ -190,7 +192,7 @@ package struct PodStateMachine: Sendable {
 
     private mutating func adopt(_ new: JSON) -> Bool {
         func version(_ pod: JSON) -> Int64 {
-            Int64(pod["metadata"]["resourceVersion"].stringValue ?? "") ?? 0
+            Int64(Pod(pod).resourceVersion) ?? 0
         }
         guard version(new) >= version(pod) else { return false }
         sizes.take(new)
@@ -199,7 +201,7 @@ package struct PodStateMachine: Sendable {
     }
 
     private mutating func adoptAddress() {
-        guard let current = sandbox.current, hasEngine, pod["spec"]["hostNetwork"] != true else {
+        guard let current = sandbox.current, hasEngine, !podSpec.hostNetwork else {
             return
         }
         podAddress = current.address
@@ -265,8 +267,8 @@ package struct PodStateMachine: Sendable {
     private mutating func enforceLimits() {
         tendPulls()
         guard rejection == nil else { return }
-        if let seconds = pod["spec"]["activeDeadlineSeconds"].integerValue {
-            let start: Int64? = pod["status"]["startTime"].stringValue.flatMap(Timestamp.seconds)
+        if let seconds = podSpec.activeDeadlineSeconds.map({ Int64($0.count) }) {
+            let start: Int64? = podStatus.startTime?.seconds
             let left: Int64 = seconds - (wallSeconds - min(wallSeconds, start ?? wallSeconds))
             guard left > 0 else {
                 return reject(
@@ -330,8 +332,8 @@ package struct PodStateMachine: Sendable {
     }
 
     package static func hasVolumesFromAPI(_ pod: JSON) -> Bool {
-        (pod["spec"]["volumes"].arrayValue ?? []).contains { volume in
-            ["configMap", "secret", "downwardAPI", "projected"].contains { volume[$0] != nil }
+        Pod(pod).spec.volumes.contains {
+            $0.configMap != nil || $0.secret != nil || $0.downwardAPI != nil || $0.projected != nil
         }
     }
 
@@ -347,13 +349,13 @@ package struct PodStateMachine: Sendable {
     private var podToReport: JSON? {
         let time: String = Timestamp.text(seconds: wallSeconds)
         let facts: PodStatusReport.Facts = PodStatusReport.Facts(
-            now: time, startTime: pod["status"]["startTime"].stringValue ?? time,
+            now: time, startTime: podStatus.startTime?.json.stringValue ?? time,
             hostAddress: hostAddress, podAddress: podAddress, rejection: rejection, volumes: volumes
         )
-        var next: JSON = pod
-        next["status"] = PodStatusReport.status(of: pod, observations(of: view), facts)
-        sizes.report(in: &next, running: view.containers.filter(\.isRunning), at: time)
-        return BuiltInKinds.isStored(next["status"] ?? .emptyObject, in: pod) ? nil : next
+        var next = Pod(pod)
+        next.status.json = PodStatusReport.status(of: pod, observations(of: view), facts)
+        sizes.report(in: &next.json, running: view.containers.filter(\.isRunning), at: time)
+        return BuiltInKinds.isStored(next.status.json, in: pod) ? nil : next.json
     }
 
     func observations(of view: RuntimeView) -> [ContainerObservation] {

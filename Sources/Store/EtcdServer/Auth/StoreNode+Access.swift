@@ -1,4 +1,4 @@
-internal import AccessControl
+internal import MVCC
 internal import Primitives
 internal import ReplicatedStore
 internal import StoreModel

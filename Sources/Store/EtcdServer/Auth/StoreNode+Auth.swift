@@ -1,7 +1,7 @@
-internal import AccessControl
 internal import Dispatch
 internal import EtcdAPI
 internal import Logging
+internal import MVCC
 internal import NIOCore
 internal import Primitives
 internal import ReplicatedStore

@@ -1,5 +1,5 @@
 internal import CCredentials
-internal import EtcdGateway
+internal import EtcdAPI
 internal import FoundationEssentials
 internal import HostSystem
 internal import JSONModel

@@ -1,4 +1,4 @@
-internal import EtcdGateway
+internal import EtcdAPI
 internal import Primitives
 internal import Transport
 internal import Wire

@@ -1,3 +1,4 @@
+import APIClient
 import Certificates
 import ClusterRecords
 import EtcdServer
@@ -128,7 +129,9 @@ final class TestClock: Sendable {
 
     var surroundings: ServerEnvironment {
         ServerEnvironment(
-            now: { self.now }, monotonic: { 0 },
-            random: { self.generator.withLock { $0.next() } }, clock: ContinuousClock.continuous)
+            clock: Clockwork(
+                wall: { .init(seconds: self.now) }, monotonic: { .init(nanoseconds: 0) },
+                wait: { try? await Task.sleep(for: .nanoseconds($0.nanoseconds)) }),
+            random: { self.generator.withLock { $0.next() } })
     }
 }

@@ -71,11 +71,13 @@ struct ControlPlane: Sendable {
         var authentication = try Authentication(tokenFile: "")
         authentication.admit(localToken: "local")
         var surroundings = ServerEnvironment(
-            now: { 1_800_000_000 }, monotonic: { 0 },
+            clock: Clockwork(
+                wall: { .init(seconds: 1_800_000_000) }, monotonic: { .init(nanoseconds: 0) },
+                wait: { try? await Task.sleep(for: .nanoseconds($0.nanoseconds)) }),
             random: {
                 var generator = SystemRandomNumberGenerator()
                 return generator.next()
-            }, clock: ContinuousClock.continuous)
+            })
         surroundings.bookmarkMilliseconds = 50
         let parts = try await APIServerParts.make(
             loop: loop, store: store, authentication: authentication,
