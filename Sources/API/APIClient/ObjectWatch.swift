@@ -1,5 +1,5 @@
 package import Primitives
-package import ResourceModel
+public import ResourceModel
 internal import Synchronization
 
 /// What a watch tells of.
@@ -73,7 +73,9 @@ package final class ObjectWatch: Sendable {
     }
 }
 
-extension APIFailure {
+extension APIFailure: CustomStringConvertible {
+    public var description: String { message }
+
     /// Whether a watch cannot resume at its resource version: compacted, or ahead of the server.
     package var needsRelist: Bool {
         code == 410 || (details?.causes ?? []).contains { $0.reason == "ResourceVersionTooLarge" }

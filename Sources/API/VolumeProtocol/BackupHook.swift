@@ -38,16 +38,18 @@ package struct BackupHook: Sendable, Equatable {
         guard let prefix = prefixes.first(where: { pod.annotation($0 + "command") != nil }),
             let text = pod.annotation(prefix + "command")
         else { return nil }
+        // Velero does not refuse a bare number or lower case, so manifests have them.
+        let duration: String = pod.annotation(prefix + "timeout") ?? "30s"
         guard
             let milliseconds = PolicyDuration.milliseconds(
-                pod.annotation(prefix + "timeout") ?? "30s")
+                UInt32(duration) == nil ? duration : duration + "s")
         else {
             throw Self.invalid(
                 prefix + "timeout", of: pod, expected: "a duration such as 90s or 1m30s")
         }
         guard
-            let isOptional = ["Continue": true, "Fail": false][
-                pod.annotation(prefix + "on-error") ?? "Fail"]
+            let isOptional = ["continue": true, "fail": false][
+                pod.annotation(prefix + "on-error")?.lowercased() ?? "fail"]
         else {
             throw Self.invalid(prefix + "on-error", of: pod, expected: "Fail or Continue")
         }

@@ -4,11 +4,11 @@ package enum BackupMethod: String, Sendable {
 
     package var text: String {
         switch self {
-        case .snapshot: "from a snapshot"
-        case .hooks: "between hooks"
-        case .live: "of live files"
-        case .frozen: "with its pods frozen"
-        case .idle: "while no pod ran"
+        case .snapshot: "read from a snapshot"
+        case .hooks: "read between hooks"
+        case .live: "read while in use"
+        case .frozen: "read while its pods were frozen"
+        case .idle: "read while no pod ran"
         }
     }
 }

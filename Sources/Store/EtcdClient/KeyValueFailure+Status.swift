@@ -1,7 +1,7 @@
 internal import EtcdAPI
-internal import StoreModel
-internal import Transport
-internal import Wire
+public import StoreModel
+package import Transport
+public import Wire
 
 extension KeyValueFailure {
     /// What the end of a call means for a caller that `mayHaveChanged` something.
@@ -24,4 +24,26 @@ extension KeyValueFailure {
             self = .refused(status.message)
         }
     }
+}
+
+extension KeyValueFailure: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .store(let error): error.status.message
+        case .refused(let text), .unavailable(let text), .unknownOutcome(let text): text
+        case .watchCompacted(let floor): "history before revision \(floor.rawValue) is compacted"
+        }
+    }
+}
+
+extension GRPCStatus: CustomStringConvertible {
+    public var description: String { message }
+}
+
+extension GRPCEnding: CustomStringConvertible {
+    package var description: String { status.message }
+}
+
+extension GRPCConnectFailure: CustomStringConvertible {
+    package var description: String { problem }
 }

@@ -1,4 +1,4 @@
-package import Environment
+public import Environment
 internal import Glibc
 internal import ReplicatedStore
 
@@ -8,15 +8,25 @@ extension MemberFailure {
         switch self {
         case .refused(let reason): reason
         case .disk(let error): error.text
-        case .backend(.noSpace): "no space left on the disk for the backend"
-        case .backend(.corrupted(let path, let offset, let reason)):
-            "\(path) is damaged" + (offset.map { " at offset \($0)" } ?? "") + ": \(reason)"
-        case .backend(.failed(let operation, let reason)): "backend: \(operation): \(reason)"
+        case .backend(let error): error.description
         }
     }
 }
 
-extension DiskError {
+extension BackendError: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .noSpace: "no space left on the disk for the backend"
+        case .corrupted(let path, let offset, let reason):
+            "\(path) is damaged" + (offset.map { " at offset \($0)" } ?? "") + ": \(reason)"
+        case .failed(let operation, let reason): "backend: \(operation): \(reason)"
+        }
+    }
+}
+
+extension DiskError: CustomStringConvertible {
+    public var description: String { text }
+
     /// One line for the operator.
     package var text: String {
         switch self {

@@ -805,11 +805,13 @@ package enum KeelsonV1 {
     package struct BackupList: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(items: [String]? = nil) {
+        package init(items: [String]? = nil, claimUIDs: [String]? = nil) {
             json = .emptyObject
             if let items { self.items = items }
+            if let claimUIDs { self.claimUIDs = claimUIDs }
         }
         package var items: [String] { get { json[strings: "items"] } set { json[strings: "items"] = newValue } }
+        package var claimUIDs: [String] { get { json[strings: "claimUIDs"] } set { json[strings: "claimUIDs"] = newValue } }
     }
 
     /// The body of a claim's `backup`, `restore`, `import` and `move`.
@@ -1169,7 +1171,7 @@ package enum KeelsonV1 {
     package struct WorkerResult: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(isDirect: Bool? = nil, hasData: Bool? = nil, isPartial: Bool? = nil, owner: FileOwner? = nil, backup: String? = nil, hasChanged: Bool? = nil) {
+        package init(isDirect: Bool? = nil, hasData: Bool? = nil, isPartial: Bool? = nil, owner: FileOwner? = nil, backup: String? = nil, hasChanged: Bool? = nil, warning: String? = nil) {
             json = .emptyObject
             if let isDirect { self.isDirect = isDirect }
             if let hasData { self.hasData = hasData }
@@ -1177,6 +1179,7 @@ package enum KeelsonV1 {
             if let owner { self.owner = owner }
             if let backup { self.backup = backup }
             if let hasChanged { self.hasChanged = hasChanged }
+            if let warning { self.warning = warning }
         }
         package var isDirect: Bool { get { json[bool: "isDirect"] } set { json[bool: "isDirect"] = newValue } }
         package var hasData: Bool? { get { json[boolOrNil: "hasData"] } set { json[boolOrNil: "hasData"] = newValue } }
@@ -1184,6 +1187,7 @@ package enum KeelsonV1 {
         package var owner: FileOwner? { get { json[viewOrNil: "owner"] } set { json[viewOrNil: "owner"] = newValue } }
         package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
         package var hasChanged: Bool? { get { json[boolOrNil: "hasChanged"] } set { json[boolOrNil: "hasChanged"] = newValue } }
+        package var warning: String? { get { json[stringOrNil: "warning"] } set { json[stringOrNil: "warning"] = newValue } }
     }
 
     /// The owner of a volume's files.

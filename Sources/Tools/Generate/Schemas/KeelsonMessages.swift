@@ -114,7 +114,7 @@ extension MessageSchema {
             UnclaimedVolume: A directory on a node that no claim uses.
               node volume state
             BackupList: The response to `GET volumes/claims/NAMESPACE/NAME/backups`.
-              items:[String]
+              items:[String] claimUIDs:[String]
             ClaimRequest: The body of a claim's `backup`, `restore`, `import` and `move`.
               isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node?
             ClaimResponse: The response to a `ClaimRequest`.
@@ -166,7 +166,7 @@ extension MessageSchema {
               do path password relay:Relay? backup isLive:Bool result:JSON? error?
               transferred:Int64? id:Int64? method? target status:Int? length:Int?
             WorkerResult: What a worker pod returns for `open` and `backup`.
-              isDirect:Bool hasData:Bool? isPartial:Bool owner:FileOwner? backup hasChanged:Bool?
+              isDirect:Bool hasData:Bool? isPartial:Bool owner:FileOwner? backup hasChanged:Bool? warning?
             FileOwner: The owner of a volume's files.
               uid:Int? gid:Int?
             """)
