@@ -29,6 +29,10 @@ extension Describer {
     private mutating func write(limitRanges: [JSON]) {
         guard !limitRanges.isEmpty else { return put("\nNo LimitRange resource.\n") }
         put("\nResource Limits\n")
+        writeLimits(of: limitRanges, margin: " ")
+    }
+
+    mutating func writeLimits(of limitRanges: [JSON], margin: String) {
         let headings = [
             "Type", "Resource", "Min", "Max", "Default Request", "Default Limit",
             "Max Limit/Request Ratio",
@@ -41,7 +45,7 @@ extension Describer {
                 rows.append([limit.text("type"), name] + columns.map { limit[$0][name]?.plain ?? "-" })
             }
         }
-        for row in rows { put(" " + row.joined(separator: "\t") + "\n") }
+        for row in rows { put(margin + row.joined(separator: "\t") + "\n") }
     }
 
     private mutating func writeNamespaceConditions() {

@@ -54,12 +54,11 @@ extension Describer {
         if port.count("nodePort") != 0 {
             cells(0, ["NodePort:", shown, port.text("nodePort") + transport])
         }
-        pair(0, "Endpoints", endpoints(ofPort: name))
+        pair(0, "Endpoints", endpoints(ofPort: name, in: subject.related[.endpointSlices] ?? []))
     }
 
     /// Up to three addresses that are ready, and how many more there are.
-    private func endpoints(ofPort name: String) -> String {
-        let slices = subject.related[.endpointSlices] ?? []
+    func endpoints(ofPort name: String, in slices: [JSON]) -> String {
         guard !slices.isEmpty else { return "<none>" }
         var ready: [String] = []
         /// kubectl notices that there are more when it sees any endpoint behind the third.

@@ -22,6 +22,10 @@ package struct ObjectDescription: Sendable {
         case quotas
         /// The LimitRanges of a namespace.
         case limitRanges
+        /// The Services of the object's namespace.
+        case namespaceServices
+        /// The EndpointSlices of the object's namespace.
+        case namespaceEndpointSlices
     }
 
     /// When and where it is read.
@@ -110,6 +114,17 @@ package struct ObjectDescription: Sendable {
         "CronJob.batch": Form { $0.writeCronJob() },
         "Service": Form(relations: [.endpointSlices]) { $0.writeService() },
         "EndpointSlice.discovery.k8s.io": Form { $0.writeEndpointSlice() },
+        "Endpoints": Form { $0.writeEndpoints() },
+        "Ingress.networking.k8s.io":
+            Form(relations: [.namespaceServices, .namespaceEndpointSlices]) { $0.writeIngress() },
+        "NetworkPolicy.networking.k8s.io": Form(hasEvents: false) { $0.writeNetworkPolicy() },
+        "HorizontalPodAutoscaler.autoscaling": Form {
+            // Version 1 has other fields.
+            if $0.object["apiVersion"] == "autoscaling/v1" { $0.writeUnknownKind() } else { $0.writeAutoscaler() }
+        },
+        "PodDisruptionBudget.policy": Form { $0.writeBudget() },
+        "ResourceQuota": Form(hasEvents: false) { $0.writeQuota() },
+        "LimitRange": Form(hasEvents: false) { $0.writeLimitRange() },
         "Node": Form(relations: [.leaseOfNode, .podsOfNode]) { $0.writeNode() },
         "Namespace": Form(relations: [.quotas, .limitRanges], hasEvents: false) { $0.writeNamespace() },
         "ConfigMap": Form { $0.writeConfigMap() },

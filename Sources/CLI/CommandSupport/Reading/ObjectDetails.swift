@@ -43,6 +43,13 @@ package struct ObjectDetails {
                 // Without permission, or on an older server, the section is left out.
                 description.related[relation] = try? list(
                     relation == .quotas ? "resourcequotas" : "limitranges", object.objectName)
+            case .namespaceServices, .namespaceEndpointSlices:
+                do {
+                    description.related[relation] = try list(
+                        relation == .namespaceServices ? "services" : "endpointslices", object.objectNamespace)
+                } catch let failure as APIFailure {
+                    description.failures[relation] = failure.message
+                }
             case .podsOfNode: try findPods(ofNode: object.objectName, &description)
             case .leaseOfNode: try findLease(ofNode: object.objectName, &description)
             }
