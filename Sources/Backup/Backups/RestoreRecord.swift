@@ -93,15 +93,14 @@ extension [RestoreRecord] {
         }
         let kinds: [String] = Dictionary(grouping: filter { $0.action == .skip }, by: \.name.kind)
             .sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.count)" }
-        let replaced: String =
-            total(.replace) == 0
-            ? "" : "\(isDryRun ? "to replace" : "replaced") \(total(.replace)), "
-        return "\(isDryRun ? "to create" : "created") \(total(.create)), "
-            + "\(isDryRun ? "to change" : "changed") \(total(.change)), "
-            + replaced
-            + (total(.delete) == 0
-                ? "" : "\(isDryRun ? "to delete" : "deleted") \(total(.delete)), ")
-            + "same \(total(.same)), skipped \(total(.skip))"
+        func part(_ action: RestoreRecord.Action) -> String {
+            isDryRun
+                ? "\(total(action)) to \(action.rawValue)" : "\(total(action)) \(action.rawValue)d"
+        }
+        let shown: [RestoreRecord.Action] =
+            [.create, .change] + [.replace, .delete].filter { total($0) > 0 }
+        return (isDryRun ? "Plan: " : "Objects: ") + shown.map(part).joined(separator: ", ")
+            + ", \(total(.same)) unchanged, \(total(.skip)) skipped"
             + (kinds.isEmpty ? "" : " (\(kinds.joined(separator: ", ")))")
     }
 }

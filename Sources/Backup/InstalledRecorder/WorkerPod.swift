@@ -157,7 +157,7 @@ final class WorkerPod {
             ),
             let method = frame.head.method,
             ["GET", "POST", "DELETE"].contains(method)
-        else { throw VolumeError("the pod asks for what is no file of its repository") }
+        else { throw VolumeError("the worker pod requested a path outside its repository") }
         return try Blocking.wait {
             do throws(APIFailure) {
                 let answer: any APIAnswer = try await files.send(

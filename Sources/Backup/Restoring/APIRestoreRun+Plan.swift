@@ -217,7 +217,7 @@ extension APIRestoreRun {
             $0.subresource != "status" && $0.manager != Self.manager && !before.contains($0.json)
         }
         if writers.contains(where: { $0.subresource == "scale" }) {
-            return "scaled since, as by an autoscaler"
+            return "scaled after the restore, perhaps by an autoscaler"
         }
         return writers.max { $0.time?.seconds ?? .min < $1.time?.seconds ?? .min }?[
             optional: \.manager

@@ -243,7 +243,7 @@ final class APIRestoreRun {
                     ).encoded
                 write.request = request
                 write.record.note =
-                    "with \(taken.sorted().joined(separator: " and ")) in place of what is taken"
+                    "with \(taken.sorted().joined(separator: " and ")) because the saved values are in use"
             } else if failure.code == 409 {
                 // A controller has written the status, or made a new namespace's defaults.
                 objects.forget(name)

@@ -69,7 +69,7 @@ package struct RestorePruner {
         if wasSaved(name) || Resource(object).creation.seconds < newSinceSeconds ?? .min,
             !PrunePlan.isDerived(object, name)
         {
-            return "it is not newer than the moment"
+            return "it was not created after the restored moment"
         }
         var volume: JSON? = object
         switch name.kind {

@@ -49,7 +49,8 @@ struct ClaimRoutes {
             return KeelsonV1.BackupList(items: try await backups(situation).map(\.name))
         case ("POST", "backup"): return try await backUp(situation, call)
         case ("POST", _) where service.recorder != nil:
-            throw VolumeError("only a Keelson cluster can do that")
+            throw VolumeError(
+                "this operation needs a Keelson cluster, and this is a stock Kubernetes")
         case ("POST", "import"): return try await restoreImport(situation, call)
         case ("POST", "restore"): return try await restore(situation, call)
         case ("POST", "move"): return try await move(situation, call)

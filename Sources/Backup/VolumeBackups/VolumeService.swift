@@ -35,7 +35,10 @@ package struct VolumeService: Sendable {
 
     var store: any KeyValueClient {
         get throws {
-            guard let ownStore else { throw VolumeError("only a Keelson cluster can do that") }
+            guard let ownStore else {
+                throw VolumeError(
+                    "this operation needs a Keelson cluster, and this is a stock Kubernetes")
+            }
             return ownStore
         }
     }

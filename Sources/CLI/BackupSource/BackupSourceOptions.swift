@@ -23,7 +23,9 @@ package struct BackupSourceOptions: ParsableArguments {
             valueName: "backup"),
         completion: .file())
     package var from: String?
-    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    @Option(
+        help: ArgumentHelp(
+            "ID of the cluster, if the location has backups of several.", valueName: "id"))
     var fromCluster: String?
     @Option(help: ArgumentHelp("File with the backup's encryption key.", valueName: "file"))
     package var encryptionKeyFile: String?

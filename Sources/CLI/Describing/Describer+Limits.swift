@@ -14,7 +14,7 @@ extension Describer {
             quota.status.hard.sorted.map { name, hard in
                 // The usage is printed in the units of its limit.
                 let used = Quantity(
-                    billionths: quota.status.used[name]?.billionths ?? 0, format: hard.format)
+                    billionths: quota.status.used[name]?.billionths ?? 0, form: hard.form)
                 return [name, used.description, hard.description]
             })
     }

@@ -120,7 +120,7 @@ struct RuntimesCommand: ParsableCommand {
             """)
 
     @Argument(help: "Print this runtime's manifest.") var name: String?
-    @Flag(help: "As they are on the process runtime.") var process: Bool = false
+    @Flag(help: "Show the runtimes as the process runtime runs them.") var process: Bool = false
 
     func run() throws {
         let all: [JSON] = BuiltInRuntimes.all(runsImages: !process)

@@ -31,7 +31,7 @@ struct ExampleOptions: ParsableArguments {
     var maxChanged: String?
     @Flag(
         help:
-            "Do not compare a new version with the serving one, nor send it that one's example request."
+            "Do not test a new version against the serving version's answers or example request."
     )
     var noCheck: Bool = false
 

@@ -74,7 +74,7 @@ struct PrefetchCommand: ClusterCommand {
             }
             usleep(500_000)
         }
-        throw CommandFailure("timed out; the downloads go on")
+        throw CommandFailure("timed out; the downloads continue in the background")
     }
 }
 

@@ -49,7 +49,7 @@ struct ServeCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let waitTimeout: Duration = try ShortDuration.parse(timeout, flag: "timeout") ?? .zero
         guard let name = name ?? FormatDetection.name(for: source) else {
-            throw CommandFailure("cannot make a name of the source: give --name")
+            throw CommandFailure("cannot derive a name from the source: give --name")
         }
         guard NameRule.dns1123Subdomain.allows(name), name.utf8.count <= 63 else {
             throw CommandFailure(

@@ -43,7 +43,7 @@ struct ServeSource {
         }
         guard HostFiles.status(text) != nil || !text.contains("://") else {
             throw CommandFailure(
-                "\(ModelVolume.redacted(text)) is no file, and has none of the schemes "
+                "\(ModelVolume.redacted(text)) is not a file, and has none of the schemes "
                     + ModelVolume.schemes.joined(separator: ", "))
         }
         let model: LocalModel = try LocalModel(text, include: include)

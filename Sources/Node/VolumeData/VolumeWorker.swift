@@ -111,7 +111,9 @@ package struct VolumeWorker: Sendable {
             }
         case ("install", _):
             try await runBlocking { try place.install(try RestoreJob.directory(in: place.staging)) }
-        default: throw VolumeError("the image is of another release than the command")
+        default:
+            throw VolumeError(
+                "the worker's image and the keelson command are of different releases")
         }
         return .null
     }

@@ -39,9 +39,10 @@ import Testing
             diff == "~ configmaps shop/prices\n    .data.tea: \"3\" -> \"9\"\n- secrets shop/card\n"
         )
         let apply = "keelson snapshot apply $B $K --to-time \(time) -n shop"
-        #expect(try site.sh(apply + " --to-namespace copy").contains("created 3, changed 0"))
+        #expect(
+            try site.sh(apply + " --to-namespace copy").contains("Objects: 3 created, 0 changed"))
         #expect(try site.sh(apply + " --to-namespace copy").contains("changed 0, same 3"))
-        #expect(try site.sh(apply).contains("created 1, changed 1"))
+        #expect(try site.sh(apply).contains("Objects: 1 created, 1 changed"))
         let tea = "get configmap prices -o 'jsonpath={.data.tea}'"
         #expect(try site.sh("keelson -n shop \(tea); keelson -n copy \(tea)") == "33")
 

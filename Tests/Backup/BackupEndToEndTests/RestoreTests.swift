@@ -72,7 +72,7 @@ import Testing
         #expect(after.replacing(versions, with: "") == before.replacing(versions, with: ""))
         #expect(try plane("get", "configmaps", "-o", "name").contains("configmap/other") == false)
         let again = try keelson(["snapshot", "apply", backup] + flags)
-        #expect(again.contains("created 0, changed 0"))
+        #expect(again.contains("Objects: 0 created, 0 changed"))
 
         try plane("patch", "configmap", "a", "-n", "shop", "-p", #"{"data":{"a":"2"}}"#)
         let changed = try keelson(["snapshot", "apply", backup, "configmaps/a"] + flags)

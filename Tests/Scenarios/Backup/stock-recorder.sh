@@ -49,7 +49,7 @@ must k backup status --from single
 must says '^1$' sh -c 'ls single | grep -c snapshot'
 must says '^configmaps 3 namespaces 1$' sh -c "'$KEELSON' snapshot status single | grep '^[cn].* [0-9]*$' | grep -v , | paste -sd ' '"
 must k create configmap later -n shop
-must says 'deleted 1' k restore -n shop --from single --prune --yes
+must says ' 1 deleted' k restore -n shop --from single --prune --yes
 must k get secret password -n shop
 must fails_with 'no resource "configmap"' k backup run --to single --once --exclude-resources configmap
 must fails_with 'backup-keep' k backup run --to single --backup-keep none

@@ -102,5 +102,5 @@ must fails_with 'matches the filters' restore -l app=none --prune --yes
 must fails_with 'secrts' restore --exclude-resources secrts --yes
 must fails_with 'expected OLD=NEW' restore --map-storage-class old --yes
 must fails_with 'not a restore point' k restore --undo backups --yes
-must fails_with 'no flags that choose' k restore --undo backups --all --yes
+must fails_with 'with flags that choose' k restore --undo backups --all --yes
 passed

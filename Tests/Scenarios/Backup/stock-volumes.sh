@@ -2,7 +2,7 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$HERE/stock-volume-helpers.sh"
 stock_with_disks
-must fails_with 'a directory would go' k backup install --to backups
+must fails_with 'a directory would be lost' k backup install --to backups
 openssl rand -base64 32 > "$T/key"
 with_s3 k backup install --to s3://bucket/files --encryption-key-file "$T/key" --backup-keep 50 --dry-run -o yaml > "$T/install.yaml"
 must k apply -f "$T/install.yaml"
@@ -28,7 +28,7 @@ must fails_with 'roots: permission denied' k backup status
 must says '^post$' inside 'cat state'
 rm "$data/roots"
 must k annotate pod app-0 -n files --overwrite pre.hook.backup.velero.io/{container=gone,on-error=Continue}
-must says 'of live files; pre-command of pod app-0 failed' back_up
+must says 'while in use; pre-command of pod app-0 failed' back_up
 must k annotate pod app-0 -n files pre.hook.backup.velero.io/{container,on-error}-
 must back_up
 

@@ -109,7 +109,7 @@ for source in "${recording[*]} --to $good" "${snapshot[*]}"; do
     must says Complete in_store get job migration
     must says '^Succeeded$' in_store get pods -o 'jsonpath={.items[*].status.phase}'
     eventually says '^data +Bound +disk' in_store get pvc data
-    must says '^to create 0, to change 0,' in_store restore "${from[@]}" --dry-run
+    must says '^Plan: 0 to create, 0 to change,' in_store restore "${from[@]}" --dry-run
 done
 
 step "snapshot apply writes into etcd"
@@ -122,7 +122,7 @@ must says '^red$' in_store get configmap settings -o 'jsonpath={.data.colour}'
 must says "^c2VzYW1l $(uid database/db)$" in_store get secret db -o 'jsonpath={.data.password} {.metadata.ownerReferences[0].uid}'
 must says "^$address$" in_store get service db -o 'jsonpath={.spec.clusterIP} {.spec.ports[0].nodePort}'
 must in_store label service db edited=yes
-must says 'to create 0, to change 1,' k "${apply[@]}" services/db --dry-run
+must says 'Plan: 0 to create, 1 to change,' k "${apply[@]}" services/db --dry-run
 
 step "an upgrade is undone, and what was created since is pruned"
 must helm upgrade store chart -n store --set colour=green

@@ -84,7 +84,7 @@ cat "$T/said"
 must says '^first$' rows shop
 must k get clusterrole operator-shop
 must says '^Database$' k get secret db -n shop -o 'jsonpath={.metadata.ownerReferences[0].kind}'
-must says '^to create 0, to change 0,' k restore -n shop --to "$good" --dry-run
+must says '^Plan: 0 to create, 0 to change,' k restore -n shop --to "$good" --dry-run
 
 step "Helm has one deployed revision"
 must helm upgrade shop "$T/chart" -n shop --set colour=blue
@@ -195,7 +195,7 @@ must k get clusterrole/operator-shop configmap/settings -n shop
 must fails_with NotFound k get configmap later
 eventually fails_with NotFound k get namespace later
 must says '^second$' rows team
-must says '^to create 0, to change 0, same' k restore --all --to "$good" --dry-run --prune
+must says '^Plan: 0 to create, 0 to change, [0-9]* unchanged' k restore --all --to "$good" --dry-run --prune
 
 step "without a continuous backup, the last snapshot before the moment is used"
 mkdir "$T/backups/scheduled"

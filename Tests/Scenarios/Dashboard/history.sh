@@ -76,7 +76,7 @@ past() {
     must fails_with Forbidden team history -A
     must fails_with Forbidden team history nodes
     must says '^    .data.word: "\*\*\*" -> "\*\*\*"$' team history --restore "$time" --dry-run
-    must says '^to create 4, to change 1, ' team history --restore "$good" --dry-run
+    must says '^Plan: 4 to create, 1 to change, ' team history --restore "$good" --dry-run
 }
 step "from the store"
 past

@@ -96,7 +96,7 @@ def a_deleted_configmap_is_found_compared_and_restored(page):
     is_accessible(page)
     page.get_by_role("button", name="Cancel").click()
     same(k("get", "configmap", "settings", "--ignore-not-found"), "")
-    confirm(page, "Restore as before", "keelson history configmaps/settings -n default --restore r", "to create 1")
+    confirm(page, "Restore as before", "keelson history configmaps/settings -n default --restore r", "Plan: 1 to create")
     same(get("configmap", "settings")["data"], {"colour": "blue"})
 
 

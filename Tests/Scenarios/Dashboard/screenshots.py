@@ -67,7 +67,7 @@ with Dashboard() as dashboard, chromium() as browser:
             shows(page, text)
             shoot(name)
         page.get_by_role("button", name="Restore as before").click()
-        expect(page.get_by_role("dialog")).to_contain_text("to change 1")
+        expect(page.get_by_role("dialog")).to_contain_text("1 to change")
         shoot("restore")
     with Dashboard(TENANT) as own, opened(browser, own) as page:
         shows(page, "All is well")

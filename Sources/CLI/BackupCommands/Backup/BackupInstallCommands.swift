@@ -23,8 +23,10 @@ struct BackupInstallCommand: ClusterCommand {
             keelson backup install --to s3://bucket/prod --image registry.example.org/keelson:VERSION
             keelson backup install --backup-interval 6h --backup-keep-daily 30
             """)
-    @Option(help: ArgumentHelp("A URL with s3, gs, azblob or sftp.", valueName: "location")) var to:
-        String?
+    @Option(
+        help: ArgumentHelp(
+            "Where backups go: an s3://, gs://, azblob:// or sftp:// URL.", valueName: "location"))
+    var to: String?
     @Option(
         help: ArgumentHelp(
             "File with the key (default: keelson-backup.key, which is created if it is missing).",
@@ -34,18 +36,20 @@ struct BackupInstallCommand: ClusterCommand {
     var image: String?
     @Option(
         help: ArgumentHelp(
-            "Secret that pulls it, in keelson-recorder and each namespace with claims.",
+            "Image pull Secret. It must exist in keelson-recorder and in each namespace with claims.",
             valueName: "name")) var imagePullSecret: String?
     @Flag(
         inversion: .prefixedNo,
-        help: "Back up volumes (default); without them the recorder only reads.") var volumes: Bool?
+        help: "Back up volumes (default). With --no-volumes the recorder needs only read access.")
+    var volumes: Bool?
     @Option(
         help: ArgumentHelp(
-            "Who may ask the recorder, besides administrators (default: system:authenticated).",
+            "Groups that may use the recorder, besides administrators (default: system:authenticated).",
             valueName: "a,b")) var groups: String?
     @Option(
         help: ArgumentHelp(
-            "Annotate its ServiceAccount, for workload identity.", valueName: "key=value"))
+            "Annotate the recorder's ServiceAccount, for workload identity.", valueName: "key=value"
+        ))
     var serviceAccountAnnotation: [String] = []
     @OptionGroup var options: RecordingOptions
     @Option(help: "How long to wait for the recorder; 0 does not wait.") var timeout: String = "5m"
@@ -63,7 +67,7 @@ struct BackupInstallCommand: ClusterCommand {
         let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         guard change.dryRun != .server, !session.namespaceIsGiven else {
             throw CommandFailure(
-                "it has a namespace of its own: use --dry-run without =server, and --include-namespaces for --namespace"
+                "the recorder has a namespace of its own: use --dry-run without =server, and --include-namespaces instead of --namespace"
             )
         }
         var installed: RecorderInstallation?
@@ -121,7 +125,7 @@ struct BackupInstallCommand: ClusterCommand {
         try checkBackupScheme(location)
         guard isBucketLocation(location) else {
             throw CommandFailure(
-                "a directory would go with the recorder's pod: give a URL with s3, gs, azblob or sftp"
+                "a directory would be lost with the recorder's pod: give a URL with s3, gs, azblob or sftp"
             )
         }
         if to != nil || installed.variables.isEmpty,

@@ -33,7 +33,8 @@ struct BackupRunCommand: ClusterCommand {
             """)
     @Option(
         help: ArgumentHelp(
-            "A directory, or a URL with s3, gs, azblob or sftp.", valueName: "location"),
+            "Where backups go: a directory, or an s3://, gs://, azblob:// or sftp:// URL.",
+            valueName: "location"),
         completion: .directory)
     var to: String = ""
     @Flag(help: "Take one backup and exit.") var once: Bool = false
@@ -46,21 +47,24 @@ struct BackupRunCommand: ClusterCommand {
     var serve: String?
     @Option(
         help: ArgumentHelp(
-            "With --serve, back up volumes by pods of this image.", valueName: "image"))
+            "With --serve, back up volumes with pods that run this image.", valueName: "image"))
     var volumeImage: String?
-    @Option(help: ArgumentHelp("Secret that pulls it.", valueName: "name")) var imagePullSecret:
-        String?
+    @Option(help: ArgumentHelp("Image pull Secret for --volume-image.", valueName: "name"))
+    var imagePullSecret: String?
     @Option(
         help: ArgumentHelp("Record only while holding this Lease.", valueName: "namespace/name"))
     var leaderElect: String?
     @Option(help: ArgumentHelp("Serve /metrics and /healthz here.", valueName: "host:port"))
     var metricsListen: String?
-    @Option(help: ArgumentHelp("Follow these etcd members.", valueName: "urls")) var endpoints:
-        String?
+    @Option(
+        help: ArgumentHelp(
+            "Record these etcd members instead of the Kubernetes API.", valueName: "urls"))
+    var endpoints: String?
     @Option(help: ArgumentHelp("CA bundle that verifies etcd.", valueName: "file")) var cacert:
         String?
     @Option(help: ArgumentHelp("Client certificate for etcd.", valueName: "file")) var cert: String?
-    @Option(help: ArgumentHelp("Its key.", valueName: "file")) var key: String?
+    @Option(help: ArgumentHelp("Private key of the client certificate.", valueName: "file"))
+    var key: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     mutating func validate() {

@@ -42,7 +42,7 @@ final class ClaimImporter: VolumeFiller {
             ).takesImports
         else {
             throw VolumeError(
-                "its data can only be brought by a member of system:masters, to a server of this release. "
+                "importing its data needs a member of system:masters, and a server of this release. "
                     + "To go on without it, give --exclude-resources persistentvolumeclaims")
         }
         if isWriting {

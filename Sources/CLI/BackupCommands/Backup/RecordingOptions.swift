@@ -9,25 +9,32 @@ struct RecordingOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp("Only these namespaces, and cluster-scoped objects.", valueName: "a,b"))
     var includeNamespaces: [String] = []
-    @Option(help: ArgumentHelp("Not these namespaces.", valueName: "a,b")) var excludeNamespaces:
-        [String] = []
+    @Option(help: ArgumentHelp("Leave out these namespaces.", valueName: "a,b"))
+    var excludeNamespaces: [String] = []
     @Option(help: ArgumentHelp("Only these resources, such as deployments.apps.", valueName: "a,b"))
     var includeResources: [String] = []
-    @Option(help: ArgumentHelp("Not these resources.", valueName: "a,b")) var excludeResources:
-        [String] = []
+    @Option(help: ArgumentHelp("Leave out these resources.", valueName: "a,b"))
+    var excludeResources: [String] = []
     @Option(help: ArgumentHelp("Time between snapshots (default 1h).", valueName: "duration"))
     var backupInterval: String?
     @Option(help: ArgumentHelp("Cron schedule of snapshots, in UTC.", valueName: "cron"))
     var backupSchedule: String?
     @Option(help: ArgumentHelp("Number of recent snapshots to keep (default 24).", valueName: "n"))
     var backupKeep: String?
-    @Option(help: ArgumentHelp("Remove older snapshots, as in 30d.", valueName: "age"))
+    @Option(help: ArgumentHelp("Remove snapshots older than this, such as 30d.", valueName: "age"))
     var backupMaxAge: String?
-    @Option(help: ArgumentHelp("Also keep the last snapshot of N days.", valueName: "n"))
+    @Option(
+        help: ArgumentHelp(
+            "Also keep the last snapshot of each of the last N days.", valueName: "n"))
     var backupKeepDaily: String?
-    @Option(help: ArgumentHelp("The same for weeks.", valueName: "n")) var backupKeepWeekly: String?
-    @Option(help: ArgumentHelp("The same for months.", valueName: "n")) var backupKeepMonthly:
-        String?
+    @Option(
+        help: ArgumentHelp(
+            "Also keep the last snapshot of each of the last N weeks.", valueName: "n"))
+    var backupKeepWeekly: String?
+    @Option(
+        help: ArgumentHelp(
+            "Also keep the last snapshot of each of the last N months.", valueName: "n"))
+    var backupKeepMonthly: String?
 
     private var schedule: [String: String] {
         [

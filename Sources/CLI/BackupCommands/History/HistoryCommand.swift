@@ -33,7 +33,7 @@ package struct HistoryCommand: ClusterCommand {
     var allNamespaces: Bool = false
     @Option(help: "List only changes after this moment.") var since: String?
     @Option(help: "List only changes up to this moment.") var until: String?
-    @Option(help: "List at most so many changes, the newest (default 100).") var limit: Int?
+    @Option(help: "List only the newest N changes (default 100).") var limit: Int?
     @Flag(help: "Leave out the writes of controllers and nodes.") var noControllers: Bool = false
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
@@ -121,7 +121,9 @@ package struct HistoryCommand: ClusterCommand {
             guard restore == nil, words.count <= 2, words[0].split(separator: ".").count > 2 else {
                 throw unknown
             }
-            session.warn("\(words[0]) is not served, so it is taken for the name of a deleted CRD")
+            session.warn(
+                "\(words[0]) is not a resource of this server, so it is read as the name of a deleted CRD"
+            )
             return [
                 ("namespace", namespace), ("resource", words[0].lowercased()),
                 ("name", words.dropFirst().first ?? ""),

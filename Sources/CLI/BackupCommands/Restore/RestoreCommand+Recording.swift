@@ -56,7 +56,8 @@ extension RestoreCommand {
         guard backup.from == nil || opened.timeline != nil else {
             guard overwriteVolumes else { return nil }
             throw CommandFailure(
-                "a single snapshot has no volume contents, so it takes no --overwrite-volumes")
+                "a single snapshot has no volume contents, so --overwrite-volumes cannot be used with it"
+            )
         }
         let claims = SavedClaims(
             restore.source, isCopy: restore.selection.isCopy, overwrites: overwriteVolumes)

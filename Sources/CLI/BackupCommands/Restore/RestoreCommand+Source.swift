@@ -44,7 +44,9 @@ extension RestoreCommand {
             if prune { source.pruning = try await restore.pruning() }
             source.claims = try addVolumes(to: restore, of: opened, at: moment, session)
             if restore.portability.isMove {
-                source.remarks.append("It is of another cluster, whose own machinery is skipped.")
+                source.remarks.append(
+                    "The backup is of another cluster, so that cluster's system objects are skipped."
+                )
             }
         } else {
             guard let moment else {
@@ -170,7 +172,7 @@ extension RestoreCommand {
                     || (to ?? toNamespace ?? backup.from) != nil)
         else {
             throw CommandFailure(
-                "--undo takes its objects and its moment from the restore point, and no flags that choose them"
+                "--undo takes its objects and its moment from the restore point, so it cannot be combined with flags that choose them"
             )
         }
         guard backup.from == nil || to != nil || !overwriteVolumes else {
@@ -209,7 +211,7 @@ extension RestoreCommand {
     }
 
     func requireObjects(
-        in plan: [RestoreRecord], _ selection: RestoreSelection
+        in plan: [RestoreRecord], _ selection: RestoreSelection, at time: String
     ) throws {
         guard !selection.filter.narrows || plan.contains(where: \.isSaved) else {
             throw CommandFailure("nothing to restore: no object of that moment matches the filters")
@@ -217,7 +219,7 @@ extension RestoreCommand {
         // Pruning a whole namespace to before its time is more likely a wrong moment.
         guard plan.contains(where: \.isSaved) || !objects.isEmpty else {
             throw CommandFailure(
-                "nothing to restore: namespace \(selection.namespace ?? "") did not exist at \(to ?? "the end of the backup")"
+                "nothing to restore: namespace \(selection.namespace ?? "") did not exist at \(time)"
             )
         }
         let names: [ObjectName] = plan.map(\.name)
@@ -229,7 +231,7 @@ extension RestoreCommand {
                     || text.lowercased().hasPrefix(object.kind + "/") && !$0.group.isEmpty)
         }) {
             throw CommandFailure(
-                "nothing was restored: \(text) did not exist at \(to ?? "the end of the backup")")
+                "nothing was restored: \(text) did not exist at \(time)")
         }
     }
 

@@ -37,10 +37,11 @@ package struct RestoreCommand: ClusterCommand {
     @Flag(help: "Restore all objects of the cluster.") var all: Bool = false
     @Option(help: ArgumentHelp("Restore copies into this namespace.", valueName: "namespace"))
     var toNamespace: String?
-    @Flag(help: "Also delete what was created since.") var prune: Bool = false
-    @Flag(help: "Replace the data of volumes that exist with their backups.")
+    @Flag(help: "Also delete the objects that were created after that moment.") var prune: Bool =
+        false
+    @Flag(help: "Replace the data of existing volumes with their backups.")
     var overwriteVolumes: Bool = false
-    @Flag(help: "Also take steps that no undo reverses, such as deleting a claim with its volume.")
+    @Flag(help: "Allow steps that cannot be undone, such as deleting a claim with its volume.")
     var allowDataLoss: Bool = false
     @Option(
         help: ArgumentHelp(
@@ -53,7 +54,7 @@ package struct RestoreCommand: ClusterCommand {
     var selector: String?
     @Option(help: ArgumentHelp("Only these resources, such as deployments.apps.", valueName: "a,b"))
     var includeResources: [String] = []
-    @Option(help: ArgumentHelp("Not these resources.", valueName: "a,b"))
+    @Option(help: ArgumentHelp("Leave out these resources.", valueName: "a,b"))
     var excludeResources: [String] = []
     @Option(help: ArgumentHelp("Give new claims another StorageClass.", valueName: "old=new"))
     var mapStorageClass: [String] = []
@@ -63,9 +64,10 @@ package struct RestoreCommand: ClusterCommand {
     )
     var image: String?
     @Flag(name: .shortAndLong, help: "Do not ask for confirmation.") var yes: Bool = false
-    @Option(help: "Unless none, only print the plan.") var dryRun: DryRun = .none
+    @Option(help: "Print the plan and change nothing.") var dryRun: DryRun = .none
     @Flag(help: "Do not wait for volumes and workloads.") var noWait: Bool = false
-    @Option(help: "How long to wait for them; 0 for ever.") var timeout: String = "10m"
+    @Option(help: "How long to wait for volumes and workloads; 0 means no limit.") var timeout:
+        String = "10m"
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
@@ -100,7 +102,7 @@ package struct RestoreCommand: ClusterCommand {
         var engine: RestoreEngine = RestoreEngine(destination, pruning: source.pruning)
         (engine.allowsDataLoss, engine.awaitsVolumes) = (allowDataLoss, !noWait)
         let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none || !yes)
-        if undo == nil { try requireObjects(in: plan, selection) }
+        if undo == nil { try requireObjects(in: plan, selection, at: source.state.time) }
         var document: JSON = [
             "revision": .integer(source.state.revision.rawValue),
             "time": .string(source.state.time),
@@ -168,7 +170,7 @@ package struct RestoreCommand: ClusterCommand {
         }
         session.show(findings)
         if findings.isEmpty, session.failureCount == 0, source.claims?.missing.isEmpty != false {
-            say("Read back: no differences but those of the plan.")
+            say("Verified: the objects were read back, and are as the plan says.")
         }
         document["differences"] = .array(findings.map(\.json))
         try finish(done, document)
@@ -191,7 +193,7 @@ package struct RestoreCommand: ClusterCommand {
             } else if record.action != .same || record.volume != nil || record.warning != nil
                 || !record.caveats.isEmpty
             {
-                session.show(record, isDryRun: true)
+                session.show(record, isDryRun: dryRun != .none)
             }
         }
         say(plan.summary(isDryRun: true))

@@ -39,7 +39,8 @@ struct RestoreWait {
             guard !waiting.isOver else {
                 line?.end()
                 session.tell(
-                    PlainText.line("error: the objects are restored, but timed out at: " + state))
+                    PlainText.line(
+                        "error: the objects are restored, but the wait timed out at: " + state))
                 return session.explain(try workloads.map(place))
             }
             line?.show(PlainText.line(state))

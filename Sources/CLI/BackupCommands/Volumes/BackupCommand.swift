@@ -38,7 +38,9 @@ struct BackupStatusCommand: ClusterCommand {
         help: ArgumentHelp(
             "Show a recording, with its gaps and unreadable resources.", valueName: "location"))
     var from: String?
-    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    @Option(
+        help: ArgumentHelp(
+            "ID of the cluster, if the location has backups of several.", valueName: "id"))
     var fromCluster: String?
     @Option(help: ArgumentHelp("File with the recording's encryption key.", valueName: "file"))
     var encryptionKeyFile: String?
@@ -155,7 +157,8 @@ struct BackupStatusCommand: ClusterCommand {
             policy.isContinuous && policy.problems == [] && !snapshot.isEmpty
         guard isCurrent || snapshot >= created else {
             item.restores =
-                policy.isAbsent ? "nothing" : "nothing: it is newer than the last snapshot"
+                policy.isAbsent
+                ? "nothing" : "nothing: the namespace was created after the last snapshot"
             return item
         }
         item.restores =

@@ -36,7 +36,9 @@ struct VolumeListCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         guard let claim else { return try listClaims(session) }
-        guard !allNamespaces else { throw CommandFailure("a claim's name cannot go with -A") }
+        guard !allNamespaces else {
+            throw CommandFailure("a claim's name cannot be combined with -A")
+        }
         let names: [String] = try ClaimVolume(session, name: claim).backups().items
         let rows: [[String]] = names.compactMap { VolumeBackup(name: $0) }.map {
             [
@@ -110,11 +112,11 @@ struct VolumeRestoreCommand: ClusterCommand {
             "Use the last backup at or before this time: RFC 3339, or an age such as 10m.",
             valueName: "time"))
     var toTime: String?
-    @Flag(help: "Replace the volume's data. The node keeps it like a deleted claim's.")
+    @Flag(help: "Replace the volume's data. The present data is backed up first.")
     var overwrite: Bool = false
     @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
     var allowDataLoss: Bool = false
-    @Option(help: "Unless none, only print the backup that would be restored.")
+    @Option(help: "Print the backup that would be restored, and change nothing.")
     var dryRun: DryRun = .none
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

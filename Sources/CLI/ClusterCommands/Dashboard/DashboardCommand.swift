@@ -18,7 +18,7 @@ package struct DashboardCommand: ClusterCommand {
             keelson dashboard --read-only
             """)
     @Option(help: "Port on 127.0.0.1 (default: any free one).") var port: UInt16?
-    @Flag(help: "Offer no changes, and no requests to models.") var readOnly: Bool = false
+    @Flag(help: "Disable changes to the cluster and requests to models.") var readOnly: Bool = false
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

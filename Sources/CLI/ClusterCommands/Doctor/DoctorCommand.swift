@@ -29,7 +29,7 @@ package struct DoctorCommand: ParsableCommand {
     var bundle: String?
     @Option(
         help: ArgumentHelp(
-            "Data directory of the node, for its kubeconfig and logs (default: found).",
+            "Data directory of the node, for its kubeconfig and logs (default: detected).",
             valueName: "dir"), completion: .directory)
     var dataDir: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions

@@ -87,7 +87,8 @@ package struct CertificateCommand: ParsableCommand {
         @Argument(help: "ca or token-key.", completion: .list(["ca", "token-key"])) var credential:
             String
         @Flag(help: "Stop accepting the previous CA or key.") var finish: Bool = false
-        @Flag(help: "Finish although agents or pods may still depend on it.") var force: Bool =
+        @Flag(help: "Finish even if agents or pods may still depend on the previous CA or key.")
+        var force: Bool =
             false
         @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

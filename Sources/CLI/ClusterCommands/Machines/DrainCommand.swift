@@ -10,7 +10,7 @@ struct NodeOptions: ParsableArguments {
     @Argument(help: "Names of nodes.") var names: [String] = []
     @Option(name: [.customShort("l", allowingJoined: true), .long], help: "Label selector.")
     var selector: String?
-    @Option(help: "Persist nothing.") var dryRun: DryRun = .none
+    @Option(help: "Print what would be done, and change nothing.") var dryRun: DryRun = .none
 
     /// - Returns: the nodes' names.
     func setUnschedulable(_ isOn: Bool, _ session: Session) throws -> [String] {
@@ -72,15 +72,17 @@ package struct DrainCommand: ClusterCommand {
         abstract: "Cordon nodes and evict their pods, within disruption budgets.",
         discussion: "keelson drain worker-1 --ignore-daemonsets --delete-emptydir-data")
     @OptionGroup var nodes: NodeOptions
-    @Flag(help: "Go on despite pods of DaemonSets, which stay.") var ignoreDaemonsets: Bool = false
-    @Flag(help: "Go on despite pods with an emptyDir, whose data is lost.") var deleteEmptydirData:
-        Bool = false
-    @Flag(help: "Go on despite pods without a controller, which nothing replaces.") var force:
-        Bool = false
+    @Flag(help: "Drain even if the node has DaemonSet pods. They are not evicted.")
+    var ignoreDaemonsets: Bool = false
+    @Flag(help: "Also evict pods with an emptyDir volume. Its data is lost.")
+    var deleteEmptydirData: Bool = false
+    @Flag(help: "Also evict pods without a controller. Nothing recreates them.") var force: Bool =
+        false
     @Flag(help: "Delete pods, whatever their disruption budgets say.") var disableEviction: Bool =
         false
-    @Option(help: "Seconds that each pod has to end (default: its own).") var gracePeriod: Int64 =
-        -1
+    @Option(help: "Grace period of each pod, in seconds (default: the pod's own).") var gracePeriod:
+        Int64 =
+            -1
     @Option(help: "Only pods with these labels.") var podSelector: String = ""
     @Option(help: "How long to wait (default: no limit).") var timeout: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions

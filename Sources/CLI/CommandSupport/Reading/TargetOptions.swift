@@ -90,7 +90,7 @@ package struct TargetOptions: ParsableArguments {
 /// How far a change goes.
 package struct ChangeOptions: ParsableArguments {
     @Option(
-        help: "Persist nothing; server also runs validation and admission.")
+        help: "Change nothing. With server, the API server also runs validation and admission.")
     package var dryRun: DryRun = .none
     @Option(help: "Field manager name for this change.")
     package var fieldManager: String?

@@ -122,7 +122,7 @@ struct GetContextsCommand: LocalCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "get-contexts", abstract: "List contexts.",
         discussion: "keelson config get-contexts")
-    @Argument(help: "Only these.") var names: [String] = []
+    @Argument(help: "Names of the contexts to list.") var names: [String] = []
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: name.")
     var output: String?
     @Flag(help: "Do not print headings.") var noHeaders: Bool = false
@@ -179,10 +179,11 @@ struct SetContextCommand: KubeconfigChange {
     @Argument(help: "Name of the context.", completion: Completion.configured(.contexts)) var name:
         String?
     @Flag(help: "Change the current context.") var current: Bool = false
-    @Option(name: [.customShort("n", allowingJoined: true), .long], help: "Its namespace.")
+    @Option(
+        name: [.customShort("n", allowingJoined: true), .long], help: "Namespace of the context.")
     var namespace: String?
-    @Option(help: "Its cluster.") var cluster: String?
-    @Option(help: "Its user.") var user: String?
+    @Option(help: "Cluster of the context.") var cluster: String?
+    @Option(help: "User of the context.") var user: String?
     @OptionGroup var files: KubeconfigFiles
 
     func change() throws {
@@ -213,8 +214,9 @@ struct RenameContextCommand: KubeconfigChange {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "rename-context", abstract: "Rename a context.",
         discussion: "keelson config rename-context keelson production")
-    @Argument(help: "Its name.", completion: Completion.configured(.contexts)) var name: String
-    @Argument(help: "Its new name.") var newName: String
+    @Argument(help: "Present name of the context.", completion: Completion.configured(.contexts))
+    var name: String
+    @Argument(help: "New name of the context.") var newName: String
     @OptionGroup var files: KubeconfigFiles
 
     func change() throws {

@@ -10,11 +10,14 @@ struct CreateTokenCommand: ClusterCommand {
         commandName: "token", abstract: "Print a new token of a ServiceAccount.",
         discussion: "keelson create token deployer --duration 8h")
     @Argument(help: "Name of the ServiceAccount.") var name: String
-    @Option(help: "How long it is valid (default: the server's choice, 1h).") var duration: String?
+    @Option(help: "How long the token is valid (default: the server's choice, 1h).") var duration:
+        String?
     @Option(help: "Audience; repeatable (default: the API server).") var audience: [String] = []
-    @Option(help: "Pod, Secret or Node with which the token ends.") var boundObjectKind: String?
-    @Option(help: "Name of that object.") var boundObjectName: String?
-    @Option(help: "UID of that object.") var boundObjectUid: String?
+    @Option(
+        help: "Bind the token to a Pod, Secret or Node. It expires when that object is deleted.")
+    var boundObjectKind: String?
+    @Option(help: "Name of the object that the token is bound to.") var boundObjectName: String?
+    @Option(help: "UID of the object that the token is bound to.") var boundObjectUid: String?
     @Option(
         name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json or yaml."
     )

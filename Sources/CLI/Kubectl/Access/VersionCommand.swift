@@ -9,7 +9,7 @@ package struct VersionCommand: LocalCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "version", abstract: "Show the versions of this program and of the server.",
         discussion: "keelson version")
-    @Flag(help: "Do not ask a server.") var client: Bool = false
+    @Flag(help: "Print only this program's version.") var client: Bool = false
     @Option(
         name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json or yaml."
     )

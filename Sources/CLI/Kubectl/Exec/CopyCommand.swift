@@ -16,8 +16,9 @@ package struct CopyCommand: ClusterCommand {
             keelson cp shop/db-0:/var/dump.sql dump.sql
             """)
     @Argument(help: "PATH, or [NAMESPACE/]POD:PATH.", completion: .file()) var source: String
-    @Argument(help: "The same; one of the two is in a pod.", completion: .file()) var destination:
-        String
+    @Argument(
+        help: "The destination, in the same form. Exactly one of the two must be in a pod.",
+        completion: .file()) var destination: String
     @Option(name: [.customShort("c", allowingJoined: true), .long], help: "Container name.")
     var container: String?
     @Flag(help: "Do not keep owners and permissions in the container.") var noPreserve: Bool = false

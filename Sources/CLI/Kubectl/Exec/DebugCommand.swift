@@ -14,14 +14,16 @@ package struct DebugCommand: ClusterCommand {
     @Option(
         name: [.customShort("c", allowingJoined: true), .long], help: "Name of the new container.")
     var container: String?
-    @Option(help: "The container whose processes it sees.") var target: String?
+    @Option(help: "The container whose process namespace the new container shares.") var target:
+        String?
     @Option(
         help:
-            "Its privileges (default: the first of general, baseline and restricted that the namespace allows)."
+            "Security profile of the new container (default: the first of general, baseline and restricted that the namespace allows)."
     )
     var profile: Profile?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
-    @Argument(parsing: .postTerminator, help: "Its command.") var command: [String] = []
+    @Argument(parsing: .postTerminator, help: "Command of the new container.") var command:
+        [String] = []
 
     enum Profile: String, ExpressibleByArgument, CaseIterable {
         case general, baseline, restricted, netadmin, sysadmin

@@ -19,9 +19,10 @@ struct CreateAPIKeyCommand: ClusterCommand {
             """)
     @Option(help: "A ModelDeployment or served name; repeatable. Default: all OpenAI-style models.")
     var model: [String] = []
-    @Option(help: "Limit on requests, over all its models and all nodes.")
+    @Option(help: "Limit on the key's requests, summed over all models and nodes.")
     var requestsPerMinute: Int?
-    @Option(help: "Limit on prompt and completion tokens, likewise.") var tokensPerMinute: Int?
+    @Option(help: "Limit on prompt and completion tokens, summed over all models and nodes.")
+    var tokensPerMinute: Int?
     @OptionGroup var draft: DraftOptions
 
     var cluster: ClusterOptions { draft.cluster }

@@ -54,8 +54,9 @@ struct CreateModelDeploymentCommand: DraftCommand {
     @Option(name: .customLong("sha256"), help: "Digest that the model must have.") var digest:
         String?
     @Option(name: .shortAndLong, help: "Number of replicas.") var replicas: Int64?
-    @Option(help: "Fewest replicas; 0 scales an idle model to zero.") var minReplicas: Int64?
-    @Option(help: "Most replicas when scaling by load.") var maxReplicas: Int64?
+    @Option(help: "Minimum number of replicas; 0 scales an idle model to zero.") var minReplicas:
+        Int64?
+    @Option(help: "Maximum number of replicas when scaling by load.") var maxReplicas: Int64?
     @OptionGroup var draft: DraftOptions
     @Argument(parsing: .postTerminator, help: "Further arguments of the model server.")
     var arguments: [String] = []

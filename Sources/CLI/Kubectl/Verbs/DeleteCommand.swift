@@ -22,7 +22,7 @@ package struct DeleteCommand: ClusterCommand {
     @Flag(inversion: .prefixedNo, help: "Wait until the objects are deleted.") var wait = true
     @Option(help: "Timeout, such as 30s; 0 for none.") var timeout: String?
     @Flag(help: "Succeed if the object does not exist.") var ignoreNotFound = false
-    @Option(help: "Persist nothing; server also runs validation and admission.")
+    @Option(help: "Change nothing. With server, the API server also runs validation and admission.")
     var dryRun: DryRun = .none
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: name.")
     var output: String?

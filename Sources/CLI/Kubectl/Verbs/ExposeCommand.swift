@@ -18,8 +18,9 @@ package struct ExposeCommand: ClusterCommand {
     @Option(name: .customLong("protocol"), help: "TCP, UDP or SCTP.") var transport: String?
     @Option(help: "Name of the Service (default: the object's).") var name: String?
     @Option(help: "ClusterIP, NodePort or LoadBalancer.") var type: String?
-    @Option(help: "Its address, or None for a headless Service.") var clusterIp: String?
-    @Option(help: "An external address that it answers on.") var externalIp: String?
+    @Option(help: "Cluster IP of the Service, or None for a headless Service.") var clusterIp:
+        String?
+    @Option(help: "An external IP address of the Service.") var externalIp: String?
     @Option(help: "None or ClientIP.") var sessionAffinity: String?
     @Option(help: "KEY=VALUE,… (default: the object's selector).") var selector: String?
     @Option(

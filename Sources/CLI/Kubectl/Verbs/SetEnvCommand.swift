@@ -30,7 +30,7 @@ struct SetEnvCommand: ClusterCommand {
     var containers: String = "*"
     @Option(help: "configmap/NAME or secret/NAME, whose keys become variables.") var from: String?
     @Option(help: "Only these keys of --from, separated by commas.") var keys: [String] = []
-    @Option(help: "Put before the names of new variables.") var prefix: String = ""
+    @Option(help: "Prefix for the names of new variables.") var prefix: String = ""
     @Flag(inversion: .prefixedNo, help: "Change variables that have a value.") var overwrite: Bool =
         true
     @Flag(help: "List the variables, and change nothing.") var list: Bool = false

@@ -9,7 +9,7 @@ internal import ResourceModel
 
 /// What `top pods` and `top nodes` share.
 struct UsageOptions: ParsableArguments {
-    @Argument(help: "Only this one.") var name: String?
+    @Argument(help: "Name of the only object to show.") var name: String?
     @Option(name: [.customShort("l", allowingJoined: true), .long], help: "Label selector.")
     var selector: String = ""
     @Option(help: "Put the largest first: cpu or memory.") var sortBy: String?

@@ -37,7 +37,9 @@ package struct ProviderOptions: ParsableArguments, Sendable {
 
 /// The flags of every command that reads a backup location.
 struct LocationOptions: ParsableArguments, Sendable {
-    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    @Option(
+        help: ArgumentHelp(
+            "ID of the cluster, if the location has backups of several.", valueName: "id"))
     var cluster: String?
     @OptionGroup var key: KeyOptions
 
@@ -75,7 +77,9 @@ struct MomentOptions: ParsableArguments, Sendable {
         help: ArgumentHelp(
             "The state at this time: RFC 3339, or an age such as 10m.", valueName: "time"))
     var toTime: String?
-    @Option(help: ArgumentHelp("The cluster, if the location has several.", valueName: "id"))
+    @Option(
+        help: ArgumentHelp(
+            "ID of the cluster, if the location has backups of several.", valueName: "id"))
     var cluster: String?
 
     func target() throws -> RestoreTarget {

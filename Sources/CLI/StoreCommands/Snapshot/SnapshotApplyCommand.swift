@@ -31,7 +31,7 @@ struct SnapshotApplyCommand: ParsableCommand {
     var toNamespace: String?
     @Flag(help: "All objects of the backup.") var all = false
     @Flag(help: "Also objects that have an owner, Events and Leases.") var includeOwned = false
-    @Flag(help: "Replace the data of volumes that exist with their backups.")
+    @Flag(help: "Replace the data of existing volumes with their backups.")
     var overwriteVolumes = false
     @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
     var allowDataLoss: Bool = false

@@ -29,7 +29,7 @@ struct SnapshotLogCommand: ParsableCommand {
     var output: String = "text"
     @Flag(help: "With -o json, include values in base64. Secrets are not masked.")
     var values: Bool = false
-    @Option(help: "The cluster, if the location has several.") var cluster: String?
+    @Option(help: "ID of the cluster, if the location has backups of several.") var cluster: String?
     @OptionGroup var key: KeyOptions
 
     private static let goneCode: Int32 = 3
