@@ -136,7 +136,7 @@ package struct RcloneLocation: Sendable {
                 "\((all["RCLONE_AZUREBLOB_KEY"] ?? all["RCLONE_AZUREBLOB_SAS_URL"]) == nil)"
             all["RCLONE_AZUREBLOB_NO_CHECK_CONTAINER"] = "true"
         default:
-            guard all[Self.knownHosts] != nil else {
+            guard let hosts = all[Self.knownHosts], let server else {
                 throw .failed(
                     "sftp:// needs the server's host key: put it in ~/.ssh/known_hosts, or set RCLONE_SFTP_KNOWN_HOSTS_FILE"
                 )
@@ -146,6 +146,11 @@ package struct RcloneLocation: Sendable {
             ).joined(separator: "\\n")
             (all["RCLONE_SFTP_SHELL_TYPE"], all["RCLONE_SFTP_DISABLE_HASHCHECK"]) = ("none", "true")
             all["RCLONE_SFTP_SET_MODTIME"] = "false"
+            let algorithms: [String] = KnownHosts.algorithms(
+                for: server.host, port: server.port, in: hosts)
+            if !algorithms.isEmpty {
+                all["RCLONE_SFTP_HOST_KEY_ALGORITHMS"] = algorithms.joined(separator: " ")
+            }
         }
         return all
     }

@@ -150,7 +150,11 @@ struct GroupRestore: Sendable {
                 shown = .now
                 settings.say(label + "\(VolumeKeys.size(bytes)) transferred")
             }
-            try worker.perform("fetch", .init(backup: claim.backup.name))
+            let fetched = KeelsonV1.WorkerResult(
+                try worker.perform("fetch", .init(backup: claim.backup.name)))
+            if let warning = fetched.warning {
+                Standard.complain(PlainText.line("Warning: " + label + warning))
+            }
             if let text = try obstacle() { throw VolumeError(text) }
             try Self.mark(claim.name, .writing, client)
             written.insert(claim.name)

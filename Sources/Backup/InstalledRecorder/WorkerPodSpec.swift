@@ -15,6 +15,12 @@ struct WorkerPodSpec: Sendable {
     /// On the workers of one workload's replicas.
     private static let workloadLabel: String = "backup.keelson.dev/workload"
 
+    /// In falling order, for a quota or a LimitRange that leaves little room. Less CPU only slows
+    /// restic down, so memory is given up last.
+    private static let limits: [JSON] = (["512Mi", "256Mi"] as [JSON]).flatMap { memory in
+        (["1", "500m", "250m", "100m"] as [JSON]).map { ["cpu": $0, "memory": memory] as JSON }
+    }
+
     let role: Role
     /// The claim that it works for.
     let subject: Resource
@@ -61,12 +67,14 @@ struct WorkerPodSpec: Sendable {
     /// To be tried in turn, until admission takes one. Only root keeps all owners; the others pass Pod Security's
     /// `restricted`. A quota may demand amounts.
     var candidates: [JSON] {
-        let amounts = ResourceRequirements.with {
-            $0.requests = ResourceAmounts(["cpu": "20m", "memory": "64Mi"])
-            $0.limits = ResourceAmounts(["cpu": "1", "memory": "512Mi"])
+        let amounts: [ResourceRequirements] = Self.limits.map { limits in
+            .with {
+                $0.requests = ResourceAmounts(["cpu": "20m", "memory": "64Mi"])
+                $0.limits = ResourceAmounts(limits)
+            }
         }
         return (owner == nil ? [true, false] : [false]).flatMap { isRoot in
-            [ResourceRequirements(.emptyObject), amounts].map {
+            ([ResourceRequirements(.emptyObject)] + amounts).map {
                 pod(isRoot: isRoot, resources: $0).json
             }
         }

@@ -46,7 +46,11 @@ struct ClaimRoutes {
                 ? true : try await isReady(situation.node)
             return row
         case ("GET", "backups"):
-            return KeelsonV1.BackupList(items: try await backups(situation).map(\.name))
+            let all: [(claim: ClaimIdentity, backup: VolumeBackup)] =
+                try await earlierBackups(situation)
+                + backups(situation).map { (situation.identity, $0) }
+            return KeelsonV1.BackupList(
+                items: all.map(\.backup.name), claimUIDs: all.map(\.claim.uid))
         case ("POST", "backup"): return try await backUp(situation, call)
         case ("POST", _) where service.recorder != nil:
             throw VolumeError(
@@ -138,13 +142,31 @@ struct ClaimRoutes {
         try await service.locations().backups(of: situation.identity)
     }
 
+    private func earlierBackups(_ state: VolumeBackupState) async throws -> [(
+        claim: ClaimIdentity, backup: VolumeBackup
+    )] {
+        try await service.locations().earlierBackups(
+            of: state.identity, namespaceUID: state.namespaceUID)
+    }
+
+    /// The earlier claim of the same name that has the backup of a moment; nil if this claim has it, or none does.
+    private func predecessor(_ state: VolumeBackupState, at seconds: Int64?) async throws
+        -> ClaimIdentity?
+    {
+        guard try await service.locations().backup(of: state.identity, atOrBefore: seconds) == nil
+        else { return nil }
+        return try await earlierBackups(state).last { $0.backup.seconds <= seconds ?? .max }?.claim
+    }
+
     /// The backup that a restore would use, once the key is known to open it.
-    private func backup(_ situation: VolumeBackupState, at seconds: Int64?) async throws
+    private func backup(
+        _ situation: VolumeBackupState, of source: ClaimIdentity? = nil, at seconds: Int64?
+    ) async throws
         -> VolumeBackup
     {
         guard
             let (backup, location) = try await service.locations()
-                .backup(of: situation.identity, atOrBefore: seconds)
+                .backup(of: source ?? situation.identity, atOrBefore: seconds)
         else {
             let all: [VolumeBackup] = try await backups(situation)
             throw VolumeError(
@@ -152,7 +174,9 @@ struct ClaimRoutes {
                     + (all.first.map { " at or before that time: the oldest is of \($0.time)" }
                         ?? ""))
         }
-        _ = try await VolumeArchive.with(location) { try $0.access(to: situation.identity) }
+        _ = try await VolumeArchive.with(location) {
+            try $0.access(to: source ?? situation.identity)
+        }
         return backup
     }
 
@@ -241,8 +265,9 @@ struct ClaimRoutes {
             throw VolumeError(
                 "a CSI or NFS volume is restored in place: --overwrite replaces its data")
         }
-        let backup: VolumeBackup = try await backup(
-            situation, at: options.seconds ?? situation.lastRegularSeconds)
+        let seconds: Int64? = options.seconds ?? situation.lastRegularSeconds
+        request.source = try await predecessor(situation, at: seconds)
+        let backup: VolumeBackup = try await backup(situation, of: request.source, at: seconds)
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
         if let pending = situation.request, pending.action == .restore, pending.target != nil {

@@ -12,6 +12,9 @@ internal import VolumeProtocol
 /// password, which is kept encrypted with the cluster's key
 /// (docs/internals/formats/volume-backups.md).
 struct VolumeArchive {
+    /// By repository, whose name is the digest of its claim's identity.
+    private static let identities = Mutex<[String: ClaimIdentity]>([:])
+
     let storage: any VolumeStorage
     let location: VolumeLocation
     var isStopped: () -> Bool = { false }
@@ -47,6 +50,22 @@ struct VolumeArchive {
     func backups(of claim: ClaimIdentity) throws -> [VolumeBackup] {
         try storage.list(claim.repository + "/backups").compactMap { VolumeBackup(name: $0.name) }
             .sorted { $0.milliseconds < $1.milliseconds }
+    }
+
+    /// The earlier claims of the same name. Those of an earlier namespace of the same name are left
+    /// out, since it may have been another tenant's.
+    func predecessors(of claim: ClaimIdentity, namespaceUID: String) throws -> [ClaimIdentity] {
+        try storage.list("claims").filter { $0.name != claim.repository }.compactMap { file in
+            let known: ClaimIdentity? = Self.identities.withLock { $0[file.name] }
+            if let known, known.key != claim.key { return nil }
+            // A record that has another key or is damaged opens no backup; a drill reports it.
+            let record = StoredV1.RepositoryRecord(
+                (try? document("claims/" + file.name))?.json ?? .null)
+            guard let other = ClaimIdentity(parsing: record.claim), other.repository == file.name
+            else { return nil }
+            Self.identities.withLock { if $0.count < 100_000 { $0[file.name] = other } }
+            return other.key == claim.key && record.namespaceUID == namespaceUID ? other : nil
+        }
     }
 
     /// The password of a claim's repository, for a restore. Earlier releases recorded no namespace.

@@ -68,6 +68,18 @@ struct VolumeLocations: Sendable {
         return found
     }
 
+    /// The backups of the earlier claims of the same name, the oldest first.
+    func earlierBackups(of claim: ClaimIdentity, namespaceUID: String) async throws -> [(
+        claim: ClaimIdentity, backup: VolumeBackup
+    )] {
+        let claims: [ClaimIdentity] = try await VolumeArchive.with(own) {
+            try $0.predecessors(of: claim, namespaceUID: namespaceUID)
+        }
+        var found: [(claim: ClaimIdentity, backup: VolumeBackup)] = []
+        for earlier in claims { found += try await backups(of: earlier).map { (earlier, $0) } }
+        return found.sorted { $0.backup.milliseconds < $1.backup.milliseconds }
+    }
+
     private static func list(_ claim: ClaimIdentity, _ location: VolumeLocation) async throws
         -> [VolumeBackup]
     {

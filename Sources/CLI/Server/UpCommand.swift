@@ -44,8 +44,15 @@ struct UpCommand: ParsableCommand {
         guard values["data-dir"] != "" else { throw LifecycleError("--data-dir is empty") }
         let directory: DataDirectory = DataDirectory(values["data-dir"])
         if let running = try ServerLock.holder(of: directory) {
-            let note: String = rest.isEmpty ? "" : "; new flags take effect after keelson down"
-            return print("keelson is already running as process \(running.process)\(note)")
+            let words: [String] = HostFiles.text("/proc/\(running.process)/cmdline").split(
+                separator: "\0", omittingEmptySubsequences: false
+            ).map(String.init)
+            guard rest.isEmpty || words.firstRange(of: rest) != nil else {
+                throw LifecycleError(
+                    "keelson is already running with other flags, so nothing was changed: run keelson down first"
+                )
+            }
+            return print("keelson is already running as process \(running.process)")
         }
         try FileManager.default.createDirectory(
             atPath: directory.path, withIntermediateDirectories: true,

@@ -50,10 +50,11 @@ struct Restic: Sendable {
     /// - Parameters:
     ///   - disk: what errors call its file system.
     ///   - makeRoom: returns false once it can free nothing more.
+    /// - Returns: a warning, if the storage has taken the data but refused some metadata.
     func restore(
         _ backup: VolumeBackup, into staging: String, on disk: String,
         makeRoom: () async -> Bool = { false }
-    ) async throws {
+    ) async throws -> String? {
         try await runBlocking { try HostFiles.makeFolder(staging) }
         let writesHoles: Bool = backup.isSparse ? try await Self.restoresSparseFiles() : false
         let needed: Int64 = writesHoles ? backup.dataBytes : backup.bytes
@@ -66,7 +67,7 @@ struct Restic: Sendable {
                     + "\(VolumeKeys.size(needed)), and \(VolumeKeys.size(space.available)) are free"
             )
         }
-        try await withThrowingDiscardingTaskGroup { group in
+        let warning: String? = try await withThrowingDiscardingTaskGroup { group in
             // The disk works while restic does, which shortens the last sync.
             group.addTask {
                 while (try? await Task.sleep(for: .milliseconds(500))) != nil {
@@ -74,14 +75,16 @@ struct Restic: Sendable {
                 }
             }
             defer { group.cancelAll() }
-            try await run(
+            return try await run(
                 ["restore", "--no-lock", "--target", staging, backup.snapshot]
-                    + (writesHoles ? ["--sparse"] : []))
+                    + (writesHoles ? ["--sparse"] : [])
+            ).output.warning
         }
         try await runBlocking {
             if backup.isSparse { try VolumeFiles.digHoles(in: staging) }
             try HostFiles.syncFileSystem(of: staging)
         }
+        return warning
     }
 
     /// - Parameter toleratesUnread: accepts a backup that lacks files, which is restic's exit code 3.
@@ -90,13 +93,13 @@ struct Restic: Sendable {
     func run(
         _ arguments: [String], in workingDirectory: String = "/", toleratesUnread: Bool = false,
         onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
-    ) async throws -> (snapshot: String?, output: String) {
+    ) async throws -> (snapshot: String?, output: ResticOutput) {
         try HostFiles.makeFolder(directory)
         let process: ResticProcess = ResticProcess()
         let relay: RepositoryRelay = RepositoryRelay(
             transport, route: route, stop: process.stop, onStage: onStage
         )
-        let (code, output): (Int32, String) = try await withThrowingTaskGroup(of: Void.self) {
+        let (code, output): (Int32, ResticOutput) = try await withThrowingTaskGroup(of: Void.self) {
             group in
             group.addTask {
                 var shown: Int64 = 0
@@ -119,8 +122,11 @@ struct Restic: Sendable {
             }
         }
         if let failure = await relay.failure { throw VolumeError(failure) }
-        guard code == 0 || (code == 3 && toleratesUnread) else {
-            throw VolumeError(Self.reason(code: code, output: output, verb: arguments[0]))
+        guard
+            code == 0 || (code == 3 && toleratesUnread)
+                || (code == 1 && output.hasOnlyMetadataErrors)
+        else {
+            throw VolumeError(Self.reason(code: code, output: output.text, verb: arguments[0]))
         }
         return (await relay.snapshot, output)
     }
@@ -141,7 +147,7 @@ struct Restic: Sendable {
 
     /// Whether `restore --sparse` exists, which came with 0.15.
     static func restoresSparseFiles() async throws -> Bool {
-        try await ResticProcess().run(["restore", "--help"]).output.firstRange(of: "--sparse")
+        try await ResticProcess().run(["restore", "--help"]).output.text.firstRange(of: "--sparse")
             != nil
     }
 }

@@ -15,8 +15,6 @@ final class ResticProcess: Sendable {
         var isStopped: Bool = false
     }
 
-    private static let outputBytesMax: Int = 16 << 10
-
     private let state: Mutex<State> = Mutex(State())
 
     /// The archive's runs through its loader, so that it needs neither root nor a writable /run.
@@ -29,11 +27,11 @@ final class ResticProcess: Sendable {
     /// - Returns: its exit code, and the start of what it printed.
     func run(
         _ arguments: [String], environment: [String] = [], in directory: String = "/"
-    ) async throws -> (code: Int32, output: String) {
+    ) async throws -> (code: Int32, output: ResticOutput) {
         guard let command = Self.command else {
             throw VolumeError("restic is not installed on the node: run apt-get install restic")
         }
-        let result: (Int32, String) = try await withTaskCancellationHandler {
+        let result: (Int32, ResticOutput) = try await withTaskCancellationHandler {
             try await runBlocking { () throws(RuntimeFailure) in
                 do throws(HostFailure) {
                     return try self.block(
@@ -59,23 +57,23 @@ final class ResticProcess: Sendable {
 
     private func block(
         _ path: String, _ arguments: [String], _ environment: [String], _ directory: String
-    ) throws(HostFailure) -> (Int32, String) {
+    ) throws(HostFailure) -> (Int32, ResticOutput) {
         let (process, output): (Int32, Descriptor) = try Self.start(
             path, arguments, environment, directory)
         state.withLock { state in
             state.process = process
             if state.isStopped { kill(process, SIGKILL) }
         }
-        var printed: Bytes = []
+        var printed = ResticOutput()
         // A pipe that cannot be read has ended.
         while let more = try? HostFiles.read(from: output.number, path: path, bytesMax: 4_096),
             !more.isEmpty
         {
-            if printed.count < Self.outputBytesMax { printed += more }
+            printed.append(more)
         }
         // Once it has been waited for, its number may be another process's.
         state.withLock { $0.process = nil }
-        return (Spawn.wait(for: process), String(decoding: printed, as: UTF8.self))
+        return (Spawn.wait(for: process), printed)
     }
 
     private static func start(

@@ -29,14 +29,14 @@ struct RestoreJob: Sendable {
             throw VolumeError(opened.advice ?? "it has no backup")
         }
         if let root = job.mountPoint {
-            try await restore(backup, opened, in: RestoreInPlace(root: root))
-            return "restored from \(backup.summary)"
+            return try await restore(backup, opened, in: RestoreInPlace(root: root))
         }
         let staging: String = "\(job.nodeDirectory)/volumes/.restoring/\(job.name)"
         let folders: VolumeFolders = VolumeFolders()
         try await folders.remove(staging)
+        let result: String
         do {
-            try await fetch(backup, opened, into: staging)
+            result = try await fetch(backup, opened, into: staging)
             try await install(from: staging)
         } catch {
             // What is left is removed at the next attempt, or the next start.
@@ -44,14 +44,14 @@ struct RestoreJob: Sendable {
             throw error
         }
         try await folders.remove(staging)
-        return "restored from \(backup.summary)"
+        return result
     }
 
     /// A running pod could swap the directories that restic writes as root for symlinks.
     private func restore(
         _ backup: VolumeBackup, _ opened: KeelsonV1.Repository, in place: RestoreInPlace
     )
-        async throws
+        async throws -> String
     {
         guard try await KeelsonV1.VolumeRelease(job.client.post("release"))[optional: \.pods] == [],
             try await !job.users.containers().contains(where: \.state.isRunning)
@@ -61,8 +61,9 @@ struct RestoreJob: Sendable {
         }
         try await runBlocking { try HostFiles.removeTree(place.staging) }
         do {
-            try await fetch(backup, opened, into: place.staging)
+            let result: String = try await fetch(backup, opened, into: place.staging)
             try await runBlocking { try place.install(try Self.directory(in: place.staging)) }
+            return result
         } catch {
             // What is left is removed at the next attempt.
             try? await runBlocking { try HostFiles.removeTree(place.staging) }
@@ -78,16 +79,18 @@ struct RestoreJob: Sendable {
         return restored[0]
     }
 
+    /// - Returns: what was done, for the user.
     private func fetch(_ backup: VolumeBackup, _ opened: KeelsonV1.Repository, into staging: String)
-        async throws
+        async throws -> String
     {
         let text: String = "restoring \(backup.summary)"
         await job.show(text)
-        try await job.restic("source", opened, showing: text).restore(
+        let warning: String? = try await job.restic("source", opened, showing: text).restore(
             backup, into: staging, on: job.mountPoint == nil ? "node's disk" : "volume"
         ) {
             job.mountPoint == nil ? await kept.removeOldest() : false
         }
+        return "restored from \(backup.summary)" + (warning.map { "; warning: " + $0 } ?? "")
     }
 
     private func install(from staging: String) async throws {

@@ -94,7 +94,7 @@ package struct VolumeWorker: Sendable {
         case ("owner", let backup?):
             let listing: String = try await restic.run([
                 "ls", "--no-lock", "--json", backup.snapshot,
-            ]).output
+            ]).output.text
             // The first line is the snapshot's, and the last may be cut.
             return listing.split(separator: "\n").dropFirst().compactMap {
                 try? JSON(parsing: String($0))
@@ -103,7 +103,9 @@ package struct VolumeWorker: Sendable {
         case ("fetch", let backup?):
             try await runBlocking { try VolumeFiles.remove(place.staging) }
             do {
-                try await restic.restore(backup, into: place.staging, on: "volume")
+                return KeelsonV1.WorkerResult(
+                    warning: try await restic.restore(backup, into: place.staging, on: "volume")
+                ).json
             } catch {
                 // What is left is removed at the next attempt.
                 try? await runBlocking { try VolumeFiles.remove(place.staging) }

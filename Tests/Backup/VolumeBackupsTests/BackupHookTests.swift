@@ -47,6 +47,15 @@ import VolumeProtocol
         ) { try BackupHook(.post, of: pod(notes)) }
     }
 
+    @Test func `a bare number is seconds, and on-error has any case`() throws {
+        let notes: JSON = [
+            "pre.hook.backup.velero.io/command": "sync", "pre.hook.backup.velero.io/timeout": "300",
+            "pre.hook.backup.velero.io/on-error": "continue",
+        ]
+        let hook = try #require(try BackupHook(.pre, of: pod(notes)))
+        #expect((hook.timeout, hook.isOptional) == (.seconds(300), true))
+    }
+
     @Test func `a broken array is not taken for the name of a program`() {
         let error = #expect(throws: VolumeError.self) {
             try BackupHook(.pre, of: pod(["pre.hook.backup.velero.io/command": #"["sh","#]))

@@ -5,8 +5,10 @@ PATH=$ROOT/.build/tools/rclone/bin:$ROOT/.build/tools/openssh/bin:$PATH
 mkdir -p "$T/cloud/sftp" "$T/.ssh" /run/data
 run_python cloud_buckets "$T/cloud" 2> "$T/cloud.log" & disown
 for name in host user; do must ssh-keygen -t ed25519 -N '' -f "$T/$name"; done
+# rclone would prefer this key, which known_hosts lacks.
+must ssh-keygen -t ecdsa -N '' -f "$T/unlisted"
 # As root, sshd would need an account of its own.
-unshare --map-user 65534 --map-group 65534 "$(command -v sshd)" -De -f /dev/null -h "$T/host" -o ListenAddress=127.0.0.1:2022 -o PidFile=none \
+unshare --map-user 65534 --map-group 65534 "$(command -v sshd)" -De -f /dev/null -h "$T/host" -h "$T/unlisted" -o ListenAddress=127.0.0.1:2022 -o PidFile=none \
     -o StrictModes=no -o "AuthorizedKeysFile=$T/user.pub" -o 'Subsystem=sftp internal-sftp' 2> "$T/sftp.log" & disown
 eventually grep -q listening "$T/sftp.log"
 export GCE_METADATA_HOST=127.0.0.1:9000 RCLONE_GCS_ENDPOINT=http://127.0.0.1:9000/storage/v1/ RCLONE_SFTP_KEY_FILE=$T/user
@@ -18,6 +20,9 @@ must fails_with "needs the server's host key" k snapshot list "${locations[sftp]
 echo "[127.0.0.1]:2022 $(cat "$T/user.pub")" > "$T/.ssh/known_hosts"
 must fails_with 'key mismatch' k snapshot list "${locations[sftp]}"
 echo "[127.0.0.1]:2022 $(cat "$T/host.pub")" > "$T/.ssh/known_hosts"
+must k snapshot list "${locations[sftp]}"
+must ssh-keygen -H -f "$T/.ssh/known_hosts"
+must k snapshot list "${locations[sftp]}"
 AZURE_STORAGE_ACCOUNT=other must fails_with AuthenticationFailed k snapshot list "${locations[azblob]}"
 RCLONE_SFTP_KEY_FILE=/dev/null must fails_with 'is empty' k snapshot list "${locations[sftp]}"
 GOOGLE_APPLICATION_CREDENTIALS=$T/user must fails_with 'not a Google credentials file' k snapshot list "${locations[gs]}"

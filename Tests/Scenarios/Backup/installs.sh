@@ -26,7 +26,7 @@ for manifest in "${@:3}"; do
     content "$manifest" "$T/before"
     must kubectl delete -f "$manifest"
     must k restore "${scope:---all}" "${from[@]}" --to "$good" --yes --no-wait
-    grep -v '^would' "$T/said"
+    grep -v '^create' "$T/said"
     content "$manifest" "$T/after"
     must test -s "$T/before"
     must diff "$T/before" "$T/after"

@@ -17,8 +17,10 @@ must k annotate pvc data-app-0 -n files backup.keelson.dev/snapshot=false
 eventually k backup status
 back_up() { k volume backup data-app-0 -n files; }
 
-step "hooks, and a file that cannot be read"
+step "hooks, a small quota, and a file that cannot be read"
+must k create quota small -n files --hard limits.cpu=600m,limits.memory=600Mi
 must says 'between hooks$' back_up
+must k delete quota small -n files
 must says '^post$' inside 'cat state'
 first=$(now)
 data=$DISKS/$(volume_of files)

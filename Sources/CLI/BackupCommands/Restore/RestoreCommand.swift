@@ -135,8 +135,8 @@ package struct RestoreCommand: ClusterCommand {
             session.attempt { try wait.run(records, volumes: destination.volumes) }
         }
         guard plan.contains(where: \.writes) || !destination.volumes.isEmpty else {
-            for warning in plan.compactMap(\.warning) where overwriteVolumes && source.claims == nil
-            {
+            for warning in plan.compactMap(\.warning)
+            where history != nil || (overwriteVolumes && source.claims == nil) {
                 session.tell(PlainText.line("error: " + warning))
             }
             wait(for: plan)

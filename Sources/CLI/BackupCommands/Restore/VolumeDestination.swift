@@ -4,6 +4,7 @@ internal import CommandSupport
 internal import HostSystem
 internal import InstalledRecorder
 internal import Messages
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
@@ -93,10 +94,19 @@ final class VolumeDestination: RestoreDestination {
         }
         let claim: JSON = try session.client.call(
             "GET", ClusterClient.path(ObjectName.claims, in: name.namespace, name.name))
+        // The backup may be of an earlier claim of this name.
+        let list: KeelsonV1.BackupList = try ClaimVolume(session, name).backups()
+        var saved = PersistentVolumeClaim(claim)
+        for (item, uid) in zip(list.items, list.claimUIDs) {
+            guard let backup = VolumeBackup(name: item), backup.seconds <= seconds ?? .max else {
+                continue
+            }
+            saved.metadata.uid = uid
+        }
         var record = RestoreRecord(name, .same)
         filler.claims.seconds = seconds
         _ = try await filler.plan(
-            &record, saved: claim, present: claim, isRetained: false, isWriting: false)
+            &record, saved: saved.json, present: claim, isRetained: false, isWriting: false)
         guard let backup = filler.claims.chosen[name]?.backup else {
             throw CommandFailure("claim \(name.name) has no backup at or before that time")
         }

@@ -9,6 +9,7 @@ let unsafeFiles: [String] = [
     "Sources/API/Manifests/YAMLReader.swift",
     "Sources/Backup/BackupArchive/BackupKeys.swift",
     "Sources/Backup/BackupArchive/Codecs.swift",
+    "Sources/Backup/BackupArchive/KnownHosts.swift",
     "Sources/Backup/BackupArchive/OverlayBackend.swift",
     "Sources/Backup/BackupArchive/RcloneDaemon.swift",
     "Sources/Backup/EtcdSnapshots/EtcdSnapshot.swift",
