@@ -322,7 +322,7 @@ let backup: [Module] = [
     module(.backup, "BackupService", .library, "BackupPolicies Backups ObjectHistory"),
     module(.backup, "VolumeBackups", .library, "APIClient BackupPolicies Backups VolumeProtocol", release: "-Osize"),
     module(.backup, "Restoring", .library, "EtcdSnapshots ObjectHistory VolumeBackups"),
-    module(.backup, "VolumeBackupsTests", .tests, "VolumeBackups"),
+    module(.backup, "VolumeBackupsTests", .tests, "Restoring"),
     module(.backup, "BackupsTests", .tests, "Admission MockS3 Recording SimulatedEnvironment", needs: "keelson"),
     module(
         .backup, "BackupEndToEndTests", .endToEndTests, "EndToEndSupport MockS3 ResourceModel",
@@ -344,7 +344,9 @@ let models: [Module] = [
         release: "-enforce-exclusivity=unchecked"),
     module(.models, "KServe", .pure, "ModelPlanning", release: "-Osize"),
     module(.models, "ModelControllers", .library, "CPythonServer KServe ModelStorage", release: "-Osize"),
-    module(.models, "StockServing", .pure, "Admission AdmissionControl ModelPlanning ModelSources", release: "-Onone"),
+    module(
+        .models, "StockServing", .pure, "Admission AdmissionControl Authorization ModelPlanning ModelSources",
+        release: "-Onone"),
     module(
         .models, "ModelContainers", .library, "ClusterConnection ModelControllers ModelGateway StockServing Webhooks",
         release: "-Onone"),
@@ -379,9 +381,9 @@ let cli: [Module] = [
     module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelStorage StockServing", release: "-Onone"),
-    module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder StockServing", release: "-Onone"),
+    module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
     module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer", release: "-Onone"),
-    module(.cli, "CommandsTests", .tests, "Kubectl"),
+    module(.cli, "CommandsTests", .tests, "Commands"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
         exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4"], needs: "keelson"),

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterCommands
 internal import Commands
+internal import Containerd
 internal import EtcdServer
 internal import HostSystem
 internal import Server

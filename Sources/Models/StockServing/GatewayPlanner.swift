@@ -1,3 +1,4 @@
+internal import Authorization
 internal import ModelKinds
 internal import ModelPlanning
 package import Planning
@@ -57,8 +58,8 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
         else { return plan }
         let name: String = Self.sharedName(of: owner)
         let rules: [RbacV1.PolicyRule] = [
-            Access.rule("list watch", "pods services"),
-            Access.rule("patch", "leases", in: "coordination.k8s.io", named: name),
+            RoleBuilder.rule("list watch", "pods services"),
+            RoleBuilder.rule("patch", "leases", in: "coordination.k8s.io", named: name),
         ]
         plan.tellOfRefusal(for: owner, in: observed, by: Self.name)
         plan.ensure(
@@ -66,8 +67,8 @@ package struct GatewayPlanner: Planner, GatewayPlacement {
                 CoreV1.ServiceAccount.named(name),
                 RbacV1.Role.named(name) { $0.rules = rules },
                 RbacV1.RoleBinding.named(name) {
-                    $0.roleRef = Access.reference("Role", name)
-                    $0.subjects = [Access.account(name, in: owner.namespace)]
+                    $0.roleRef = RoleBuilder.reference("Role", name)
+                    $0.subjects = [RoleBuilder.account(name, in: owner.namespace)]
                 },
                 CoordinationV1.Lease.named(name) {
                     $0.metadata.labels = [GatewayContract.deploymentLabel: service.name]

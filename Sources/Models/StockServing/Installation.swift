@@ -1,3 +1,4 @@
+internal import Authorization
 internal import ModelKinds
 internal import Planning
 package import ResourceModel
@@ -74,64 +75,64 @@ package struct Installation: Sendable {
         let (name, group): (String, String) = (Self.name, Self.group)
         let namespaced: String = "models modeldeployments servingruntimes"
         let served: [RbacV1.PolicyRule] = [
-            Access.rule("get list watch", namespaced, in: group),
-            Access.rule("patch", "models", in: group),
-            Access.rule(
+            RoleBuilder.rule("get list watch", namespaced, in: group),
+            RoleBuilder.rule("patch", "models", in: group),
+            RoleBuilder.rule(
                 "update",
                 "models/status modeldeployments/status models/finalizers modeldeployments/finalizers",
                 in: group),
             // Of Secrets it lists only API keys, but RBAC cannot select by type.
-            Access.rule("list watch", "pods secrets"),
-            Access.rule("get", "pods/log"),
-            Access.rule("get list watch create patch delete", "configmaps"),
-            Access.rule(
+            RoleBuilder.rule("list watch", "pods secrets"),
+            RoleBuilder.rule("get", "pods/log"),
+            RoleBuilder.rule("get list watch create patch delete", "configmaps"),
+            RoleBuilder.rule(
                 "list watch create patch", "services serviceaccounts persistentvolumeclaims"),
-            Access.rule("create patch", "events"),
-            Access.rule(
+            RoleBuilder.rule("create patch", "events"),
+            RoleBuilder.rule(
                 "list watch create patch delete", "deployments controllerrevisions", in: "apps"),
-            Access.rule("list watch create patch", "leases", in: "coordination.k8s.io"),
-            Access.rule("list watch create patch", "poddisruptionbudgets", in: "policy"),
+            RoleBuilder.rule("list watch create patch", "leases", in: "coordination.k8s.io"),
+            RoleBuilder.rule("list watch create patch", "poddisruptionbudgets", in: "policy"),
             // Without `bind` and `escalate`, it can grant only what it has.
-            Access.rule(
+            RoleBuilder.rule(
                 "list watch create patch", "roles rolebindings", in: "rbac.authorization.k8s.io"),
         ]
         let everywhere: [RbacV1.PolicyRule] = [
-            Access.rule("get list watch", "clusterservingruntimes", in: group),
-            Access.rule("list watch", "namespaces"),
-            Access.rule("list watch", "runtimeclasses", in: "node.k8s.io"),
-            Access.rule("create", "subjectaccessreviews", in: "authorization.k8s.io"),
-            Access.rule(
+            RoleBuilder.rule("get list watch", "clusterservingruntimes", in: group),
+            RoleBuilder.rule("list watch", "namespaces"),
+            RoleBuilder.rule("list watch", "runtimeclasses", in: "node.k8s.io"),
+            RoleBuilder.rule("create", "subjectaccessreviews", in: "authorization.k8s.io"),
+            RoleBuilder.rule(
                 "get patch", "mutatingwebhookconfigurations validatingwebhookconfigurations",
                 in: "admissionregistration.k8s.io", named: name),
         ]
         let own: [RbacV1.PolicyRule] = [
-            Access.rule("get create", "secrets"),
-            Access.rule("create", "leases", in: "coordination.k8s.io"),
-            Access.rule("get update", "leases", in: "coordination.k8s.io", named: name),
+            RoleBuilder.rule("get create", "secrets"),
+            RoleBuilder.rule("create", "leases", in: "coordination.k8s.io"),
+            RoleBuilder.rule("get update", "leases", in: "coordination.k8s.io", named: name),
         ]
         let users: [(role: String, verbs: String)] = [
             ("view", "get list watch"), ("edit", "create update patch delete deletecollection"),
         ]
-        let account: [RbacV1.Subject] = [Access.account(name, in: name)]
+        let account: [RbacV1.Subject] = [RoleBuilder.account(name, in: name)]
         var limited: [JSON] =
-            namespaces.isEmpty ? [] : [Access.role(name + "-namespace", in: nil, served)]
+            namespaces.isEmpty ? [] : [RoleBuilder.role(name + "-namespace", in: nil, served)]
         limited += namespaces.map { namespace in
             RbacV1.RoleBinding.named(name + "-namespace", in: namespace) {
-                $0.roleRef = Access.reference("ClusterRole", name + "-namespace")
+                $0.roleRef = RoleBuilder.reference("ClusterRole", name + "-namespace")
                 $0.subjects = account
             }
         }
         let rules: [RbacV1.PolicyRule] = everywhere + (namespaces.isEmpty ? served : [])
         return limited + [
             CoreV1.ServiceAccount.named(name, in: name),
-            Access.role(name, in: nil, rules), Access.binding(name, in: nil, to: account),
-            Access.role(name, in: name, own), Access.binding(name, in: name, to: account),
+            RoleBuilder.role(name, in: nil, rules), RoleBuilder.binding(name, in: nil, to: account),
+            RoleBuilder.role(name, in: name, own), RoleBuilder.binding(name, in: name, to: account),
         ]
             + users.map { role, verbs in
                 RbacV1.ClusterRole.named("\(name)-\(role)") {
                     $0.metadata.labels["rbac.authorization.k8s.io/aggregate-to-" + role] = "true"
                     $0.rules = [
-                        Access.rule(verbs, namespaced + " modeldeployments/scale", in: group)
+                        RoleBuilder.rule(verbs, namespaced + " modeldeployments/scale", in: group)
                     ]
                 }
             }

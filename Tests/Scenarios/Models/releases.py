@@ -17,7 +17,7 @@ FLAVOURS = " lightgbm onnx onnxruntime "
 RELEASES = {
     "sklearn": SKLEARN,
     "xgboost": ["xgboost==1.7.6 scikit-learn --exclude-newer=2023-08-01", "xgboost-cpu==2.1.4 scikit-learn --exclude-newer=2025-03-01",
-                "xgboost-cpu==3.2.0 scikit-learn"],
+                "xgboost-cpu==3.2.0 scikit-learn --exclude-newer=2027-01-01"],
     "lightgbm": ["lightgbm==3.3.5 --exclude-newer=2023-06-01", "lightgbm==4.3.0 scikit-learn --exclude-newer=2024-04-01",
                  "lightgbm==4.7.0 scikit-learn"],
     "onnx": ["onnxruntime==1.17.3 onnx --exclude-newer=2024-05-01", "onnxruntime==1.22.1 onnx", "onnxruntime==1.32.0 onnx"],

@@ -38,6 +38,10 @@ struct FullApplicationTests {
         try Scenario.run("Cluster/application")
     }
 
+    @Test func `the guides for one node run as printed`() throws {
+        try Scenario.run("Packaging/guides")
+    }
+
     @Test func `the package is installed, restored and removed under systemd`() throws {
         try Scenario.run("Packaging/systemd")
     }

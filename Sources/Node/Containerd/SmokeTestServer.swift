@@ -7,9 +7,9 @@ internal import NIOPosix
 /// sends WORD to each client, and prints whether it reaches itself under the name SERVICE.
 package enum SmokeTestServer {
     /// The hidden first argument of the program.
-    static let verb: String = "doctor-server"
-    static let port: Int = 28_080
-    static let success: String = "reached"
+    package static let verb: String = "doctor-server"
+    package static let port: Int = 28_080
+    package static let success: String = "reached"
 
     /// Does not return if the arguments ask for it.
     package static func runIfAsked(_ arguments: [String]) {
@@ -42,7 +42,7 @@ package enum SmokeTestServer {
     }
 
     /// Nil if a server at this name or address sends the word.
-    static func failure(toReach host: String, expecting word: String) -> String? {
+    package static func failure(toReach host: String, expecting word: String) -> String? {
         guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: port) else {
             return "the cluster's DNS does not resolve \(host)"
         }

@@ -1,39 +1,38 @@
+internal import Authorization
 internal import BackupPolicies
-internal import Backups
+package import Backups
 internal import ClusterAccess
-internal import InstalledRecorder
-internal import Objects
+package import Objects
 internal import Primitives
-internal import ResourceModel
-internal import StockServing
+package import ResourceModel
 
 /// All that a stock Kubernetes needs for its backups. The names are those of manifests/recorder, so an installation takes that over.
-struct RecorderInstallation {
-    static let namespace: String = RecorderLink.namespace
-    static let port: Int = RecorderLink.port
-    static let deployment = ObjectName(
+package struct RecorderInstallation {
+    package static let namespace: String = RecorderLink.namespace
+    package static let port: Int = RecorderLink.port
+    package static let deployment = ObjectName(
         kind: "deployments.apps", namespace: namespace, name: "recorder")
-    static let users: String = "keelson-recorder-users"
+    package static let users: String = "keelson-recorder-users"
 
-    var image = RecorderImage()
-    var backsUpVolumes: Bool = true
+    package var image = RecorderImage()
+    package var backsUpVolumes: Bool = true
     /// Those of `RecordingOptions`, by name.
-    var flags: [String: String] = [:]
-    var groups: [String] = ["system:authenticated"]
-    var accountAnnotations: StringMap = [:]
+    package var flags: [String: String] = [:]
+    package var groups: [String] = ["system:authenticated"]
+    package var accountAnnotations: StringMap = [:]
     /// The variables of the Secret `recorder`: `LOCATION`, and its credentials.
-    var variables: [String: String] = [:]
-    var keys: String = ""
-    private(set) var isFromManifest: Bool = false
+    package var variables: [String: String] = [:]
+    package var keys: String = ""
+    package private(set) var isFromManifest: Bool = false
     private var resources = ResourceRequirements.with {
         $0.requests = ResourceAmounts(["cpu": "50m", "memory": "128Mi"])
         $0.limits = ResourceAmounts(["memory": "1Gi"])
     }
 
-    init() {}
+    package init() {}
 
     /// What its Deployment says.
-    init?(_ deployment: JSON?) {
+    package init?(_ deployment: JSON?) {
         let pod: PodSpec = Deployment(deployment ?? .null).spec.template.spec
         guard let container = pod.containers.first else { return nil }
         image = RecorderImage(
@@ -53,7 +52,7 @@ struct RecorderInstallation {
     }
 
     /// In the order in which they are applied. No restore brings them to another cluster.
-    var objects: [JSON] {
+    package var objects: [JSON] {
         let parts: [JSON] = [
             CoreV1.Namespace.named(Self.namespace) {
                 $0.metadata.labels = ["pod-security.kubernetes.io/enforce": "restricted"]
@@ -90,10 +89,11 @@ struct RecorderInstallation {
         ) -> [JSON] {
             let place: String? = kind == "Role" ? Self.namespace : nil
             return [
-                Access.role(name, in: place, rules), Access.binding(name, in: place, to: subjects),
+                RoleBuilder.role(name, in: place, rules),
+                RoleBuilder.binding(name, in: place, to: subjects),
             ]
         }
-        let recorder: [RbacV1.Subject] = [Access.account("recorder", in: Self.namespace)]
+        let recorder: [RbacV1.Subject] = [RoleBuilder.account("recorder", in: Self.namespace)]
         let people: [RbacV1.Subject] = groups.map { group in
             RbacV1.Subject.with {
                 $0.apiGroup = "rbac.authorization.k8s.io"
@@ -103,30 +103,34 @@ struct RecorderInstallation {
         }
         // Without `get` on everything, which would also open nodes/proxy.
         let reading: [RbacV1.PolicyRule] = [
-            Access.rule("list watch", "*", in: "*"),
-            Access.rule("get", "namespaces persistentvolumeclaims persistentvolumes"),
-            Access.rule("create", "subjectaccessreviews", in: "authorization.k8s.io"),
+            RoleBuilder.rule("list watch", "*", in: "*"),
+            RoleBuilder.rule("get", "namespaces persistentvolumeclaims persistentvolumes"),
+            RoleBuilder.rule("create", "subjectaccessreviews", in: "authorization.k8s.io"),
         ]
         let volumes: [RbacV1.PolicyRule] = [
-            Access.rule("get create delete", "pods persistentvolumeclaims"),
-            Access.rule("get create", "pods/exec"), Access.rule("patch", "persistentvolumes"),
-            Access.rule("get create delete", "volumesnapshots", in: ClaimSnapshot.group),
-            Access.rule("patch delete", "volumesnapshotcontents", in: ClaimSnapshot.group),
+            RoleBuilder.rule("get create delete", "pods persistentvolumeclaims"),
+            RoleBuilder.rule("get create", "pods/exec"),
+            RoleBuilder.rule("patch", "persistentvolumes"),
+            RoleBuilder.rule("get create delete", "volumesnapshots", in: ClaimSnapshot.group),
+            RoleBuilder.rule("patch delete", "volumesnapshotcontents", in: ClaimSnapshot.group),
         ]
         let election: [RbacV1.PolicyRule] = [
-            Access.rule("create", "leases", in: "coordination.k8s.io"),
-            Access.rule("get update", "leases", in: "coordination.k8s.io", named: "recorder"),
+            RoleBuilder.rule("create", "leases", in: "coordination.k8s.io"),
+            RoleBuilder.rule("get update", "leases", in: "coordination.k8s.io", named: "recorder"),
         ]
         return grant(
             "ClusterRole", Self.namespace, reading + (backsUpVolumes ? volumes : []), to: recorder)
             + grant("Role", "leader-election", election, to: recorder)
             + grant(
                 "ClusterRole", Self.users,
-                [Access.rule("create", "certificatesigningrequests", in: "certificates.k8s.io")],
+                [
+                    RoleBuilder.rule(
+                        "create", "certificatesigningrequests", in: "certificates.k8s.io")
+                ],
                 to: people)
             + grant(
                 "Role", Self.users,
-                [Access.rule("get create", "services/proxy", named: RecorderLink.service)],
+                [RoleBuilder.rule("get create", "services/proxy", named: RecorderLink.service)],
                 to: people)
     }
 
