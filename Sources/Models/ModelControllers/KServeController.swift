@@ -2,7 +2,7 @@ package import APIClient
 internal import KServe
 package import Logging
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 
 /// Runs InferenceServices for as long as their definition is Keelson's own.

@@ -3,7 +3,7 @@ package import Logging
 internal import ModelKinds
 internal import ModelPlanning
 internal import Planning
-package import Reconciliation
+internal import Reconciliation
 internal import ResourceModel
 
 /// Copies the lock that a revision's first pod has resolved from its log to the revision's ConfigMap. The pod
