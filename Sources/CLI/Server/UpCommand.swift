@@ -44,7 +44,7 @@ struct UpCommand: ParsableCommand {
         guard values["data-dir"] != "" else { throw LifecycleError("--data-dir is empty") }
         let directory: DataDirectory = DataDirectory(values["data-dir"])
         if let running = try ServerLock.holder(of: directory) {
-            let words: [String] = HostFiles.text("/proc/\(running.process)/cmdline")?.split(
+            let words: [String] = (HostFiles.text("/proc/\(running.process)/cmdline") ?? "").split(
                 separator: "\0", omittingEmptySubsequences: false
             ).map(String.init)
             guard rest.isEmpty || words.firstRange(of: rest) != nil else {
