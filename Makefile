@@ -5,7 +5,7 @@ include .make/build.mk .make/tools.mk .make/run.mk .make/test.mk .make/simulate.
 include .make/lint.mk .make/benchmark.mk .make/dist.mk
 
 run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON= FLAGS=)
-	@'$(PROGRAM)' up --data-dir '$(DATA)/server' $(FLAGS)
+	@'$(PROGRAM)' up --data-dir '$(DATA)/server' --manifests '$(DATA)/manifests' $(FLAGS)
 	$(apply_quickstart)
 	$(print_next_steps)
 

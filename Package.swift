@@ -235,7 +235,7 @@ let cluster: [Module] = [
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Osize"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),
     module(
-        .cluster, "ClusterHost", .library, "BackupService ChildProcesses Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring",
+        .cluster, "ClusterHost", .library, "BackupService ChildProcesses Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
@@ -247,6 +247,12 @@ let controllers: [Module] = [
     module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
     module(.controllers, "ControllerHost", .library, "APIClient NIOCore NIOHTTP1 NIOPosix"),
     module(.controllers, "Diagnosis", .pure, "Planning", release: "-Osize"),
+    module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis", release: "-Onone"),
+    module(.controllers, "SyncPlanning", .pure, "CustomResources Diagnosis Messages Patching", release: "-Osize"),
+    module(
+        .controllers, "Sync", .library, "DiagnosisClient Manifests Reconciliation SyncPlanning Transport",
+        release: "-Onone"),
+    module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
     module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests"),
     module(.controllers, "Webhooks", .library, "APIClient Certificates HealthPages Transport", release: "-Onone"),
     module(.controllers, "Operators", .library, "Reconciliation"),
@@ -334,7 +340,7 @@ let models: [Module] = [
     module(.models, "ModelTypes", .pure, "Objects", release: "-Onone"),
     module(.models, "ModelKinds", .pure, "Kinds ModelTypes", release: "-Osize"),
     module(.models, "ModelRouting", .pure, "GatewayModel ModelTypes", release: "-enforce-exclusivity=unchecked"),
-    module(.models, "ModelPlanning", .pure, "ModelKinds ModelRouting Planning", release: "-Osize"),
+    module(.models, "ModelPlanning", .pure, "Diagnosis ModelKinds ModelRouting", release: "-Osize"),
     module(.models, "ModelSources", .pure, "ModelKinds ModelRouting PodModel", release: "-Osize"),
     module(
         .models, "ModelStorage", .library, "Certificates ModelSources NetworkAgent ObjectStorage Runtimes VolumeProtocol",
@@ -376,13 +382,13 @@ let cli: [Module] = [
         release: "-Onone"),
     module(.cli, "Commands", .library, "BackupCommands ClusterCommands Kubectl ModelCommands", release: "-Onone"),
     module(
-        .cli, "CommandSupport", .library, "Admission ArgumentParser Backups ClusterAccess Describing Diagnosis MachineChecks ModelPlanning ObjectHistory Patching Printing",
+        .cli, "CommandSupport", .library, "ArgumentParser Backups ClusterAccess Describing DiagnosisClient MachineChecks ModelPlanning ObjectHistory Printing SyncPlanning",
         release: "-Onone"),
     module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelStorage StockServing", release: "-Onone"),
     module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
-    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer", release: "-Onone"),
+    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer Sync", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
@@ -398,7 +404,7 @@ let tools: [Module] = [
     module(.tools, "PaxosTests", .tests, "Paxos", exclude: ["Traces"]),
     module(
         .tools, "Benchmarks", .executable, "ArgumentParser EtcdAPI NIOEmbedded ReplicatedStore Runtimes",
-        exclude: ["API", "Backup", "Build", "Chart", "Containers", "Dashboard", "Etcd", "Models", "Operator", "Scale"]),
+        exclude: ["API", "Backup", "Build", "Chart", "Containers", "Dashboard", "Etcd", "Models", "Operator", "Scale", "Sync"]),
     module(.tools, "nodesim", .executable, "ArgumentParser Certificates Joining NodeAgent NodeCache"),
     module(.tools, "history", .executable, "EtcdClient Verification"),
     module(.tools, "Verification", .pure, "StoreModel"),

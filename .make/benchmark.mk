@@ -136,3 +136,6 @@ benchmark-build: deps ## Measures the first `make keelson` of HEAD beside the la
 	rm -rf .build/first
 	for commit in 5a81f3e4 HEAD; do mkdir -p .build/first/$$commit && git archive $$commit | tar -x -C .build/first/$$commit; done
 	/usr/bin/python3 $(BENCHMARKS)/Build/first_build.py $(FLAGS) .build/first/5a81f3e4 .build/first/HEAD
+
+benchmark-sync: tools $(if $(KEELSON),,keelson) ## Compares a ManifestSet with kubectl apply --server-side; as root (FLAGS=--rounds=3)
+	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' $(BENCHMARKS)/Sync/compare $(FLAGS)

@@ -49,6 +49,9 @@ PACKAGES += restic=restic
 TEST_PACKAGES += chromium fonts-dejavu-core
 PLAYWRIGHT := 'playwright~=1.66.0' 'axe-playwright-python~=0.1.8'
 
+# ManifestSets fetch over SSH, and decrypt with age keys.
+TEST_PACKAGES += age openssh-client
+
 # `make faults` slows a disk down with strace.
 TEST_PACKAGES += strace
 
@@ -80,6 +83,7 @@ tools: test-deps clients ## Fetches etcd, Kubernetes and their clients for the e
 	@$(call conda,rclone,rclone=1.73.3)
 	@$(call conda,openssh,openssh=10.5p1)
 	@$(call conda,helm,kubernetes-helm=4.2.0)
+	@$(call conda,sops,go-sops=3.13.1)
 	@[ -d $(TOOLS)/uv ] || $(PINNED_PIP) --no-deps --target $(TOOLS)/uv 'uv~=0.13.0'
 	@$(TRAIN) sklearn-1 xgboost-3
 	@[ -x $(TOOLS)/promtool/usr/bin/promtool ] || (cd $(TOOLS) \

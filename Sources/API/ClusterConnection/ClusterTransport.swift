@@ -11,6 +11,7 @@ public final class ClusterTransport: APITransport {
 
     private let endpoint: ClusterEndpoint
     private let accept: String
+    private let timeout: Duration
     private let onWarning: @Sendable (String) -> Void
     private let pool: Mutex<(identity: HTTPIdentity, connections: HTTPConnectionPool)?> = Mutex(nil)
 
@@ -27,13 +28,17 @@ public final class ClusterTransport: APITransport {
             .access(overrides, readFile: Kubeconfig.read)
         self.onWarning = onWarning
         accept = "application/json"
+        timeout = Self.requestTimeout
         if endpoint.withholdsCredentials {
             onWarning("credentials are not sent to \(endpoint.server): no TLS")
         }
     }
 
     /// For a command, whose flags have chosen the endpoint. Warnings are dropped.
-    package init(_ endpoint: ClusterEndpoint, accept: String = "application/json") {
+    package init(
+        _ endpoint: ClusterEndpoint, accept: String = "application/json", timeout: Duration? = nil
+    ) {
+        self.timeout = timeout ?? Self.requestTimeout
         (self.endpoint, self.accept) = (endpoint, accept)
         onWarning = { _ in }
     }
@@ -88,7 +93,7 @@ public final class ClusterTransport: APITransport {
                 HTTPHeader("Accept", request.headers["accept"] ?? accept),
                 HTTPHeader("User-Agent", "keelson"),
             ],
-            timeout: Self.requestTimeout)
+            timeout: timeout)
         sent.headers += request.headers.filter { $0.key != "accept" }.map {
             HTTPHeader($0.key, $0.value)
         }

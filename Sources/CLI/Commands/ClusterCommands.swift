@@ -19,7 +19,7 @@ package enum ClusterCommands {
     ]
     package static let overview: [any ParsableCommand.Type] = [
         StatusCommand.self, DashboardCommand.self, PlanCommand.self, DriftCommand.self,
-        TreeCommand.self,
+        SyncCommand.self, TreeCommand.self,
     ]
     package static let machines: [any ParsableCommand.Type] = [
         TokenCommand.self, NodeCommand.self, CertificateCommand.self,
@@ -65,7 +65,7 @@ package enum ClusterCommands {
         let first = lines.first.map(String.init) ?? ""
         Standard.complain("error: " + first.prefix(1).lowercased() + first.dropFirst())
         Standard.complain("See '\(path.joined(separator: " ")) --help' for usage.")
-        let isDiff = path.last == DiffCommand.configuration.commandName
+        let isDiff = [DiffCommand.configuration.commandName, DriftCommand.configuration.commandName].contains(path.last)
         return ExitCode(isDiff ? DiffCommand.failureCode : 1)
     }
 

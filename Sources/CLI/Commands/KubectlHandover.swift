@@ -103,7 +103,11 @@ package enum KubectlHandover {
         }
         guard ClusterCommands.isOne(arguments) else { return nil }
         for (before, word) in zip(words, words.dropFirst()) {
-            if word.hasPrefix("-k") || word.hasPrefix("--kustomize") { return "--kustomize" }
+            if word.hasPrefix("-k") || word.hasPrefix("--kustomize"),
+                !["apply", "plan", "drift"].contains(words[0])
+            {
+                return "--kustomize"
+            }
             let format: Substring? =
                 ["-o", "--output"].contains(before)
                 ? word[...]

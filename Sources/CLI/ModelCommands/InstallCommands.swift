@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
+internal import Diagnosis
 internal import HostSystem
 internal import ModelKinds
 internal import Objects

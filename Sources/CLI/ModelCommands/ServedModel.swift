@@ -74,7 +74,7 @@ struct ServedModel {
                 object in
                 guard let object else { throw CommandFailure("\(place.printed) has been deleted") }
                 seen.json = object
-                guard case .waiting(let text) = ModelRollouts.progress(object) else { return true }
+                guard case .waiting(let text) = ModelFindings.progress(object) else { return true }
                 if Self.failure(of: seen).exitCode != nil { return true }
                 line?.show(PlainText.line(text))
                 return false
@@ -83,7 +83,7 @@ struct ServedModel {
             failingSince = failure.isAbsent ? nil : failingSince ?? .now
             let lasted: Duration = failingSince?.duration(to: .now) ?? .zero
             let isInvalid: Bool = seen.status.modelStatus.transitionStatus == "InvalidSpec"
-            switch ModelRollouts.progress(seen.json) {
+            switch ModelFindings.progress(seen.json) {
             case .done(let text):
                 let mismatch: LibraryMismatch? = LibraryMismatch(of: seen.json)
                 if let mismatch, mismatch.predictsWrongly, seen.status.rollout.isAbsent {

@@ -10,6 +10,7 @@ enum ServerHelp {
           --name NAME                  Name of the store member (default: its node's, or "default")
           --roles LIST                 Parts to run (default store,api,controllers,node); store
                                        alone is for removing an object that stops the API
+          --manifests DIR              Keep the cluster equal to the manifests in this directory
           --log-level LEVEL            debug, info, warn or error (default info)
 
         Joining ("keelson token create" prints the command):

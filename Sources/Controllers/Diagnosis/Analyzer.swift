@@ -1,4 +1,4 @@
-internal import Objects
+package import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -167,7 +167,7 @@ extension CoreV1.Event {
 }
 
 extension WallTime {
-    var text: String { Timestamp.text(seconds: seconds) }
+    package var text: String { Timestamp.text(seconds: seconds) }
 }
 
 extension String {

@@ -67,3 +67,25 @@ package enum FieldChanges {
         return names.count == items.count && Set(names).count == names.count ? names : nil
     }
 }
+
+extension FieldChanges.Change {
+    /// How many characters of a value are shown.
+    private static let widthMax: Int = 60
+    /// How many of them stand before the first that differs, where the beginning is left out.
+    private static let contextWidth: Int = 15
+
+    package var text: String { "\(path): \(shortValues.before) → \(shortValues.after)" }
+
+    /// Both values, each on one line and not too long; of long ones the part where they differ.
+    package var shortValues: (before: String, after: String) {
+        let before: String = before?.encodedText ?? "nothing"
+        let after: String = after?.encodedText ?? "nothing"
+        let sameCount: Int = zip(before, after).prefix { $0 == $1 }.count
+        let isCut: Bool = max(before.count, after.count) > Self.widthMax && sameCount > 2 * Self.contextWidth
+        func shortened(_ whole: String) -> String {
+            let text: String = isCut ? "…" + whole.dropFirst(sameCount - Self.contextWidth) : whole
+            return text.count > Self.widthMax ? text.prefix(Self.widthMax - 1) + "…" : text
+        }
+        return (shortened(before), shortened(after))
+    }
+}

@@ -59,6 +59,9 @@ static const unsigned char models_js[] = {
 static const unsigned char rollout_js[] = {
 #embed "Page/rollout.js"
 };
+static const unsigned char sync_js[] = {
+#embed "Page/sync.js"
+};
 static const unsigned char traffic_js[] = {
 #embed "Page/traffic.js"
 };
@@ -103,6 +106,7 @@ static const struct {
     ENTRY(object, js),
     ENTRY(models, js),
     ENTRY(rollout, js),
+    ENTRY(sync, js),
     ENTRY(traffic, js),
     ENTRY(problem, js),
     ENTRY(plot, js),

@@ -6,11 +6,12 @@ import itertools
 import json
 import os
 import re
+import subprocess
 import sys
 import time
 
 from browser import HERE, PAGE, TENANT, Dashboard, chromium, expect, is_accessible, opened, shows, visit
-from serving import PATIENCE, SCRATCH, Load, Served, apply, at, get, k, patch, runtime, same, thing, until
+from serving import PATIENCE, ROOT, SCRATCH, Load, Served, apply, at, get, k, patch, runtime, same, thing, until
 
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>"
 
@@ -98,6 +99,16 @@ def a_deleted_configmap_is_found_compared_and_restored(page):
     same(k("get", "configmap", "settings", "--ignore-not-found"), "")
     confirm(page, "Restore as before", "keelson history configmaps/settings -n default --restore r", "Plan: 1 to create")
     same(get("configmap", "settings")["data"], {"colour": "blue"})
+
+
+def the_readmes_set_shows_its_commit_drift_and_history(page):
+    with open(ROOT + "/README.md") as readme:
+        script = re.search(r"## Follow manifests.*?```sh\n(.*?)```", readme.read(), re.DOTALL)[1].replace("keelson wait", f"keelson wait --timeout={PATIENCE}s")
+    subprocess.run(["bash", "-ec", 'keelson() { "$KEELSON" "$@"; }\n' + script], check=True)
+    visit(page, "sync")
+    expect(page.get_by_role("region", name="Drift of manifests")).to_contain_text(re.compile('Corrected.*greeting.*"hello" → "edited"kubernetes-admin'))
+    expect(page.get_by_role("region", name="History of manifests")).to_contain_text(re.compile("[0-9a-f]{8}Ready"))
+    is_accessible(page)
 
 
 def a_secret_is_hidden_until_asked_for(page):
@@ -294,7 +305,7 @@ until(lambda: k("get", "boats"))
 
 CASES = [
     other_sites_and_users_are_refused, the_reason_of_an_unready_pod_is_found, a_stuck_rollout_opens_its_path_with_the_log_and_the_change,
-    a_deleted_configmap_is_found_compared_and_restored,
+    a_deleted_configmap_is_found_compared_and_restored, the_readmes_set_shows_its_commit_drift_and_history,
     a_secret_is_hidden_until_asked_for, markup_stays_text_and_logs_and_responses_stream, tokens_are_plotted_once_a_gateway_reports_them,
     a_bad_canary_is_seen_to_be_rolled_back, a_rollout_is_aborted_and_promoted, a_tenant_sees_and_restores_only_their_namespace,
     read_only_offers_no_change_and_a_lost_server_is_told, watches_resume_after_a_restart_of_the_cluster,

@@ -15,7 +15,7 @@ struct DiagnosisScenarioTests {
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullDiagnosisScenarioTests {
-    @Test(arguments: ["Diagnosis/run", "Diagnosis/drain"])
+    @Test(arguments: ["Diagnosis/run", "Diagnosis/drain", "Diagnosis/commands"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(

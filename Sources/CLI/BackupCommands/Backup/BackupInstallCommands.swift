@@ -4,6 +4,7 @@ internal import BackupPolicies
 internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
+internal import Diagnosis
 internal import HostSystem
 internal import InstalledRecorder
 internal import Messages

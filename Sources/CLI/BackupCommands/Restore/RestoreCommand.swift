@@ -63,6 +63,8 @@ package struct RestoreCommand: ClusterCommand {
             "On a stock Kubernetes, Keelson's image for the pods that fill claims (default: the recorder's)."
     )
     var image: String?
+    @Flag(help: "Suspend the ManifestSets that would undo the restore.") var suspendSync: Bool =
+        false
     @Flag(name: .shortAndLong, help: "Do not ask for confirmation.") var yes: Bool = false
     @Option(help: "Print the plan and change nothing.") var dryRun: DryRun = .none
     @Flag(help: "Do not wait for volumes and workloads.") var noWait: Bool = false
@@ -117,6 +119,11 @@ package struct RestoreCommand: ClusterCommand {
             say("Only objects are restored: the backup has no volume contents for them.")
         }
         source.remarks.forEach(say)
+        let sets = try SyncedObjects(
+            undoing: plan, from: opened == nil ? source.state.revision : nil, session)
+        for warning in sets.warnings(isSuspending: suspendSync) {
+            Standard.complain(PlainText.line("Warning: " + warning))
+        }
         guard dryRun == .none else { return try finish(plan, document) }
 
         defer {
@@ -142,7 +149,16 @@ package struct RestoreCommand: ClusterCommand {
             wait(for: plan)
             return try finish(plan, document)
         }
+        guard suspendSync || sets.correcting.isEmpty else {
+            throw CommandFailure("nothing was changed")
+        }
         if !yes { try await confirm(plan, &engine) }
+        for name in suspendSync ? sets.names : [] {
+            try session.suspendManifestSet(name)
+            say(
+                "manifestset/\(name) suspended. Correct its source, and then run: keelson sync resume \(name)"
+            )
+        }
         let line: LiveLine? = output == nil ? LiveLine(isSaidOnPipes: false) : nil
         var count: Int = 0
         let (done, findings): ([RestoreRecord], [RestoreEngine.Finding]) = try await engine.execute

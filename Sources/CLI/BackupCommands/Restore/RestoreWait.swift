@@ -1,6 +1,7 @@
 internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
+internal import Diagnosis
 internal import HostSystem
 internal import Messages
 internal import Objects

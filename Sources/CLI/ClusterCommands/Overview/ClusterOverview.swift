@@ -1,8 +1,10 @@
 internal import CommandSupport
 internal import Diagnosis
 internal import ModelKinds
+internal import ModelPlanning
 internal import Objects
 internal import ResourceModel
+internal import SyncPlanning
 
 /// What a cluster looks like, from its objects.
 struct ClusterOverview {
@@ -11,6 +13,7 @@ struct ClusterOverview {
     private let workloads: [JSON]
     private let models: [JSON]
     private let services: [JSON]
+    let sets: [ManifestSet]
     private var podCounts: [String: Int] = [:]
     private var endpointCounts: [ObjectKey: Int] = [:]
 
@@ -20,6 +23,7 @@ struct ClusterOverview {
         workloads = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "CronJob", "Job"]
             .flatMap(list).filter { Resource($0).owners.isEmpty }
         models = list(ModelFindings.kind)
+        sets = snapshot.all(ManifestSet.self)
         services = snapshot.lists["EndpointSlice"] == nil ? [] : list("Service")
         for group in snapshot.pods where !group.pod.isFinished {
             for node in group.nodes { podCounts[node, default: 0] += 1 }

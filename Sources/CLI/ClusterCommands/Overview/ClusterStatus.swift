@@ -1,6 +1,7 @@
 internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis
+internal import DiagnosisClient
 internal import EtcdClient
 internal import FoundationEssentials
 internal import HostNetwork
@@ -55,7 +56,7 @@ struct ClusterStatus {
             version = try session.client.json(ClusterClient.Request("GET", "/version"))[
                 "gitVersion"
             ].stringValue
-            let diagnosis = try ClusterDiagnosis(session, namespace: namespace)
+            let diagnosis = try session.diagnose(namespace: namespace)
             let snapshot: ClusterSnapshot = diagnosis.reader.snapshot
             adopt(diagnosis)
             overview = ClusterOverview(snapshot)
@@ -97,8 +98,7 @@ struct ClusterStatus {
         }
         let namespace: String = places.allSatisfy(\.kind.isNamespaced) ? session.namespace : ""
         adopt(
-            try ClusterDiagnosis(
-                session, namespace: namespace, about: places.map(\.id) + owners + nodes))
+            try session.diagnose(namespace: namespace, about: places.map(\.id) + owners + nodes))
         for place in places
         where !findings.contains(where: { $0.object == place.id || $0.affects.contains(place.id) })
         {

@@ -4,6 +4,7 @@ internal import CommandSupport
 internal import Diagnosis
 internal import HostSystem
 internal import ResourceModel
+internal import SyncPlanning
 
 /// `keelson plan`.
 package struct PlanCommand: ClusterCommand {
@@ -13,6 +14,7 @@ package struct PlanCommand: ClusterCommand {
         discussion: "keelson plan -f manifests/")
     @OptionGroup var files: FileOptions
     @OptionGroup var prune: PruneOptions
+    @OptionGroup var format: JSONOption
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     package init() {}
@@ -21,115 +23,72 @@ package struct PlanCommand: ClusterCommand {
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }
         let (objects, pruning) = try prune.plan(
             try files.objects(session, definesKinds: prune.allowsNewKinds), session)
-        var counts = [0, 0, 0]
         let comparison = FileComparison(objects, session)
         var servers = ModelServerChanges()
+        var entries: [JSON] = []
         for object in objects {
             session.attempt {
                 let before = try Application.before(object, session)
                 let after = try comparison.tried(object, over: before)
                 if let after, after != before { servers.note(after, at: object.place) }
-                switch FileComparison.outcome(from: before, to: after) {
-                case .created:
-                    counts[0] += 1
-                    Standard.say(Colour.green("+ \(object.place.printed)"))
-                case .unchanged:
-                    counts[2] += 1
-                    Standard.say("= \(object.place.printed)")
-                case .changed(let changes, let replacement):
-                    counts[1] += 1
-                    let note = replacement.map { "   " + $0 } ?? ""
-                    Standard.say(Colour.yellow("~ \(object.place.printed)\(note)"))
-                    Standard.say(changes.map { "    " + FileComparison.text($0) })
-                }
+                entries.append(try report(object, from: before, to: after, comparison))
             }
         }
         let pruned: PrunePlan = try pruning.plan(beside: objects)
-        Standard.say(pruned.kept.map { Colour.yellow("! \($0.place.printed)   is not pruned: \($0.reason)") })
-        var deleted = Set(pruned.deleted.map(\.place.identity))
+        for (place, reason) in pruned.kept {
+            say([Colour.yellow("! \(place.printed)   is not pruned: \(reason)")])
+            entries.append(["object": place.id.json, "action": "keep", "notes": [.string(reason)]])
+        }
+        var deleted = Set(pruned.deleted.map(\.place.member))
         for (place, _) in pruned.deleted {
-            Standard.say(Colour.red("- \(place.printed)"))
+            say([Colour.red("- \(place.printed)")])
             servers.note(nil, at: place)
             let contents = try PrunePlan.contents(of: place, session)
-            for inner in contents.places {
-                let namespace: String = inner.namespace.isEmpty ? "" : " in " + inner.namespace
-                Standard.say(Colour.red("    - \(inner.printed)\(namespace)"))
-                deleted.insert(inner.identity)
-            }
-            Standard.say(contents.unreadable.map { Colour.red("    - any \($0.printedResource), which you cannot list") })
+            let notes: [String] = contents.unreadable.map { "any \($0.printedResource), which you cannot list" }
+            say((contents.places.map { $0.printed + ($0.namespace.isEmpty ? "" : " in " + $0.namespace) } + notes).map { Colour.red("    - " + $0) })
+            deleted.formUnion(contents.places.map(\.member))
+            entries.append([
+                "object": place.id.json, "action": "prune", "contents": .array(contents.places.map(\.id.json)),
+                "notes": .array(notes.map(JSON.string)),
+            ])
         }
-        session.attempt { Standard.say(try servers.lines(session).map { Colour.yellow($0) }) }
+        var notes: [String] = []
+        session.attempt { notes = try servers.lines(session) }
+        guard !format.isJSON else {
+            return try format.print(["objects": .array(entries), "notes": .array(notes.map(JSON.string))])
+        }
+        func count(_ action: JSON) -> Int { entries.count { $0["action"] == action } }
+        Standard.say(notes.map { Colour.yellow($0) })
         Standard.say(
-            "\(counts[0]) to create, \(counts[1]) to change, \(counts[2]) unchanged"
+            "\(count("create")) to create, \(count("change")) to change, \(count("none")) unchanged"
                 + (prune.prune ? ", \(deleted.count) to prune" : ""))
     }
-}
 
-/// `keelson drift`.
-package struct DriftCommand: ClusterCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "drift",
-        abstract: "Show where the cluster differs from manifests.",
-        discussion: "Exits with 1 if it differs.\n\nkeelson drift -f manifests/")
-    @OptionGroup var files: FileOptions
-    @OptionGroup var prune: PruneOptions
-    @OptionGroup(title: "Connection") var cluster: ClusterOptions
-
-    package init() {}
-
-    func run(_ session: Session) throws {
-        guard !files.isEmpty else { throw CommandFailure("must specify -f") }
-        var driftCount = 0
-        var unchanged: [ObjectPlace] = []
-        let (objects, pruning) = try prune.plan(
-            try files.objects(session, definesKinds: prune.allowsNewKinds), session)
-        let comparison = FileComparison(objects, session)
-        for object in objects {
-            session.attempt {
-                let from = "\(object.source):\(object.line)"
-                let live = try Application.before(object, session)
-                let member = ApplySet.keepingSet(of: live, object)
-                let tried = try comparison.tried(member, over: live)
-                switch FileComparison.outcome(from: live, to: tried) {
-                case .created:
-                    driftCount += 1
-                    Standard.say(Colour.red("\(object.place.printed) is missing (\(from))"))
-                case .changed(let changes, _):
-                    driftCount += 1
-                    Standard.say(Colour.yellow("\(object.place.printed) differs (\(from))"))
-                    for change in changes {
-                        let (there, wanted) = FileComparison.values(change)
-                        Standard.say(
-                            "    \(change.path): \(there) in the cluster, \(wanted) in the file")
-                    }
-                case .unchanged:
-                    unchanged.append(object.place)
-                }
-            }
+    private func report(
+        _ object: ManifestObject, from before: JSON?, to after: JSON?, _ comparison: FileComparison
+    ) throws -> JSON {
+        let place: ObjectPlace = object.place
+        guard let before, let after else {
+            say([Colour.green("+ \(place.printed)")])
+            return ["object": place.id.json, "action": "create"]
         }
-        let findings: [Finding] = try Self.findings(about: unchanged, session)
-        if !findings.isEmpty {
-            driftCount += 1
-            Standard.say([Colour.yellow("Objects that match their manifests do not work:")] + FindingText.lines(findings))
+        let changes: [FieldChanges.Change] = ObjectComparison.changes(from: before, to: after)
+        let isTemplateNew: Bool = changes.contains { $0.path.hasPrefix("spec.template.") }
+        let replacement: String? =
+            changes.isEmpty ? nil : PodReplacement.text(from: before, to: after, isTemplateNew: isTemplateNew)
+        var notes: [String] = try ObjectComparison.changes(from: after, to: comparison.withoutAdditions(after, object, before))
+            .map { "apply leaves what was set by hand: \($0.path): \($0.shortValues.before)" }
+        if changes.contains(where: { $0.path == IgnoredFields.replicas }), comparison.isAutoscaled(object, before) {
+            notes.append("apply resets the replicas that an autoscaler has chosen: leave spec.replicas out of the manifest")
         }
-        let pruned: PrunePlan = try pruning.plan(beside: objects)
-        for place in pruned.deleted.map(\.place) + pruned.kept.map(\.place) {
-            driftCount += 1
-            Standard.say(Colour.red("\(place.printed) exists in the cluster but not in the manifests"))
-        }
-        guard driftCount > 0 else {
-            if session.failureCount == 0 { Standard.say("no drift") }
-            return
-        }
-        throw CommandFailure.told
+        say([changes.isEmpty ? "= \(place.printed)" : Colour.yellow("~ \(place.printed)" + (replacement.map { "   " + $0 } ?? ""))])
+        say((changes.map(\.text) + notes.map { "Note: " + $0 }).map { PlainText.line("    " + $0) })
+        return [
+            "object": place.id.json, "action": changes.isEmpty ? "none" : "change",
+            "differences": .array(changes.map { Difference($0).json }),
+            "notes": .array(([replacement].compactMap(\.self) + notes).map(JSON.string)),
+        ]
     }
 
-    private static func findings(about places: [ObjectPlace], _ session: Session) throws -> [Finding] {
-        do {
-            return try session.findings(about: places.map(\.id))
-        } catch let failure as APIFailure where failure.reason == .forbidden {
-            Standard.complain("Warning: cannot check whether the objects work: " + failure.message)
-            return []
-        }
-    }
+    private func say(_ lines: [String]) { if !format.isJSON { Standard.say(lines) } }
 }

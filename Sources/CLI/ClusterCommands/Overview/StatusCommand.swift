@@ -75,6 +75,7 @@ package struct StatusCommand: ClusterCommand {
         if let drill = status.backups.drill { Standard.say("  " + PlainText.line(drill)) }
         guard let overview = status.overview else { return }
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
+        show("Manifest sets", SetTable.columns, overview.sets.map(SetTable.row))
         show(
             "Workloads", ["NAMESPACE", "WORKLOAD", "DESIRED", "READY", "IMAGES"],
             overview.workloadRows)

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis
+internal import DiagnosisClient
 internal import HostSystem
 internal import Objects
 internal import ResourceModel
@@ -27,7 +28,7 @@ package struct TreeCommand: ClusterCommand {
         let object = place.kind.naming(try session.get(place))
         var family = try Family(place.namespace, session)
         do {
-            family.adopt(try ClusterDiagnosis(session, namespace: place.namespace).report)
+            family.adopt(try session.diagnose(namespace: place.namespace).report)
         } catch let failure as APIFailure where failure.reason == .forbidden {
             Standard.complain("Warning: references and problems are not shown: " + failure.message)
         }

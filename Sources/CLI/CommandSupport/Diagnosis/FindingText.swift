@@ -29,7 +29,7 @@ package enum FindingText {
             lines.append(
                 "Changed before: \(change.object.shortName) was \(change.action.rawValue)\(author) at \(change.time)"
             )
-            lines += shortened(change.fields.map(FileComparison.text)).map { "  " + $0 }
+            lines += shortened(change.fields.map(\.text)).map { "  " + $0 }
             if let undo = change.undo { lines.append("Undo: " + undo) }
         }
         return lines + ["Next: " + finding.nextCommand]

@@ -1,16 +1,15 @@
 internal import ClusterAccess
-internal import Primitives
 package import ResourceModel
+internal import SyncPlanning
 
 /// A set of objects that are applied together, as KEP-3659 has it: each bears the set's id, and a
 /// parent object keeps record of where they are. kubectl goes on with a set from here, and here
 /// one of kubectl's is gone on with.
 package struct ApplySet {
     private static let prefix = "applyset.kubernetes.io/"
-    private static let partOf = prefix + "part-of"
+    private static let partOf = Inventory.memberLabel
     private static let tooling = prefix + "tooling"
     private static let kinds = prefix + "contains-group-kinds"
-    private static let namespaces = prefix + "additional-namespaces"
     private static let parentType = prefix + "is-parent-type"
     /// kubectl takes no set of another tool.
     private static let tool = "kubectl"
@@ -19,9 +18,7 @@ package struct ApplySet {
     package let id: String
     package let parent: ObjectPlace
     private let session: Session
-    /// As recorded, as in `Deployment.apps`.
-    private var kindsBefore: Set<String> = []
-    private var namespacesBefore: Set<String> = []
+    private var before = Inventory(of: [])
 
     /// - Parameter reference: `[TYPE/]NAME`; the type is `secret` if it is left out.
     init(_ reference: String, _ session: Session) throws {
@@ -44,22 +41,12 @@ package struct ApplySet {
         }
         parent = ObjectPlace(kind, namespace: session.namespace, name: name)
         self.session = session
-        id = Self.id(of: parent)
+        id = Inventory.id(of: parent.member)
         if let found = try session.find(parent) {
             try read(found)
         } else if !isBuiltIn {
             throw CommandFailure("custom resource ApplySet parents cannot be created automatically")
         }
-        if kind.isNamespaced { namespacesBefore.insert(session.namespace) }
-    }
-
-    /// Of the parent alone, so that every tool finds the same.
-    package static func id(of parent: ObjectPlace) -> String {
-        let kind = parent.kind
-        let text = [parent.name, parent.namespace, kind.kind, kind.group].joined(separator: ".")
-        let digest = Base64.encode(Digest.sha256(Bytes(text.utf8)))
-        let safe = digest.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 }.filter { $0 != "=" }
-        return "applyset-\(String(safe))-v1"
     }
 
     /// Whether the definition of a kind says that its objects may be parents.
@@ -93,14 +80,10 @@ package struct ApplySet {
                 "\(name) exists and has incorrect value for label \"\(Self.prefix)id\" (got: "
                     + "\(label), want: \(id))")
         }
-        guard let kinds = annotations[Self.kinds].stringValue else {
+        guard annotations[Self.kinds].stringValue != nil else {
             throw CommandFailure("\(name) is missing required annotation \"\(Self.kinds)\"")
         }
-        func list(_ text: String?) -> Set<String> {
-            Set((text ?? "").split(separator: ",").map(String.init))
-        }
-        kindsBefore = list(kinds)
-        namespacesBefore = list(annotations[Self.namespaces].stringValue)
+        before = Inventory(recordedIn: object)
     }
 
     /// An object as a member of the set.
@@ -131,13 +114,13 @@ package struct ApplySet {
     /// All objects of the set, wherever the parent says that there may be some.
     package func members() throws -> [JSON] {
         let labels = Self.partOf + "=" + id
-        return try kindsBefore.sorted().flatMap { name in
+        return try before.kinds.sorted().flatMap { name in
             guard let kind = try session.directory.kind(ofGroup: name) else {
                 throw CommandFailure(
                     "could not find mapping for kind in \"\(Self.kinds)\" annotation: no matches"
                         + " for kind \"\(name)\"")
             }
-            let namespaces = kind.isNamespaced ? namespacesBefore.sorted() : [""]
+            let namespaces = kind.isNamespaced ? before.namespaces.union([parent.namespace]).subtracting([""]).sorted() : [""]
             return try namespaces.flatMap {
                 try session.list(kind, namespace: $0, labels: labels).items
             }
@@ -148,21 +131,11 @@ package struct ApplySet {
     /// may still be there.
     package func record(_ places: [ObjectPlace], andBefore: Bool, _ dryRun: DryRun) throws {
         guard dryRun != .client else { return }
-        var kinds = Set(places.map(\.kind.groupKind))
-        var namespaces = Set(places.map(\.namespace))
-        if andBefore {
-            kinds.formUnion(kindsBefore)
-            namespaces.formUnion(namespacesBefore)
-        }
-        namespaces.subtract(["", parent.namespace])
-        var metadata: JSON = ["name": .string(parent.name)]
+        let present = Inventory(of: places.map(\.member))
+        var metadata: JSON = (andBefore ? present.union(before) : present)
+            .metadata(of: parent.member, tooling: "\(Self.tool)/v1.37.0")
+        metadata["name"] = .string(parent.name)
         if parent.kind.isNamespaced { metadata["namespace"] = .string(parent.namespace) }
-        metadata["labels"] = [Self.prefix + "id": .string(id)]
-        metadata["annotations"] = [
-            Self.tooling: .string("\(Self.tool)/v1.37.0"),
-            Self.kinds: .string(kinds.sorted().joined(separator: ",")),
-            Self.namespaces: .string(namespaces.sorted().joined(separator: ",")),
-        ]
         let record: JSON = [
             "apiVersion": .string(parent.kind.apiVersion), "kind": .string(parent.kind.kind),
             "metadata": metadata,

@@ -2,6 +2,7 @@ package import ArgumentParser
 internal import ClusterAccess
 internal import HostSystem
 internal import ResourceModel
+package import SyncPlanning
 
 /// The flags by which objects go that files say no more.
 package struct PruneOptions: ParsableArguments {
@@ -148,5 +149,5 @@ package struct Pruning {
 
 extension ObjectPlace {
     /// The same for all versions of a kind.
-    package var identity: String { "\(kind.kind).\(kind.group)/\(namespace)/\(name)" }
+    package var member: MemberID { MemberID(kind.groupKind, namespace, name) }
 }

@@ -1,12 +1,10 @@
 package import ClusterAccess
 internal import Objects
 package import ResourceModel
+internal import SyncPlanning
 
-/// Which undeclared objects a prune deletes, and which it keeps because a declared object would be
-/// deleted with them.
+/// The `PruneDecision` for the objects of files.
 package struct PrunePlan {
-    private static let definitionKind: String = "CustomResourceDefinition.apiextensions.k8s.io"
-
     package private(set) var deleted: [(place: ObjectPlace, object: JSON)] = []
     package private(set) var kept: [(place: ObjectPlace, reason: String)] = []
 
@@ -14,31 +12,21 @@ package struct PrunePlan {
     init(
         live: [(place: ObjectPlace, object: JSON)], applied: [ObjectPlace], declared: [ObjectPlace]
     ) {
-        let appliedIdentities = Set(applied.map(\.identity))
-        let owners: [String: [String]] = Dictionary(
-            live.map { ($0.place.identity, Resource($0.object).owners.map(\.uid)) }
-        ) { first, _ in first }
-        deleted = live.filter { !appliedIdentities.contains($0.place.identity) }
-        // A kept owner protects its own Namespace, CRD and owners in the next round.
-        var survivors: [ObjectPlace] = declared
-        while !survivors.isEmpty {
-            var dependents: [String: ObjectPlace] = [:]
-            for place in survivors.reversed() {
-                dependents["Namespace/" + place.namespace] = place
-                dependents[Self.definitionKind + "/" + place.kind.printedResource] = place
-                for uid in owners[place.identity] ?? [] { dependents[uid] = place }
-            }
-            survivors = []
-            let candidates: [(place: ObjectPlace, object: JSON)] = deleted
-            deleted = []
-            for (place, object) in candidates {
-                let key: String = place.kind.groupKind + "/" + place.name
-                if let dependent = dependents[key] ?? dependents[Resource(object).uid] {
-                    kept.append((place, "\(dependent.printed) would be deleted with it"))
-                    survivors.append(place)
-                } else {
-                    deleted.append((place, object))
-                }
+        let objects = Dictionary(live.map { ($0.place.member, $0.object) }) { first, _ in first }
+        let places = Dictionary((declared + live.map(\.place)).map { ($0.member, $0) }) { $1 }
+        func item(_ place: ObjectPlace) -> PruneDecision.Item {
+            .init(
+                place.member, groupResource: place.kind.printedResource,
+                json: objects[place.member] ?? .null)
+        }
+        let staying = Set(applied.map(\.member))
+        let decision = PruneDecision(
+            candidates: live.map(\.place).filter { !staying.contains($0.member) }.map(item),
+            survivors: declared.map(item))
+        deleted = decision.deleted.compactMap { item in places[item.id].map { ($0, item.json) } }
+        for case (let id, .dependent(let other)) in decision.kept {
+            if let place = places[id], let dependent = places[other] {
+                kept.append((place, "\(dependent.printed) would be deleted with it"))
             }
         }
     }
@@ -48,7 +36,7 @@ package struct PrunePlan {
         places: [ObjectPlace], unreadable: [ResourceKind]
     ) {
         let isNamespace: Bool = place.kind.groupKind == "Namespace"
-        guard isNamespace || place.kind.groupKind == definitionKind else { return ([], []) }
+        guard isNamespace || place.member.isDefinition else { return ([], []) }
         let kinds: [ResourceKind] = try session.directory.preferred().filter {
             isNamespace
                 ? $0.isNamespaced && $0.verbs.contains("delete") && $0.resource != "events"

@@ -15,8 +15,12 @@ package struct FileOptions: ParsableArguments {
     var filename: [String] = []
     @Flag(name: [.customShort("R"), .long], help: "Read directories recursively.")
     var recursive = false
+    @Option(
+        name: [.customShort("k", allowingJoined: true), .long],
+        help: ArgumentHelp("Kustomization directory, which kubectl renders.", valueName: "dir"), completion: .directory)
+    var kustomize: String?
 
-    package var isEmpty: Bool { filename.isEmpty }
+    package var isEmpty: Bool { filename.isEmpty && kustomize == nil }
 
     package init() {}
 
@@ -25,6 +29,10 @@ package struct FileOptions: ParsableArguments {
     ///   server does not have yet.
     package func objects(_ session: Session, definesKinds: Bool = false) throws -> [ManifestObject] {
         var values: [(value: JSON, origin: ObjectOrigin)] = []
+        if let directory = ClusterOptions.plain(kustomize) {
+            guard filename.isEmpty, !recursive else { throw CommandFailure("-k cannot be combined with -f or -R") }
+            values = try ManifestFiles.values(of: ObjectOrigin(name: directory, text: Kustomization.render(directory)))
+        }
         for path in try ManifestFiles.paths(filename, isRecursive: recursive) {
             values += try ManifestFiles.values(in: path)
         }
@@ -153,7 +161,11 @@ package enum ManifestFiles {
     package static func values(in path: String) throws -> [(value: JSON, origin: ObjectOrigin)] {
         let isRemote = RemoteManifest.isAddress(path)
         let text = try isRemote ? RemoteManifest.fetch(path) : Standard.read(path)
-        var origin = ObjectOrigin(name: path == "-" ? "STDIN" : path, text: text)
+        return try values(of: ObjectOrigin(name: path == "-" ? "STDIN" : path, text: text))
+    }
+
+    static func values(of file: ObjectOrigin) throws -> [(value: JSON, origin: ObjectOrigin)] {
+        var origin: ObjectOrigin = file
         let documents: [Manifest]
         do {
             documents = try Manifest.documents(in: origin.text, limits: ObjectOrigin.limits)

@@ -1,28 +1,21 @@
 internal import ClusterAccess
-package import Diagnosis
 internal import HostSystem
+internal import Kinds
+internal import ModelKinds
 internal import Printing
 package import ResourceModel
+package import SyncPlanning
 
 /// What becomes of objects of files if they are applied.
-package struct FileComparison {
-    package enum Outcome {
-        case created
-        case unchanged
-        /// And which pods are replaced by it, in words.
-        case changed([FieldChanges.Change], replacement: String?)
-    }
-
-    /// How many characters of a value are shown.
-    private static let widthMax = 60
-    /// How many of them stand before the first that differs, where the beginning is left out.
-    private static let contextWidth = 15
-
+package final class FileComparison {
     private let session: Session
     /// Namespaces that the files make.
     private let namespaces: Set<String>
     /// Names of definitions that the files make.
     private let definitions: Set<String>
+
+    /// By namespace.
+    private var autoscalers: [String: [JSON]] = [:]
 
     package init(_ objects: [ManifestObject], _ session: Session) {
         self.session = session
@@ -62,61 +55,83 @@ package struct FileComparison {
             last: try ClientSideApply.last(in: live, object.place),
             wanted: ClientSideApply.configuration(object.value, over: live, isNoted: false),
             live: live)
-        return try kind.withDefaults(kind.applying(patch, type: type, to: live))
+        return try LocalAdmission.withDefaults(
+            kind.applying(patch, type: type, to: live), kinds: BuiltInKinds.served)
     }
 
-    /// What it comes to if an object that is one way, or not there, becomes another.
-    package static func outcome(from before: JSON?, to after: JSON?) -> Outcome {
-        guard let before, let after else { return .created }
-        let shown = masked(before, after)
-        let changes = FieldChanges.between(shown.before ?? .null, shown.after)
-        guard !changes.isEmpty else { return .unchanged }
-        let isTemplateNew = changes.contains { $0.path.hasPrefix("spec.template.") }
-        let replacement = PodReplacement.text(from: before, to: after, isTemplateNew: isTemplateNew)
-        return .changed(changes, replacement: replacement)
-    }
-
-    package static func text(_ change: FieldChanges.Change) -> String {
-        let (before, after) = values(change)
-        return "\(change.path): \(before) → \(after)"
-    }
-
-    /// Both values, each on one line and not too long; of long ones the part where they differ.
-    package static func values(_ change: FieldChanges.Change) -> (before: String, after: String) {
-        let before = change.before?.encodedText ?? "nothing"
-        let after = change.after?.encodedText ?? "nothing"
-        let sameCount = zip(before, after).prefix { $0 == $1 }.count
-        let isCut = max(before.count, after.count) > widthMax && sameCount > 2 * contextWidth
-        func shortened(_ whole: String) -> String {
-            let text = isCut ? "…" + whole.dropFirst(sameCount - contextWidth) : whole
-            return text.count > widthMax ? text.prefix(widthMax - 1) + "…" : text
+    /// How an object differs from its manifest, also in what `apply` would leave alone.
+    package func drift(of object: ManifestObject, over live: JSON?) throws -> [Difference] {
+        guard let live else {
+            _ = try tried(object, over: nil)
+            return [Difference(nil)]
         }
-        return (shortened(before), shortened(after))
+        let comparison: ObjectComparison = self.comparison(object, live)
+        var pinned: ManifestObject = object
+        if isAutoscaled(object, live) || object.place.kind.kind == "ClusterRole" {
+            pinned.value = comparison.declared
+        }
+        let applied: JSON
+        do {
+            applied = try tried(pinned, over: live) ?? live
+        } catch {
+            // An addition can make the merged object invalid, as a second handler in a probe does.
+            guard session.text(error).contains("is invalid"),
+                let merged = try? Self.merged(pinned, into: live),
+                let target = try? dryRun(
+                    comparison.withoutAdditions(merged, sparing: [ClientSideApply.manager]),
+                    comparison, object.place)
+            else { throw error }
+            return comparison.differences(to: target)
+        }
+        return comparison.differences(to: try withoutAdditions(applied, object, live))
     }
 
-    /// Both states of an object, those of a secret without their values.
-    package static func masked(_ before: JSON?, _ after: JSON) -> (before: JSON?, after: JSON) {
-        guard after["kind"] == "Secret" else { return (before, after) }
-        var (old, new) = (before, after)
-        // What was applied is noted down there, values and all.
-        let note = ClientSideApply.annotation
-        if old["metadata"]["annotations"][note] != nil {
-            old["metadata"]["annotations"][note] = "***"
-        }
-        if new["metadata"]["annotations"][note] != nil {
-            new["metadata"]["annotations"][note] = "***"
-        }
-        for field in ["data", "stringData"] {
-            for member in before[field].objectValue?.members ?? [] {
-                let isSame = after[field][member.name] == member.value
-                old?[field][member.name] = isSame ? "***" : "*** (before)"
+    /// An object after `apply`, as it would be if nobody had added to it by hand.
+    package func withoutAdditions(_ applied: JSON, _ object: ManifestObject, _ live: JSON) throws
+        -> JSON
+    {
+        let comparison: ObjectComparison = self.comparison(object, live)
+        // Client-side apply has removed what it set before, so the rest of its fields are defaults.
+        let reduced: JSON = comparison.withoutAdditions(applied, sparing: [ClientSideApply.manager])
+        guard reduced != applied else { return applied }
+        do {
+            return try dryRun(reduced, comparison, object.place)
+        } catch let failure as APIFailure where [403, 409, 422].contains(failure.code) {
+            // Only the server knows the defaults of a custom resource, which its creator owns too.
+            guard ResourceDirectory.isBuiltIn(object.place.kind) else {
+                return comparison.withoutAdditions(
+                    applied, sparing: [ClientSideApply.manager, "kubectl-create"])
             }
-            for member in after[field].objectValue?.members ?? [] {
-                let there = before[field][member.name]
-                let isSame = there == nil || there == member.value
-                new[field][member.name] = isSame ? "***" : "*** (after)"
-            }
+            return LocalAdmission.withDefaults(reduced, kinds: BuiltInKinds.served)
         }
-        return (old, new)
+    }
+
+    package func isAutoscaled(_ object: ManifestObject, _ live: JSON) -> Bool {
+        ignored(object, live).paths.contains(IgnoredFields.replicas)
+    }
+
+    private func comparison(_ object: ManifestObject, _ live: JSON) -> ObjectComparison {
+        ObjectComparison(object.value, live: live, ignoring: ignored(object, live))
+    }
+
+    private func ignored(_ object: ManifestObject, _ live: JSON) -> IgnoredFields {
+        let namespace: String = object.place.namespace
+        guard !namespace.isEmpty, IgnoredFields.dependsOnAutoscalers(object.value, live: live)
+        else { return IgnoredFields(for: live) }
+        if autoscalers[namespace] == nil {
+            // For a user who may not list autoscalers, the replicas count as drift.
+            autoscalers[namespace] =
+                (try? session.list(session.directory.kind(named: "hpa"), namespace: namespace).items)
+                ?? []
+        }
+        return IgnoredFields(for: live, autoscalers: autoscalers[namespace] ?? [])
+    }
+
+    private func dryRun(_ target: JSON, _ comparison: ObjectComparison, _ place: ObjectPlace) throws
+        -> JSON
+    {
+        try session.patch(
+            place, comparison.patch(to: target), type: .json, manager: Application.manager,
+            isDryRun: true)
     }
 }

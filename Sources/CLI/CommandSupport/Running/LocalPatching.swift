@@ -1,4 +1,3 @@
-internal import Admission
 internal import ClusterAccess
 internal import Kinds
 internal import ModelKinds
@@ -18,17 +17,6 @@ extension ResourceKind {
         let merger = known ?? StrategicMergePatch(ObjectSchema(kind, "", []))
         let patch = merger.threeWay(last: last, wanted: wanted, live: live)
         return (patch, known == nil ? .merge : .strategic)
-    }
-
-    /// An object in the form that a server stores, with the defaults of a built-in kind.
-    func withDefaults(_ given: JSON) throws -> JSON {
-        guard let definition = BuiltInKinds.served.first(where: { $0.apiVersion == apiVersion && $0.kind == kind })
-        else { return given }
-        let rules = KindRules(definition.groupVersionKind, definition.schema, .builtIn, table: BuiltInKinds.schemaTable)
-        var object: JSON = try rules.decode(given, .ignore).object
-        if !definition.traits.strategyCoversSchema { rules.setDefaults(&object) }
-        definition.strategy.setDefaults(&object)
-        return object
     }
 
     /// An object after a patch, without the defaults and checks of a server.

@@ -5,42 +5,11 @@ internal import ModelPlanning
 internal import Objects
 internal import Planning
 internal import Printing
-package import ResourceModel
+internal import ResourceModel
 
 /// What `keelson rollout` does for a ModelDeployment.
 package enum ModelRollouts {
     package static let kind: String = "ModelDeployment"
-
-    package static func progress(_ object: JSON) -> Readiness.Progress {
-        let name: String = "modeldeployment \(GoText.quoted(object.objectName))"
-        let status: JSON? = object["status"]
-        guard status["observedGeneration"].integerValue ?? 0 >= Resource(object).generation else {
-            return .waiting("Waiting for \(name) spec update to be observed...")
-        }
-        let failure: String? = status["modelStatus"]["lastFailureInfo"]["message"].stringValue
-        let rollout: JSON? = status["rollout"]
-        let revision: String = rollout["revision"].stringValue ?? ""
-        switch status["modelStatus"]["transitionStatus"].stringValue {
-        case "UpToDate": return .done("\(name) successfully rolled out")
-        case "InvalidSpec": return .failed("\(name) cannot be rolled out: \(failure ?? "")")
-        case "BlockedByFailedLoad":
-            let what: String =
-                rollout == nil
-                ? "failed to load"
-                : status["latestReadyRevision"] == nil ? "is not served" : "was rolled back"
-            return .failed("\(name) \(what): \(failure ?? "")")
-        default: break
-        }
-        let counts: String? = rollout["message"].stringValue
-        if rollout["phase"] == "Paused", let counts {
-            return .done(
-                "\(name) is a canary until it is promoted or aborted: \(revision) \(counts)")
-        }
-        let loading: JSON? = Conditions(of: object)["ModelLoaded"]
-        let detail: String =
-            failure ?? counts.map { "\(revision) \($0)" } ?? loading["message"].stringValue ?? ""
-        return .waiting("Waiting for \(name) rollout to finish: \(detail)")
-    }
 
     /// The ControllerRevisions, oldest first.
     private static func history(

@@ -1,3 +1,4 @@
+internal import Diagnosis
 internal import Kinds
 internal import ModelKinds
 internal import Objects

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import Diagnosis
 internal import HostSystem
 package import ResourceModel
 

@@ -1,11 +1,12 @@
+internal import Diagnosis
 internal import Kinds
 internal import ModelKinds
-internal import ResourceModel
+package import ResourceModel
 
 /// Which pods of a workload its controller replaces after a change.
-enum PodReplacement {
+package enum PodReplacement {
     /// As in `replaces its 3 pods`; nil if it replaces none.
-    static func text(from before: JSON, to after: JSON, isTemplateNew: Bool) -> String? {
+    package static func text(from before: JSON, to after: JSON, isTemplateNew: Bool) -> String? {
         guard let total = ObjectState.copies(before)?.desired else { return nil }
         var count = reach(of: after, among: total)
         if !isTemplateNew {

@@ -5,6 +5,7 @@ internal import FoundationEssentials
 internal import HostSystem
 internal import Manifests
 internal import ResourceModel
+internal import SyncPlanning
 
 /// `keelson diff`.
 package struct DiffCommand: ClusterCommand {
@@ -62,13 +63,13 @@ package struct DiffCommand: ClusterCommand {
             let before = try Application.before(object, session)
             let after = try trial.apply(object, over: before)
             let name = Self.fileName(object.place)
-            let (old, new) = FileComparison.masked(before, after)
+            let (old, new) = ObjectComparison.masked(before, after)
             if let old { try write(old, to: live.appending(path: name)) }
             try write(new, to: merged.appending(path: name))
         }
         for (place, _) in try pruning.plan(beside: objects).deleted {
             guard let gone = try session.find(place) else { continue }
-            let shown = FileComparison.masked(gone, gone).after
+            let shown = ObjectComparison.masked(gone, gone).after
             try write(shown, to: live.appending(path: Self.fileName(place)))
         }
         let status = try run(on: [live.path, merged.path])

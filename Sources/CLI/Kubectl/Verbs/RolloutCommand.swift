@@ -2,7 +2,9 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import Describing
+internal import Diagnosis
 internal import HostSystem
+internal import ModelPlanning
 internal import ResourceModel
 
 /// `keelson rollout`.
@@ -52,7 +54,7 @@ struct RolloutStatusCommand: ClusterCommand {
             guard problem == nil else { return true }
             let isModel: Bool = place.kind.kind == ModelRollouts.kind
             switch isModel
-                ? ModelRollouts.progress(object) : Readiness.progress(place.kind.naming(object))
+                ? ModelFindings.progress(object) : Readiness.progress(place.kind.naming(object))
             {
             case .none: problem = "no status viewer has been implemented for \(place.kind.kind)"
             case .failed(let why):

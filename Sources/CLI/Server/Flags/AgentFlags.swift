@@ -17,6 +17,7 @@ extension AgentSettings {
             throw FlagError(
                 "unknown flag \(unknown.prefix { $0 != "=" }); see keelson agent --help")
         }
+        guard machine.manifests == nil else { throw FlagError("--manifests is for servers") }
         self.init(machine: machine, dataDirectory: values["data-dir"] ?? "agent.keelson")
         self.join = join
         logLevel = values["log-level"] ?? "info"

@@ -1,6 +1,7 @@
 package import ClusterHost
 internal import Containerd
 internal import FoundationEssentials
+internal import HostSystem
 internal import MachineChecks
 internal import PodModel
 internal import ResourceModel
@@ -20,7 +21,7 @@ extension MachineSettings {
         (values, arguments) = try OwnFlags.take(
             [
                 "system-reserved", "shutdown-grace-period", "node-name", "pods-on-exit", "max-pods",
-                "model-cache", "eviction-hard", "process-memory-limit",
+                "model-cache", "eviction-hard", "process-memory-limit", "manifests",
             ], from: others)
         if let name = values["node-name"], !NodeName.isValid(name) {
             throw InvalidFlagValue(flag: "node-name", text: name, expected: NodeName.expected)
@@ -36,6 +37,12 @@ extension MachineSettings {
             throw FlagError("--image-credential-provider-config needs --runtime containerd")
         }
         flags = given
+        if let path = values["manifests"] {
+            guard !path.isEmpty, HostFiles.status(path) == nil || HostFiles.isFolder(path) else {
+                throw InvalidFlagValue(flag: "manifests", text: path, expected: "a directory")
+            }
+            manifests = path
+        }
         processBytesMax = try Self.size(values["process-memory-limit"], of: "process-memory-limit")
         if let text = values["system-reserved"] { reserved = try Self.reserved(text) }
         if let text = values["shutdown-grace-period"] {

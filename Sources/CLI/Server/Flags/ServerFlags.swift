@@ -110,6 +110,9 @@ extension ServerSettings {
         // Several servers may join at once.
         if !names.contains("max-learners") { store.learnersMax = 8 }
         machine.roles = try ServerRoles(values["roles"], needsStore: external == nil)
+        guard machine.manifests == nil || machine.roles.contains(.controllers) else {
+            throw FlagError("--manifests needs the role controllers")
+        }
         api.nodeName = machine.roles.contains(.node) ? machine.nodeName : nil
         // Existing clusters of servers have peer certificates that this check would reject.
         if !store.givenFlags.contains(where: { $0.hasSuffix("skip-client-san-verification") }) {

@@ -7,8 +7,10 @@ internal import ModelGateway
 internal import ModelKinds
 internal import ModelPlanning
 internal import NetworkAgent
+internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
+internal import Sync
 internal import Synchronization
 
 /// The process of a server's controllers.
@@ -49,6 +51,7 @@ final class ControllerComponent: ComponentWork {
                 ObjectClient(api, manager: "model-controller"))
         }
         controllers.addedWork = { mayWrite in
+            async let sync: Void = self.followManifests(mayWrite)
             async let kserve: Void = KServeController(
                 api, instance: instance, clockwork: clockwork, log: log
             ).run(mayWrite: mayWrite)
@@ -58,8 +61,21 @@ final class ControllerComponent: ComponentWork {
                 .run(mayWrite: mayWrite)
             await kserve
             await locks
+            await sync
         }
+        let directory = ManifestsDirectory(api, server: context.machine.nodeName, log: log)
+        async let _: Void = directory.publish(context.machine.manifests)
         await controllers.run(until: stop)
+    }
+
+    /// In a rehearsal a set would take back the changes that keep the copy away from production.
+    private func followManifests(_ mayWrite: @escaping @Sendable () -> Bool) async {
+        guard !context.isRehearsal else { return }
+        let scratch: String = BytePath(context.nodeDirectory).directory + "/sync"
+        await SyncController(
+            context.api, rules: ModelFindings.rules, scratch: scratch, log: context.log,
+            mayWrite: mayWrite
+        ).run()
     }
 
     func respond() async -> [String] {

@@ -27,6 +27,8 @@ package struct MachineSettings: Sendable {
     package var shutdownGracePeriod: Duration = .seconds(120)
     /// What each child process may use; nil follows the machine's memory.
     package var processBytesMax: Int64?
+    /// A directory that the cluster follows.
+    package var manifests: String?
     /// Those that it was read from, which a child process reads again.
     package var flags: [String] = []
 

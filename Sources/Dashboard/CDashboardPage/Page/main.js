@@ -10,6 +10,7 @@ import { objectsView } from "./objects.js";
 import { overviewView } from "./overview.js";
 import { empty, failed, field, go, heading, loading, select } from "./parts.js";
 import { problemView } from "./problem.js";
+import { syncView } from "./sync.js";
 import { workloadsView } from "./workloads.js";
 
 /** @typedef {import("./live.js").Scope} Scope */
@@ -23,6 +24,7 @@ const VIEWS = new Map([
   ["object", ["Workloads", objectView]],
   ["models", ["Models", modelsView]],
   ["model", ["Models", modelView]],
+  ["sync", ["Sync", syncView]],
   ["history", ["History", timelineView]],
   ["moment", ["History", momentView]],
   ["compare", ["History", compareView]],
@@ -62,7 +64,7 @@ function header(scope) {
     h("div.bar", null,
       h("button.skip", { onclick: () => byID("main").focus() }, "Skip to content"),
       h("span.brand", null, h("img", { src: "/icon.svg", alt: "", width: 24, height: 24 }), "Keelson"),
-      h("nav", { "aria-label": "Pages" }, ["Overview", "Workloads", "Models", "History"].map((name) => h("a", { href: href(name.toLowerCase()), "aria-current": name === section && "page" }, name))),
+      h("nav", { "aria-label": "Pages" }, ["Overview", "Workloads", "Models", "Sync", "History"].map((name) => h("a", { href: href(name.toLowerCase()), "aria-current": name === section && "page" }, name))),
       isConnected && h("div.context", null,
         namespaceField(scope.namespace),
         session.isReadOnly && h("span.badge.idle", null, "Read-only"),

@@ -26,6 +26,7 @@ export const objectKey = ({ kind, namespace, name }) => [kind, namespace, name].
 
 /** @type {(finding: Json) => string} */
 export function problemHref({ object, reason, affects }) {
+  if (object.kind === "ManifestSet") return href("sync");
   // A missing object is found through one that needs it.
   const { kind, namespace, name } = (reason === "NotFound" && affects[0]) || object;
   return href("problem", { kind, in: namespace, name, cause: objectKey(object) });

@@ -91,6 +91,8 @@ let unsafeFiles: [String] = [
     "Sources/Cluster/ClusterHost/DataDirectory/DataDirectory.swift",
     "Sources/Cluster/ClusterHost/DataDirectory/ServerLock.swift",
     "Sources/Cluster/ClusterHost/Logs/AuditFile.swift",
+    "Sources/Controllers/Sync/Sources/FileTree.swift",
+    "Sources/Controllers/Sync/Sources/Sandbox.swift",
     "Sources/Dashboard/DashboardServer/PageCommand.swift",
     "Sources/Dashboard/DashboardServer/PageFile.swift",
     "Sources/Models/ModelControllers/PythonServer+Modules.swift",

@@ -1,11 +1,57 @@
 package import Diagnosis
 internal import ModelKinds
 internal import Objects
-internal import ResourceModel
+package import ResourceModel
 
 /// The rules for ModelDeployments. The module Diagnosis lies below the models, and sees only their pods.
 package enum ModelFindings {
     package static let kind: String = "ModelDeployment"
+
+    package static var rules: DiagnosisRules {
+        var rules = DiagnosisRules()
+        rules.kinds = [.modelDeployment]
+        rules.findings = all
+        rules.rollout = { object in
+            let model = ModelsV1alpha1.ModelDeployment(object)
+            guard model.kind == ModelsV1alpha1.ModelDeployment.groupVersionKind else { return nil }
+            let phase: String = model.status.rollout.phase
+            // A Model or a runtime that is missing may be the next object of the commit.
+            if case .failed(let text) = progress(object), phase != "RolledBack" {
+                return (.waiting(text), false)
+            }
+            return (progress(object), ["Progressing", "Shadowing"].contains(phase))
+        }
+        return rules
+    }
+
+    package static func progress(_ object: JSON) -> Readiness.Progress {
+        let model = ModelsV1alpha1.ModelDeployment(object)
+        let name: String = "modeldeployment \(GoText.quoted(model.name))"
+        guard model.status.observedGeneration >= model.generation else {
+            return .waiting("Waiting for \(name) spec update to be observed...")
+        }
+        let failure: String = model.status.modelStatus.lastFailureInfo.message
+        let rollout = model.status.rollout
+        switch model.status.modelStatus.transitionStatus {
+        case "UpToDate": return .done("\(name) successfully rolled out")
+        case "InvalidSpec": return .failed("\(name) cannot be rolled out: \(failure)")
+        case "BlockedByFailedLoad":
+            let what: String =
+                rollout.isAbsent
+                ? "failed to load"
+                : model.status.latestReadyRevision.isEmpty ? "is not served" : "was rolled back"
+            return .failed("\(name) \(what): \(failure)")
+        default: break
+        }
+        let counts: String = rollout.message.isEmpty ? "" : "\(rollout.revision) \(rollout.message)"
+        if rollout.phase == "Paused", !counts.isEmpty {
+            return .done("\(name) is a canary until it is promoted or aborted: \(counts)")
+        }
+        let loading: String = MetaV1.Condition(Conditions(model)["ModelLoaded"] ?? .null).message
+        return .waiting(
+            "Waiting for \(name) rollout to finish: "
+                + ([failure, counts].first { !$0.isEmpty } ?? loading))
+    }
 
     package static func all(in snapshot: ClusterSnapshot) -> [Finding] {
         let owners = Set(snapshot.all(Deployment.self).compactMap(\.controller?.uid))

@@ -1,13 +1,10 @@
-internal import ClusterAccess
-internal import Kinds
-internal import ModelKinds
 internal import Objects
 package import ResourceModel
 
 /// Whether objects are as they are to be.
 package enum Readiness {
     /// How far a roll-out is.
-    package enum Progress: Equatable {
+    package enum Progress: Equatable, Sendable {
         /// In kubectl's words.
         case waiting(String)
         case done(String)
@@ -16,7 +13,7 @@ package enum Readiness {
         case none
     }
 
-    package static func progress(_ object: JSON) -> Progress {
+    package static func progress(_ object: JSON, readiness: KindTraits.Readiness) -> Progress {
         switch object["kind"].stringValue {
         case "Deployment": deployment(object)
         case "StatefulSet": statefulSet(object)
@@ -24,7 +21,7 @@ package enum Readiness {
         case "Pod": pod(object)
         case "Job": job(object)
         default:
-            if case .condition(let type) = BuiltInKinds.traits(of: object).readiness {
+            if case .condition(let type) = readiness {
                 condition(object, type)
             } else {
                 .none
@@ -35,33 +32,6 @@ package enum Readiness {
     /// Whether a stateful set or daemon set replaces only those pods that somebody deletes.
     package static func updatesOnDelete(_ object: JSON) -> Bool {
         object["spec"]["updateStrategy"]["type"] == "OnDelete"
-    }
-
-    /// Waits until an object is as it is to be.
-    /// - Parameter isSaid: whether how far it is may be said.
-    package static func wait(for place: ObjectPlace, _ waiting: Waiting, isSaid: Bool) throws {
-        let line = isSaid ? LiveLine(isSaidOnPipes: true) : nil
-        defer { line?.end() }
-        var problem: String?
-        let isReady = try waiting.follow(place) { object in
-            guard let object else { throw CommandFailure("\(place.printed) has been deleted") }
-            switch progress(place.kind.naming(object)) {
-            case .none: return true
-            case .done(let text):
-                line?.end(text)
-                return true
-            case .waiting(let text):
-                line?.show(text)
-                return false
-            case .failed(let why):
-                problem = why
-                return true
-            }
-        }
-        if let problem { throw CommandFailure(problem) }
-        guard isReady else {
-            throw CommandFailure.timedOut(place)
-        }
     }
 
     /// Whether a condition of an object has a status, and the object is observed as it is.
@@ -78,7 +48,7 @@ package enum Readiness {
     }
 
     private static func condition(_ object: JSON, _ type: String) -> Progress {
-        let name = (object["kind"].stringValue ?? "").lowercased() + "/" + object.objectName
+        let name = (object["kind"].stringValue ?? "").lowercased() + "/" + Resource(object).name
         return hasCondition(object, type, "True")
             ? .done("\(name) is ready") : .waiting("Waiting for \(name) to be ready...")
     }
@@ -86,8 +56,8 @@ package enum Readiness {
     /// A pod that has ended does not become ready any more.
     private static func pod(_ object: JSON) -> Progress {
         switch object["status"]["phase"].stringValue {
-        case "Succeeded": .done("pod/\(object.objectName) has ended")
-        case "Failed": .failed("pod/\(object.objectName) has failed")
+        case "Succeeded": .done("pod/\(Resource(object).name) has ended")
+        case "Failed": .failed("pod/\(Resource(object).name) has failed")
         default: condition(object, "Ready")
         }
     }
@@ -95,7 +65,7 @@ package enum Readiness {
     private static func job(_ object: JSON) -> Progress {
         guard hasCondition(object, "Failed", "True") else { return condition(object, "Complete") }
         let reason = Conditions(of: object)["Failed"]["message"].stringValue ?? ""
-        return .failed("job/\(object.objectName) has failed: \(reason)")
+        return .failed("job/\(Resource(object).name) has failed: \(reason)")
     }
 
     private static func number(_ object: JSON, _ path: String) -> Int64 {
@@ -107,7 +77,7 @@ package enum Readiness {
     }
 
     private static func deployment(_ object: JSON) -> Progress {
-        let name = GoText.quoted(object.objectName)
+        let name = GoText.quoted(Resource(object).name)
         guard isObserved(object) else {
             return .waiting("Waiting for deployment spec update to be observed...")
         }
@@ -134,7 +104,7 @@ package enum Readiness {
     }
 
     private static func daemonSet(_ object: JSON) -> Progress {
-        let name = GoText.quoted(object.objectName)
+        let name = GoText.quoted(Resource(object).name)
         guard isObserved(object) else {
             return .waiting("Waiting for daemon set spec update to be observed...")
         }
@@ -144,7 +114,7 @@ package enum Readiness {
         if updatesOnDelete(object) {
             return available < desired
                 ? .waiting("Waiting for \(desired - available) pods to be ready...")
-                : .done("daemonset/\(object.objectName) is ready")
+                : .done("daemonset/\(Resource(object).name) is ready")
         }
         let start = "Waiting for daemon set \(name) rollout to finish:"
         if updated < desired {
@@ -163,7 +133,7 @@ package enum Readiness {
         let desired = object["spec"]["replicas"].integerValue ?? 1
         let ready = number(object, "status.readyReplicas")
         if ready < desired { return .waiting("Waiting for \(desired - ready) pods to be ready...") }
-        if updatesOnDelete(object) { return .done("statefulset/\(object.objectName) is ready") }
+        if updatesOnDelete(object) { return .done("statefulset/\(Resource(object).name) is ready") }
         let partition = number(object, "spec.updateStrategy.rollingUpdate.partition")
         let updated = number(object, "status.updatedReplicas")
         if partition > 0 {

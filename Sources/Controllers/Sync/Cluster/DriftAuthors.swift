@@ -1,0 +1,35 @@
+package import APIClient
+internal import HostSystem
+internal import Messages
+internal import Objects
+package import ResourceModel
+package import SyncPlanning
+
+/// Looks up in Keelson's history who made the differences of an object.
+package enum DriftAuthors {
+    /// The store answers for the last minutes at once. A longer window may read a backup.
+    package static let recentSeconds: Int64 = 240
+
+    /// - Parameter live: the state that was compared; nil for a missing object.
+    package static func adding(
+        to differences: [Difference], of id: MemberID, resource: String, live: JSON?,
+        withinSeconds window: Int64, _ client: ObjectClient
+    ) async -> [Difference] {
+        let query: [(String, String)] = [
+            ("resource", resource), ("namespace", id.namespace), ("name", id.name),
+            ("limit", "200"),
+            ("after", Timestamp.text(seconds: HostClock.unixSeconds - window)),
+        ]
+        let target: String =
+            "/keelson/v1/history/changes?"
+            + query.filter { !$1.isEmpty }.map { "\($0)=\(ObjectClient.escaped($1))" }.joined(
+                separator: "&")
+        // Without history, or the permission to read it, the field manager is all that is known.
+        let page: JSON = (try? await client.call(APIRequest("GET", target))) ?? .null
+        let compared: Int64 = live.flatMap { Int64(Resource($0).resourceVersion) } ?? .max
+        let writes: [KeelsonV1.Change] = KeelsonV1.ChangeList(page).items.filter {
+            $0.revision <= compared
+        }
+        return differences.map { $0.attributed(to: writes) }
+    }
+}

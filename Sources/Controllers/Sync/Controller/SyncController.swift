@@ -1,0 +1,138 @@
+package import APIClient
+package import Diagnosis
+internal import Glibc
+internal import HostSystem
+package import Logging
+internal import Objects
+internal import Reconciliation
+internal import ResourceModel
+internal import SyncPlanning
+internal import Synchronization
+
+/// Runs a worker for each ManifestSet. It needs only the Kubernetes API.
+package struct SyncController: Sendable {
+    package static let sets: String = "/apis/keelson.dev/v1alpha1/manifestsets"
+
+    /// What wakes the worker of one set.
+    private struct Handle {
+        var set: ManifestSet
+        let restarts = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        var triggers: Wakeups?
+    }
+
+    private final class Handles: Sendable {
+        let byUID = Mutex<[String: Handle]>([:])
+    }
+
+    let transport: SetTransport
+    let log: Logger
+    /// The rules for the kinds of subjects above this one.
+    let rules: DiagnosisRules
+    private let scratchRoot: String
+    private let handles = Handles()
+
+    var client: ObjectClient { ObjectClient(transport, manager: Inventory.manager) }
+    var scratch: String { "\(scratchRoot)/\(getpid())" }
+
+    /// - Parameter scratch: an absolute path, under which sources are rendered.
+    package init(
+        _ transport: any APITransport, rules: DiagnosisRules, scratch: String, log: Logger,
+        mayWrite: @escaping @Sendable () -> Bool
+    ) {
+        self.transport = SetTransport(base: transport, mayWrite: mayWrite)
+        self.rules = rules
+        self.log = log
+        scratchRoot = scratch
+    }
+
+    /// Runs until the task is cancelled.
+    package func run() async {
+        // A process that was killed may have left credentials and decrypted files.
+        for name in HostFiles.names(in: scratchRoot) {
+            guard let process = Int32(name), process == getpid() || kill(process, 0) != 0 else {
+                continue
+            }
+            try? await runBlocking { try HostFiles.removeTree("\(scratchRoot)/\(name)") }
+        }
+        let added = AsyncStream<Handle>.makeStream()
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                await Informer(
+                    client, ManifestSet.groupVersionKind, clockwork: .ofMachine, log: log
+                ).run { news in
+                    for handle in learn(news) { added.continuation.yield(handle) }
+                }
+            }
+            for await handle in added.stream {
+                group.addTask {
+                    await handle.restarts.stream.restarting { await work(on: handle.set) }
+                }
+            }
+        }
+    }
+
+    /// - Returns: the sets that are new.
+    private func learn(_ news: Informer.News) -> [Handle] {
+        handles.byUID.withLock { handles in
+            var present: [JSON] = []
+            var gone: Set<String> = []
+            switch news {
+            case .list(let objects, _):
+                present = objects
+                gone = Set(handles.keys).subtracting(objects.map { Resource($0).uid })
+            case .event(.added(let object)), .event(.modified(let object)): present = [object]
+            case .event(.deleted(let object)): gone = [Resource(object).uid]
+            case .event(.bookmark): break
+            }
+            for uid in gone { handles.removeValue(forKey: uid)?.restarts.continuation.finish() }
+            return present.map { ManifestSet($0) }.compactMap { set in
+                let old: Handle? = handles[set.uid]
+                var handle: Handle = old ?? Handle(set: set)
+                handle.set = set
+                handles[set.uid] = handle
+                if old?.set.generation != set.generation { handle.restarts.continuation.yield() }
+                if old?.set.trigger != set.trigger { handle.triggers?.send() }
+                return old == nil ? handle : nil
+            }
+        }
+    }
+
+    /// After any failure a new worker resumes from the saved status, as it would after a crash.
+    private func work(on known: ManifestSet) async {
+        repeat {
+            let triggers = Wakeups()
+            handles.byUID.withLock { $0[known.uid]?.triggers = triggers }
+            do {
+                guard
+                    let set = try await client.find("\(Self.sets)/\(known.name)").map({
+                        ManifestSet($0)
+                    }), set.uid == known.uid, !set.isTerminating
+                else { return }
+                return try await SetWorker(set, self).run(triggers: triggers) {
+                    handles.byUID.withLock { $0[set.uid]?.set.trigger ?? "" }
+                }
+            } catch {
+                if !Task.isCancelled {
+                    log.warning(
+                        "failed to sync a ManifestSet",
+                        metadata: ["set": "\(known.name)", "reason": "\(error.text)"])
+                }
+            }
+        } while (try? await Task.sleep(for: .seconds(2))) != nil
+    }
+}
+
+extension AsyncStream where Element: Sendable {
+    /// Runs `body` for each element, after cancelling the run for the one before.
+    func restarting(_ body: @escaping @Sendable (Element) async -> Void) async {
+        var iterator: Iterator = makeAsyncIterator()
+        var next: Element? = await iterator.next()
+        while let element = next {
+            await withTaskGroup(of: Void.self) { group in
+                group.addTask { await body(element) }
+                next = await iterator.next()
+                group.cancelAll()
+            }
+        }
+    }
+}

@@ -1,0 +1,11 @@
+/// The bounds of a source, which docs/reference/SYNC.md states.
+enum SourceLimits {
+    static let repositoryBytes: Int = 256 << 20
+    static let files: Int = 50_000
+    static let renderedBytes: Int = 64 << 20
+    static let documentBytes: Int = 8 << 20
+    static let objects: Int = 20_000
+    static let programMemoryBytes: Int = 1 << 30
+    static let fetchTime: Duration = .seconds(120)
+    static let renderTime: Duration = .seconds(60)
+}

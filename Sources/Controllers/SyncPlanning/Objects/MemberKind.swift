@@ -1,0 +1,68 @@
+internal import Kinds
+internal import Objects
+package import ResourceModel
+
+/// A version of a kind that a cluster serves, or that a CRD among the manifests will add.
+package struct MemberKind: Hashable, Sendable {
+    private static let ranks = Dictionary(
+        BuiltInKinds.all.map { ($0.groupVersionKind.groupKind, $0.traits.restoreRank) }
+    ) { first, _ in first }
+
+    package static let claim = MemberKind(
+        type: PersistentVolumeClaim.groupVersionKind, resource: "persistentvolumeclaims",
+        isNamespaced: true)
+
+    package let type: GroupVersionKind
+    package let resource: String
+    package let isNamespaced: Bool
+
+    package var groupKind: String { type.group.isEmpty ? type.kind : "\(type.kind).\(type.group)" }
+    /// As in `deployments.apps`, which is also the name of a CRD.
+    package var groupResource: String {
+        type.group.isEmpty ? resource : "\(resource).\(type.group)"
+    }
+
+    /// Objects refer only to objects of earlier stages. Webhooks follow their backends, and custom
+    /// resources follow their webhooks.
+    package var stage: Int {
+        switch Self.ranks[type.groupKind] {
+        case .frames: 0
+        case .settings: ["RoleBinding", "ClusterRoleBinding", "Secret"].contains(type.kind) ? 2 : 1
+        case .volumes: 2
+        case .claims: 3
+        case .parts, .podMakers, .rest: 4
+        case .admission: 5
+        case nil: 6
+        }
+    }
+
+    /// The stored kinds in a document of aggregated discovery, each group's preferred version first.
+    package static func discovered(in document: JSON) -> [MemberKind] {
+        document[items: "items"].flatMap { group in
+            group[items: "versions"].flatMap { version in
+                version[items: "resources"].filter { $0[strings: "verbs"].contains("delete") }.map {
+                    let type = GroupVersionKind(
+                        group: Resource(group).name, version: version[string: "version"],
+                        kind: $0["responseKind"]["kind"].stringValue ?? "")
+                    return MemberKind(
+                        type: type, resource: $0[string: "resource"],
+                        isNamespaced: $0["scope"] == "Namespaced")
+                }
+            }
+        }
+    }
+
+    static func defined(by definition: JSON) -> [MemberKind] {
+        let spec = ApiextensionsV1.CustomResourceDefinition(definition).spec
+        // These names become a part of request paths.
+        return spec.versions.filter {
+            $0.served
+                && [spec.group, $0.name, spec.names.plural].allSatisfy(
+                    NameRule.dns1123Subdomain.allows)
+        }.map {
+            MemberKind(
+                type: GroupVersionKind(group: spec.group, version: $0.name, kind: spec.names.kind),
+                resource: spec.names.plural, isNamespaced: spec.scope == "Namespaced")
+        }
+    }
+}

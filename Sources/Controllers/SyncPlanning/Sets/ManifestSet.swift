@@ -1,0 +1,94 @@
+package import Diagnosis
+internal import Kinds
+package import Objects
+internal import Primitives
+package import ResourceModel
+
+package typealias ManifestSet = SyncV1alpha1.ManifestSet
+
+extension ManifestSet {
+    /// A new value makes the controller look at the source at once.
+    package static let triggerAnnotation: String = "keelson.dev/trigger"
+    /// A trigger that begins with it also tries a commit again that was rolled back.
+    package static let retryPrefix: String = "retry-"
+    /// Where the credentials and the controller's own Secrets are.
+    package static let systemNamespace: String = "kube-system"
+
+    /// The CRD for a stock Kubernetes.
+    package static var definition: JSON {
+        let paths: [String: String] = [
+            "Commit": ".status.commit", "State": ".status.conditions[0].reason",
+            "Age": ".metadata.creationTimestamp",
+        ]
+        var definition = Resource(CRDExport.definition(of: .manifestSet, columnPaths: paths))
+        definition.metadata.labels["applyset.kubernetes.io/is-parent-type"] = "true"
+        return definition.json
+    }
+
+    package var trigger: String { annotation(Self.triggerAnnotation) ?? "" }
+    /// Whether the status reflects the latest spec and trigger.
+    package var isObserved: Bool {
+        status.observedGeneration == generation
+            && (spec.suspend || status.observedTrigger == trigger)
+    }
+    /// One word, as in `Ready` or `RolledBack`.
+    package var state: String { status.conditions.first?.reason ?? "Pending" }
+
+    /// A stock Kubernetes checks only the structure of a set.
+    package var specError: String? {
+        KindDefinition.manifestSet.strategy.validate(json, nil).first?.text
+    }
+
+    package func findings(at now: WallTime) -> [Finding] {
+        var problems: [(reason: String, message: String)] = status.problems.map {
+            ($0.reason, $0.message)
+        }
+        if status.conditions.isEmpty, now.seconds(since: creation) > 30 {
+            problems = [
+                (
+                    "NoController",
+                    "no controller has seen it. On a stock Kubernetes, run: keelson sync run"
+                )
+            ]
+        }
+        return problems.map {
+            var finding = Finding(ObjectID(self), $0.reason, $0.message)
+            finding.nextCommand = "keelson sync show " + name
+            finding.suspects = []
+            finding.isLatent = true
+            return finding
+        }
+    }
+}
+
+extension SyncV1alpha1.ManifestSetSpec {
+    package var defaultNamespace: String { namespace.isEmpty ? "default" : namespace }
+    package var pollInterval: Duration {
+        .milliseconds(PolicyDuration.milliseconds(interval) ?? 60_000)
+    }
+    package var readyTimeout: Duration {
+        .milliseconds(PolicyDuration.milliseconds(timeout) ?? 300_000)
+    }
+    package var settlingTime: Duration {
+        .milliseconds(PolicyDuration.milliseconds(minReady) ?? 10_000)
+    }
+    package var correctsDrift: Bool { drift != "Report" }
+
+    /// Changes when the same commit would render differently.
+    package var renderSettings: String {
+        var digest = Digest()
+        digest.update(
+            JSON.array([
+                .string(path), .string(defaultNamespace), .string(sopsSecretName), helm.json,
+            ]).encoded)
+        return String(digest.text.suffix(12))
+    }
+
+    package var sourceText: String {
+        let reference: String = git.branch + git.tag + git.commit.prefix(8)
+        return [
+            manifestsDirectory
+                ? "--manifests" : git.url + (reference.isEmpty ? "" : "#" + reference), path,
+        ].filter { !$0.isEmpty }.joined(separator: " ")
+    }
+}

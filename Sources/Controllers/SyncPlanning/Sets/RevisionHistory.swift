@@ -1,0 +1,121 @@
+package import Objects
+internal import ResourceModel
+
+extension SyncV1alpha1.Revision {
+    package enum State: String, Sendable {
+        case progressing = "Progressing"
+        case ready = "Ready"
+        /// Nothing of it was written.
+        case invalid = "Invalid"
+        case rolledBack = "RolledBack"
+        /// It was not Ready in time, and stays applied.
+        case failed = "Failed"
+        case superseded = "Superseded"
+    }
+
+    package var state: State? {
+        get { State(rawValue: phase) }
+        set { phase = newValue?.rawValue ?? "" }
+    }
+
+    package var shortCommit: String { String(commit.prefix(8)) }
+}
+
+/// The life of a set's commits. The controller saves each transition before it acts on it.
+extension SyncV1alpha1.ManifestSetStatus {
+    package typealias Revision = SyncV1alpha1.Revision
+
+    private static let historyMax: Int = 20
+
+    package var currentRevision: Revision? { history.first { $0.number == current } }
+    package var isRolledBack: Bool {
+        history.contains { $0.number > current && $0.state == .rolledBack }
+    }
+
+    /// The newest revision, if it is of this commit.
+    package func attempt(at commit: String, settings: String) -> Revision? {
+        history.first.flatMap { $0.commit == commit && $0.settings == settings ? $0 : nil }
+    }
+
+    package mutating func reject(_ given: Revision, because cause: String) {
+        var revision: Revision = given
+        revision.state = .invalid
+        revision.message = cause
+        record(revision)
+    }
+
+    package mutating func accept(_ given: Revision) {
+        var revision: Revision = given
+        revision.state = .progressing
+        // A rollback would go back past the Job of the revision in between too.
+        if let previous = currentRevision, previous.state != .ready, revision.job.isEmpty {
+            revision.job = previous.job
+        }
+        updateCurrent { if $0.state == .progressing { $0.state = .superseded } }
+        record(revision)
+        enforce(history[0])
+    }
+
+    package mutating func markReady() {
+        updateCurrent {
+            $0.state = .ready
+            $0.message = ""
+        }
+        lastReady = current
+    }
+
+    /// Gives up on the current revision, and returns to the last Ready one if the policy allows it.
+    package mutating func fail(because cause: String, rollback policy: String) {
+        let job: String = currentRevision?.job ?? ""
+        let target: Revision? = history.first { $0.number == lastReady }
+        let obstacle: String? =
+            if target == nil { "there is no Ready commit to return to" } else if policy == "Never" {
+                "spec.rollback is Never"
+            } else if policy != "Always", !job.isEmpty {
+                "\(job) has run, and spec.rollback is not Always"
+            } else { nil }
+        updateCurrent {
+            $0.state = obstacle == nil ? .rolledBack : .failed
+            $0.message = cause + (obstacle.map { ". It stays applied, since " + $0 } ?? "")
+        }
+        if let target, obstacle == nil { enforce(target) }
+    }
+
+    /// Drops a revision whose saved objects are lost, so that the source is rendered again.
+    package mutating func forget(_ number: Int) {
+        history.removeAll { $0.number == number }
+        if lastReady == number { lastReady = 0 }
+        if current == number { enforce(Revision([:])) }
+    }
+
+    private mutating func enforce(_ revision: Revision) {
+        current = revision.number
+        commit = revision.commit
+        applied = false
+    }
+
+    private mutating func record(_ given: Revision) {
+        var revision: Revision = given
+        var earlier: [Revision] = history
+        if let repeated = attempt(at: given.commit, settings: given.settings),
+            repeated.state == .invalid
+        {
+            if given.state == .invalid { revision.time = repeated.time }
+            earlier.removeFirst()
+        }
+        revision.number = (earlier.first?.number ?? 0) + 1
+        let needed: [Int?] = [
+            current, lastReady, earlier.first { $0.state == .rolledBack }?.number,
+        ]
+        history =
+            [revision]
+            + earlier.enumerated().filter { $0 + 1 < Self.historyMax || needed.contains($1.number) }
+            .map(\.element)
+    }
+
+    private mutating func updateCurrent(_ change: (inout Revision) -> Void) {
+        if let index = history.firstIndex(where: { $0.number == current }) {
+            change(&history[index])
+        }
+    }
+}

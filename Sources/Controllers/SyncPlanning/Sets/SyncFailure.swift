@@ -1,0 +1,33 @@
+/// Why a set cannot follow its source. It becomes a problem in the set's status.
+package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible {
+    package enum Reason: String, Sendable {
+        case sourceUnavailable = "SourceUnavailable"
+        case directoriesDiffer = "DirectoriesDiffer"
+        case notValidated = "NotValidated"
+        case invalidSpec = "InvalidSpec"
+        case invalid = "Invalid"
+        case rolledBack = "RolledBack"
+        case failed = "Failed"
+        case conflict = "Conflict"
+        case contested = "Contested"
+        case writeFailed = "WriteFailed"
+        case drifted = "Drifted"
+        case unhealthy = "Unhealthy"
+
+        /// Whether only the next look at the source can end it.
+        package var concernsSource: Bool {
+            [.sourceUnavailable, .directoriesDiffer, .notValidated].contains(self)
+        }
+    }
+
+    package let reason: Reason
+    package let description: String
+
+    package init(_ reason: Reason, _ message: String) {
+        self.reason = reason
+        description = String(message.unicodeScalars.prefix(2_000))
+    }
+
+    /// The commit itself is wrong.
+    package static func invalid(_ message: String) -> SyncFailure { SyncFailure(.invalid, message) }
+}

@@ -1,0 +1,38 @@
+import Foundation
+import TestSupport
+import Testing
+
+private func areInstalled(_ tools: String...) -> Bool {
+    tools.allSatisfy { FileManager.default.fileExists(atPath: "\(BuiltPrograms.tools)/\($0)/bin") }
+}
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct SyncScenarioTests {
+    @Test func `a few seeds end with the objects that kubectl applies`() throws {
+        try Scenario.run("Sync/run", "oracle", "--seeds=4")
+    }
+
+    @Test func `sets correct drift, prune and roll back`() throws {
+        try Scenario.run("Sync/run", "sets")
+    }
+
+    @Test(
+        .enabled(if: areInstalled("helm", "sops", "openssh"), "helm, sops or sshd is not installed")
+    )
+    func `every source is fetched and rendered`() throws { try Scenario.run("Sync/run", "sources") }
+}
+
+@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullSyncScenarioTests {
+    @Test func `300 seeds pass`() throws { try Scenario.run("Sync/run", "oracle") }
+
+    @Test func `a model goes through its own rollout`() throws { try Scenario.run("Sync/models") }
+
+    @Test func `a set survives the loss of the leader`() throws { try Scenario.run("Sync/servers") }
+
+    @Test(.enabled(if: areInstalled("kubernetes"), "Kubernetes is not installed"))
+    func `sets work on a stock Kubernetes`() throws {
+        try Scenario.run("Sync/run", "oracle", "--stock", "--seeds=30", "--width=10")
+        try Scenario.run("Sync/run", "sets", "--stock")
+    }
+}
