@@ -44,7 +44,7 @@ package enum RoleBuilder {
         }
     }
 
-    static func reference(_ kind: String, _ name: String) -> RbacV1.RoleRef {
+    package static func reference(_ kind: String, _ name: String) -> RbacV1.RoleRef {
         .with {
             $0.apiGroup = "rbac.authorization.k8s.io"
             $0.kind = kind

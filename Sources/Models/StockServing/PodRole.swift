@@ -1,5 +1,5 @@
 internal import ModelKinds
-package import Objects
+internal import Objects
 package import ResourceModel
 
 /// What a container of Keelson's image does for models on a stock Kubernetes
