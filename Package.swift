@@ -251,7 +251,7 @@ let controllers: [Module] = [
     module(.controllers, "SyncPlanning", .pure, "CustomResources Diagnosis Messages Patching", release: "-Osize"),
     module(
         .controllers, "Sync", .library, "DiagnosisClient Manifests Reconciliation SyncPlanning Transport",
-        release: "-Onone"),
+        release: "-Osize"),
     module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
     module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests"),
     module(.controllers, "Webhooks", .library, "APIClient Certificates HealthPages Transport", release: "-Onone"),

@@ -6,7 +6,7 @@ import Testing
 /// A set after some steps: `push` a commit, or one with a `job`, or an `invalid` one; it is `ready` or `late`.
 private func set(after steps: String, spec: String = "{}") throws -> ManifestSet {
     var set = ManifestSet(["spec": try yaml(spec)])
-    var revision = SyncV1alpha1.Revision(["commit": "0"])
+    var revision = SyncV1alpha1.Revision(["commit": "0", "time": "now"])
     for step in steps.split(separator: " ") {
         if ["push", "job", "invalid"].contains(step) {
             revision.commit = "\(Int(revision.commit)! + 1)"

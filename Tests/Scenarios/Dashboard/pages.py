@@ -103,7 +103,7 @@ def a_deleted_configmap_is_found_compared_and_restored(page):
 
 def the_readmes_set_shows_its_commit_drift_and_history(page):
     with open(ROOT + "/README.md") as readme:
-        script = re.search(r"## Follow manifests.*?```sh\n(.*?)```", readme.read(), re.DOTALL)[1].replace("keelson wait", f"keelson wait --timeout={PATIENCE}s")
+        script = re.search(r"The cluster follows.*?```sh\n(.*?)```", readme.read(), re.DOTALL)[1].replace("keelson wait", f"keelson wait --timeout={PATIENCE}s")
     subprocess.run(["bash", "-ec", 'keelson() { "$KEELSON" "$@"; }\n' + script], check=True)
     visit(page, "sync")
     expect(page.get_by_role("region", name="Drift of manifests")).to_contain_text(re.compile('Corrected.*greeting.*"hello" → "edited"kubernetes-admin'))

@@ -140,7 +140,7 @@ def rendering_is_confined(site):
             ({"kustomization.yaml": f"resources: ['http://127.0.0.1:{server.server_port}/map.yaml']"}, "network is unreachable"),
             ({**CHART, "templates/big.yaml": "{{ until 1000000000 }}"}, "more than 1024 MiB of memory"),
             ({"big.yaml": "a: [" + "1," * 5_000_000 + "]"}, "big.yaml: .*8388608"),
-            ({"loop": Link(".")}, "Too many levels")]:
+            ({"loop": Link(".")}, "too many levels")]:
         says(message, site.push(files=tree, code=1))
     assert colour(site) == "blue"
     says("must be an https", site.add(url="file://" + site.repository.directory, code=1))

@@ -12,6 +12,8 @@ struct SyncAddCommand: ClusterCommand {
         discussion: """
             Without --service-account, the set gets a new account that is admin in the namespace of -n, \
             which is created if it is missing. Run the command again, with all its flags, to change the set.
+
+            keelson sync add shop --git https://git.example.org/shop --path deploy -n shop
             """)
     @Argument(help: "The set's name.") var name: String
     @Option(help: ArgumentHelp("The repository, over HTTPS or SSH.", valueName: "url")) var git:

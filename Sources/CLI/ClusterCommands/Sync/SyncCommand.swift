@@ -52,7 +52,7 @@ enum SetTable {
 
 struct SyncListCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the ManifestSets.")
+        commandName: "list", abstract: "List the ManifestSets.", discussion: "keelson sync list")
     @OptionGroup var format: JSONOption
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
@@ -73,7 +73,8 @@ struct SyncListCommand: ClusterCommand {
 
 struct SyncShowCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show a set's commit, problems, drift and history.")
+        commandName: "show", abstract: "Show a set's commit, problems, drift and history.",
+        discussion: "keelson sync show shop")
     @Argument(help: "The set.") var name: String
     @OptionGroup var format: JSONOption
     @OptionGroup(title: "Connection") var cluster: ClusterOptions

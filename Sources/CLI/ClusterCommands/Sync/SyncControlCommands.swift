@@ -40,7 +40,8 @@ struct SyncWaitOptions: ParsableArguments {
 struct SyncTriggerCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "trigger", abstract: "Look at a set's source now, and wait for the result.",
-        discussion: "Exits with 1 if the newest commit does not become Ready.")
+        discussion:
+            "Exits with 1 if the newest commit does not become Ready.\n\nkeelson sync trigger shop")
     @Argument(help: "The set.") var name: String
     @Flag(help: "Try the commit again, also if it was rolled back.") var retry: Bool = false
     @OptionGroup var waiting: SyncWaitOptions
@@ -64,7 +65,8 @@ struct SyncTriggerCommand: ClusterCommand {
 
 struct SyncSuspendCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "suspend", abstract: "Stop a set from fetching and writing.")
+        commandName: "suspend", abstract: "Stop a set from fetching and writing.",
+        discussion: "keelson sync suspend shop")
     @Argument(help: "The set.") var name: String
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
@@ -76,7 +78,8 @@ struct SyncSuspendCommand: ClusterCommand {
 
 struct SyncResumeCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "resume", abstract: "Let a suspended set follow its source again.")
+        commandName: "resume", abstract: "Let a suspended set follow its source again.",
+        discussion: "keelson sync resume shop")
     @Argument(help: "The set.") var name: String
     @OptionGroup var waiting: SyncWaitOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
@@ -92,7 +95,8 @@ struct SyncResumeCommand: ClusterCommand {
 
 struct SyncRemoveCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "remove", abstract: "Delete a set and its restore points. Its objects stay.")
+        commandName: "remove", abstract: "Delete a set and its restore points. Its objects stay.",
+        discussion: "keelson sync remove shop")
     @Argument(help: "The set.") var name: String
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

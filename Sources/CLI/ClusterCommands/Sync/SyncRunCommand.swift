@@ -17,7 +17,7 @@ struct SyncRunCommand: ClusterCommand {
         commandName: "run",
         abstract: "Run the controller for a Kubernetes cluster other than Keelson.",
         discussion:
-            "Installs the ManifestSet CRD, and runs until it is stopped. It needs the rights of an administrator."
+            "Installs the ManifestSet CRD, and runs until it is stopped. It needs the rights of an administrator.\n\nkeelson sync run --context production"
     )
     @Flag(help: "Do not wait for the Lease kube-system/keelson-sync. Only for a single copy.")
     var noLeaderElect: Bool = false

@@ -6,7 +6,7 @@ internal import SyncPlanning
 /// Compares single objects of a set with the cluster, and writes them, as the set's service account.
 struct ObjectChecker: Sendable {
     /// How many requests a set has in flight.
-    static let width: Int = 16
+    static let width: Int = 32
 
     struct Check: Sendable {
         var live: JSON?

@@ -25,6 +25,7 @@ extension SetWorker {
         var content: JSON = object
         for field in ["apiVersion", "kind", "status"] { content[field] = nil }
         for field in ["resourceVersion", "managedFields"] { content["metadata"][field] = nil }
+        content["metadata"]?["annotations"]?["deployment.kubernetes.io/revision"] = nil
         return Observation(
             digest: Digest.sha256(content.encoded),
             version: Int64(Resource(object).resourceVersion) ?? 0,
