@@ -45,9 +45,11 @@ struct ComparisonTests {
             for: live, rules: [.with { $0.fields = fields }],
             autoscalers: isAutoscaled ? [autoscaler] : [])
         let comparison = ObjectComparison(declared, live: live, ignoring: ignored)
-        return comparison.differences(
+        let found = comparison.differences(
             to: LocalAdmission.withDefaults(
                 comparison.withoutAdditions(try apply(comparison.declared, to: live))))
+        #expect(comparison.isEqualLocally == found.isEmpty)
+        return found
     }
 
     @Test(arguments: [

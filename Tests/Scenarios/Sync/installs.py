@@ -7,7 +7,7 @@ import pathlib
 import time
 
 from cases import Site
-from world import WORK, Cluster, thing, write
+from world import SETS, WORK, Cluster, thing, write
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("paths", nargs="+", type=pathlib.Path, help="a file of manifests, or the directory of a chart")
@@ -43,4 +43,5 @@ with open(WORK + "/audit") as audit:
     after = writes(audit)
 print(f"{before.total()} writes to sync, and {after.total()} in the next {options.quiet_seconds} s")
 assert before and not after, after
-assert cluster.k("sync").count(" Ready  ") >= len(options.paths)
+for item in cluster.get(SETS)["items"]:
+    assert item["status"]["conditions"][0]["reason"] == "Ready", item["status"]

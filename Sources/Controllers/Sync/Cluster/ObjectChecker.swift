@@ -68,6 +68,13 @@ struct ObjectChecker: Sendable {
         do throws(APIFailure) {
             target = try await account.apply(manifest.json, at: path, isDryRun: true)
         } catch {
+            // A policy or a webhook that is down also refuses a write that would change nothing.
+            if ["denied", "failed calling webhook"].contains(where: { error.message.contains($0) }),
+                comparison.isEqualLocally
+            {
+                check.differences = []
+                return check
+            }
             // An addition can make the merged object invalid, as a second handler in a probe does.
             guard error.code == 422 else { throw error }
             rejection = error

@@ -31,6 +31,14 @@ package struct ObjectComparison: Sendable {
         }
     }
 
+    /// Whether it is certain without a dry run that there is no drift.
+    package var isEqualLocally: Bool {
+        let target: JSON = withoutAdditions(LocalAdmission.merged(declared, over: live))
+        return Self.changes(
+            from: LocalAdmission.withDefaults(live), to: LocalAdmission.withDefaults(target)
+        ).isEmpty
+    }
+
     /// A JSON patch that fails if the object has changed meanwhile.
     package func patch(to target: JSON) -> JSON {
         var whole: JSON = target
