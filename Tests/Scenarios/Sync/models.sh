@@ -1,6 +1,7 @@
 # A model in a set goes through its own rollout, and a version that fails it takes the commit back.
 . "$(dirname "$0")/../Harness/harness.sh"
 mkdir "$T/manifests" && cp "$ROOT"/manifests/quickstart/*.yaml "$T/manifests"
+echo "  rollout: {verifySeconds: 0, fallbackSeconds: 0, checks: [{path: /v2/models/iris/infer, body: '$(tr -d '\n' < "$ROOT/manifests/iris-request.json")'}]}" >> "$T/manifests/2-model.yaml"
 must k up --runtime process --manifests "$T/manifests"
 eventually says 'State: +Ready' k sync show manifests
 eventually says 'no drift' k drift -f "$T/manifests"
@@ -9,8 +10,8 @@ version() {
     eventually k get "model/iris-$1"
 }
 
-step "a version that does not load"
-version 2 's/json,{/json,/'
+step "a version that fails its check"
+version 2 's/weights/wrong/'
 eventually says 'was rolled back to .*iris' k sync show manifests
 eventually fails_with NotFound k get model/iris-2
 
