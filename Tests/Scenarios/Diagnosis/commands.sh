@@ -18,7 +18,7 @@ must k debug -n shop "$pod" --image localhost/hello:1 -- echo from-the-debugger
 eventually says from-the-debugger viewer logs "$pod" --all-containers
 
 step "the role view"
-must viewer model runtimes
+must fails_with 'not found' viewer model call absent
 must says '[Ff]orbidden|permission' viewer doctor
 "$KEELSON" dashboard -n shop --as viewer > "$T/dashboard.log" 2>&1 &
 eventually grep -q token= "$T/dashboard.log"

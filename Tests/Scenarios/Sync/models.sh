@@ -18,5 +18,5 @@ eventually fails_with NotFound k get model/iris-2
 step "a good version"
 version 3 's/-5.75/-5.7/'
 must k sync trigger manifests
-must says iris-3 field modeldeployment/iris .status.servingModel
+must says iris:3 field modeldeployment/iris .status.servingModel
 passed

@@ -77,7 +77,7 @@ class Story:
             "Service": thing(kind, name, spec={"selector": {"app": "web"}, "ports": [{"name": "http", "port": 100 + number, "targetPort": 80}]}),
             "NetworkPolicy": thing(kind, name, spec={"podSelector": {"matchLabels": data}, "policyTypes": ["Ingress"]}),
             "CronJob": thing(kind, name, spec={"schedule": f"{number} 3 29 2 *", "jobTemplate": {"spec": {"template": template(name, "job:1", restartPolicy="Never")}}}),
-            "Deployment": workload(name, f"app:{number}"),
+            "Deployment": workload(name, f"app:{number}" if number % 5 else "app"),
         }[kind]
         if number % 2:
             item["metadata"]["labels"] = data
@@ -206,7 +206,7 @@ class Story:
 
 
 def forbid(kind, is_wrong):
-    for event in cluster.watch(path(kind), "timeoutSeconds=86400"):
+    for event in cluster.watch(path(kind), "resourceVersion=0&timeoutSeconds=86400"):
         metadata = event["object"]["metadata"]
         if is_wrong(event["type"], metadata):
             violations[metadata["namespace"]].append((event["type"], kind, metadata["name"]))

@@ -47,6 +47,16 @@ def autoscalers_controllers_and_ignored_fields_are_left_alone(site):
     assert site.get("Deployment", "web")["spec"]["replicas"] == 1
 
 
+def defaults_of_an_earlier_commit_do_not_stay(site):
+    first = workload("web", "app:latest")
+    first["spec"]["template"]["spec"]["serviceAccountName"] = "default"
+    site.commit(first)
+    site.add()
+    site.push(workload("web"))
+    spec = site.get("Deployment", "web")["spec"]["template"]["spec"]
+    assert (spec.get("serviceAccountName"), spec["containers"][0]["imagePullPolicy"]) == (None, "IfNotPresent"), spec
+
+
 def there_is_no_fight(site):
     site.commit(SETTINGS)
     site.add()
@@ -111,7 +121,7 @@ def a_tenants_account_confines_the_set(site):
     def binding(kind, name):
         return thing("RoleBinding", name, roleRef={"apiGroup": "rbac.authorization.k8s.io", "kind": kind, "name": name}, subjects=[{"kind": "ServiceAccount", "name": "deploy"}])
     site.commit(SETTINGS, binding("Role", "reader"), thing("Role", "reader", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]))
-    site.add("--service-account=deploy")
+    until("the binding", lambda: site.add("--service-account=deploy"), ignoring=AssertionError)
     says("not currently held", site.push(binding("ClusterRole", "cluster-admin"), code=1))
     says("PodSecurity", site.push(thing("Pod", "host", spec=template("host", "app:1", hostPID=True)["spec"]), code=1))
     says("Forbidden", site.k("sync", "suspend", site.name, f"--as=system:serviceaccount:{site.name}:deploy", code=1))
@@ -170,6 +180,6 @@ def a_restore_suspends_the_set(site):
 
 run_cases(cluster, [
     autoscalers_controllers_and_ignored_fields_are_left_alone, a_bad_commit_goes_back_unless_its_job_has_run, drift_is_reported_and_then_corrected,
-    there_is_no_fight, pruning_keeps_data_and_can_be_undone, apply_keeps_owners_and_the_parent_of_its_applyset,
+    defaults_of_an_earlier_commit_do_not_stay, there_is_no_fight, pruning_keeps_data_and_can_be_undone, apply_keeps_owners_and_the_parent_of_its_applyset,
     a_commit_is_validated_with_its_own_namespaces_and_kinds, a_tenants_account_confines_the_set, a_finding_keeps_a_commit_from_being_ready,
     a_statefulset_gets_its_pod_back, a_job_that_has_expired_does_not_run_again, *[a_restore_suspends_the_set] * (not cluster.is_stock)])

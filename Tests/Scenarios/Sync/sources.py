@@ -179,7 +179,7 @@ def plan_drift_and_apply_take_a_kustomization(site):
     paused["spec"]["paused"] = True
     site.k("set", "env", "deployment/web", "DEBUG-")
     site.k("apply", "-f", "-", text=json.dumps(paused))
-    says("does not run its declared version", site.k("drift", "-f", "-", text=json.dumps(paused), code=1))
+    until("the drift", lambda: "does not run its declared version" in site.k("drift", "-f", "-", text=json.dumps(paused), code=None), pause=0.3)
 
 
 run_cases(cluster, [

@@ -8,7 +8,8 @@ package import SyncPlanning
 /// Looks up in Keelson's history who made the differences of an object.
 package enum DriftAuthors {
     /// The store answers for the last minutes at once. A longer window may read a backup.
-    package static let recentSeconds: Int64 = 240
+    package static let recentSeconds: Int64 = 60
+    private static let timeout: Duration = .seconds(10)
 
     /// - Parameter live: the state that was compared; nil for a missing object.
     package static func adding(
@@ -25,7 +26,15 @@ package enum DriftAuthors {
             + query.filter { !$1.isEmpty }.map { "\($0)=\(ObjectClient.escaped($1))" }.joined(
                 separator: "&")
         // Without history, or the permission to read it, the field manager is all that is known.
-        let page: JSON = (try? await client.call(APIRequest("GET", target))) ?? .null
+        let page: JSON = await withTaskGroup(of: JSON.self) { group in
+            group.addTask { (try? await client.call(APIRequest("GET", target))) ?? .null }
+            group.addTask {
+                try? await Task.sleep(for: timeout)
+                return .null
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? .null
+        }
         let compared: Int64 = live.flatMap { Int64(Resource($0).resourceVersion) } ?? .max
         let writes: [KeelsonV1.Change] = KeelsonV1.ChangeList(page).items.filter {
             $0.revision <= compared

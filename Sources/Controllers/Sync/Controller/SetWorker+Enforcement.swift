@@ -54,6 +54,7 @@ extension SetWorker {
         }
         try Task.checkCancellation()
         enforced.absent = []
+        enforced.lookups = 0
         if isNew { updateWatches() }
         guard !isStrict || enforced.failures.isEmpty else { return }
         if exchange(&enforced.needsPrune, with: false) { await prune() }
@@ -135,9 +136,14 @@ extension SetWorker {
     private func attributed(_ check: ObjectChecker.Check, _ object: DeclaredObject) async
         -> [Difference]
     {
-        let differences: [Difference] = await DriftAuthors.adding(
-            to: check.differences, of: object.id, resource: object.kind.groupResource,
-            live: check.live, withinSeconds: DriftAuthors.recentSeconds, controller.client)
+        var differences: [Difference] = check.differences
+        // Each lookup scans the history, and the status has room for only so many.
+        if enforced.lookups < SyncV1alpha1.ManifestSetStatus.entriesMax {
+            enforced.lookups += 1
+            differences = await DriftAuthors.adding(
+                to: differences, of: object.id, resource: object.kind.groupResource,
+                live: check.live, withinSeconds: DriftAuthors.recentSeconds, controller.client)
+        }
         return differences.map {
             var difference: Difference = $0
             difference.time = difference.time ?? now.text

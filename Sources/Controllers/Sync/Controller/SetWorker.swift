@@ -27,6 +27,8 @@ actor SetWorker {
         var failures: [MemberID: SyncFailure] = [:]
         var contested: [MemberID: SyncFailure] = [:]
         var limiter = CorrectionLimiter()
+        /// How many authors this step has looked up.
+        var lookups: Int = 0
         var needsPrune: Bool = true
         var pruneFailure: SyncFailure?
         var kept: [String] = []

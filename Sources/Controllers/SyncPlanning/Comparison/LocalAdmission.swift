@@ -47,8 +47,7 @@ package enum LocalAdmission {
         if !errors.isEmpty { throw .invalid(kind.groupKind, Resource(given).name, errors) }
     }
 
-    private static func definition(of object: JSON, in kinds: [KindDefinition]?) -> KindDefinition?
-    {
+    static func definition(of object: JSON, in kinds: [KindDefinition]?) -> KindDefinition? {
         let kind: GroupVersionKind = Resource(object).kind
         return (kinds ?? BuiltInKinds.all).first {
             $0.kind == kind.kind && $0.groupVersionKind == kind
