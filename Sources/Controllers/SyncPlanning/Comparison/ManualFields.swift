@@ -49,7 +49,7 @@ struct ManualFields {
         let entries: [MetaV1.ManagedFieldsEntry] = Resource(object).metadata.managedFields
         let derived: [MetaV1.ManagedFieldsEntry] =
             entries.contains { $0.manager == Inventory.manager }
-            ? Self.derivedDefaults(of: declared) : []
+            ? derivedDefaults(of: declared) : []
         guard let owned = Self.union(entries.filter(isManual) + derived) else { return object }
         let context = Context(
             others: Self.union(entries.filter { !isManual($0) }), declared: declared,
@@ -59,17 +59,18 @@ struct ManualFields {
 
     /// Defaults that the server derives from another field once, and that nobody owns. They would
     /// keep the pull policy of an earlier commit's image, or a service account that it has named.
-    private static func derivedDefaults(of declared: JSON) -> [MetaV1.ManagedFieldsEntry] {
+    private func derivedDefaults(of declared: JSON) -> [MetaV1.ManagedFieldsEntry] {
         guard let kind = LocalAdmission.definition(of: declared, in: nil),
             !["Pod", "Job"].contains(kind.kind), let path = kind.traits.podSpecPath
         else { return [] }
         let spec = PodSpec(declared.value(at: path) ?? .null)
         var fields: JSON = ["f:serviceAccount": [:], "f:serviceAccountName": [:]]
         for (list, containers) in [
-            ("f:containers", spec.containers), ("f:initContainers", spec.initContainers),
+            ("containers", spec.containers), ("initContainers", spec.initContainers),
         ] {
-            for container in containers {
-                fields[list]["k:{\"name\":\(JSON.string(container.name).encodedText)}"] = [
+            for container in containers
+            where !ignored.contains("\(path).\(list)[\(container.name)].image") {
+                fields["f:" + list]["k:{\"name\":\(JSON.string(container.name).encodedText)}"] = [
                     "f:imagePullPolicy": [:]
                 ]
             }
