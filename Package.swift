@@ -232,7 +232,7 @@ let api: [Module] = [
 
 let cluster: [Module] = [
     module(.cluster, "Joining", .library, "APIClient HTTPClient VolumeProtocol", release: "-Osize"),
-    module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Osize"),
+    module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Onone"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),
     module(
         .cluster, "ClusterHost", .library, "BackupService ChildProcesses Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
@@ -275,11 +275,11 @@ let node: [Module] = [
     module(.node, "PodModel", .pure, "Kinds", release: "-Osize"),
     module(.node, "Runtimes", .library, "HTTPClient HostNetwork MachineChecks PodModel Transport", release: "-Osize"),
     module(.node, "Containerd", .library, "Runtimes", release: "-Osize"),
-    module(.node, "MachineChecks", .pure, "Objects ServiceRules", release: "-Osize"),
+    module(.node, "MachineChecks", .pure, "Objects ServiceRules", release: "-Onone"),
     module(.node, "NodeMetrics", .pure, "ResourceModel", release: "-Osize"),
     module(.node, "MachineChecksTests", .tests, "MachineChecks", exclude: ["Recorded"]),
     module(.node, "VolumeData", .library, "ClusterConnection Mounting VolumeProtocol", release: "-Osize"),
-    module(.node, "Mounting", .library, "Reconciliation Runtimes", release: "-Osize"),
+    module(.node, "Mounting", .library, "Reconciliation Runtimes", release: "-Onone"),
     module(.node, "NodeCache", .library, "Authorization Encryption Reconciliation Runtimes", release: "-Osize"),
     module(.node, "NodeCacheTests", .tests, "APITestSupport ControllerHost NodeCache"),
     module(.node, "NodeAgent", .library, "NetworkAgent NodeMetrics VolumeData", release: "-Osize"),
@@ -324,7 +324,7 @@ let backup: [Module] = [
     module(.backup, "BackupArchive", .library, "CZstd MVCC ObjectStorage ResourceModel Storage"),
     module(.backup, "Backups", .library, "BackupArchive Encryption Kinds ObjectCoding ServiceModel Transport"),
     module(.backup, "Recording", .library, "APIClient BackupService EtcdClient EtcdSnapshots"),
-    module(.backup, "BackupPolicies", .library, "BackupArchive ClusterRecords EtcdServer Kinds"),
+    module(.backup, "BackupPolicies", .library, "BackupArchive ClusterRecords EtcdServer Kinds", release: "-Onone"),
     module(.backup, "BackupService", .library, "BackupPolicies Backups ObjectHistory"),
     module(.backup, "VolumeBackups", .library, "APIClient BackupPolicies Backups VolumeProtocol", release: "-Osize"),
     module(.backup, "Restoring", .library, "EtcdSnapshots ObjectHistory VolumeBackups"),
@@ -348,8 +348,8 @@ let models: [Module] = [
     module(
         .models, "ModelGateway", .library, "HTTPClient ModelPlanning NetworkAgent",
         release: "-enforce-exclusivity=unchecked"),
-    module(.models, "KServe", .pure, "ModelPlanning", release: "-Osize"),
-    module(.models, "ModelControllers", .library, "CPythonServer KServe ModelStorage", release: "-Osize"),
+    module(.models, "KServe", .pure, "ModelPlanning", release: "-Onone"),
+    module(.models, "ModelControllers", .library, "CPythonServer KServe ModelStorage", release: "-Onone"),
     module(
         .models, "StockServing", .pure, "Admission AdmissionControl Authorization ModelPlanning ModelSources",
         release: "-Onone"),

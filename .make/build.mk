@@ -9,8 +9,10 @@ BUILD := $(COMPILER_HEAP) $(SWIFT) build
 # Lines for a debugger (DEBUG_INFO=dwarf) take a ninth of the build; names of functions are there
 # without them. The toolchain's own linker is the quicker one.
 DEBUG_INFO ?= none
+# The compiler's checks of its own work do not change what it writes.
+NO_VERIFIERS := -disable-ast-verifier -disable-llvm-verify -sil-verify-none
 RELEASE := --configuration release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) $\
-	-Xswiftc -use-ld=lld
+	-Xswiftc -use-ld=lld $(foreach flag,$(NO_VERIFIERS),-Xswiftc -Xfrontend -Xswiftc $(flag))
 # Where the release build with the simulator's deliberate bugs lives, apart from the shipped one.
 # It is bound by the processor: linked statically, optimised across modules, and without the
 # run-time check of exclusive access, which the unit tests keep, it is a fifth faster.
