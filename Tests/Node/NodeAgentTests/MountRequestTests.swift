@@ -44,9 +44,9 @@ import Testing
     ) throws {
         let driver: JSON = ["spec": ["fsGroupPolicy": .string(policy)]]
         let request = try request(mode, fsType: fsType)
-        #expect(request.owningGroup(driver, []) == (isOwned ? 70 : nil))
+        #expect(request.owningGroup(.init(driver), []) == (isOwned ? 70 : nil))
         #expect(request.capability([]).mount.volumeMountGroup == "")
-        #expect(request.owningGroup(driver, [.volumeMountGroup]) == nil)
+        #expect(request.owningGroup(.init(driver), [.volumeMountGroup]) == nil)
         #expect(request.capability([.volumeMountGroup]).mount.volumeMountGroup == "70")
     }
 

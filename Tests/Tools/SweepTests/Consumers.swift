@@ -145,7 +145,8 @@ struct Consumers {
                     case .selectedPods, .podsOfNode, .podsOfClaim: "Pod"
                     case .leaseOfNode: "Lease"
                     case .replicaSets: "ReplicaSet"
-                    case .endpointSlices: "EndpointSlice"
+                    case .endpointSlices, .namespaceEndpointSlices: "EndpointSlice"
+                    case .namespaceServices: "Service"
                     case .quotas: "ResourceQuota"
                     case .limitRanges: "LimitRange"
                     }
