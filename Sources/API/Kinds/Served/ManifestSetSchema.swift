@@ -35,10 +35,10 @@ enum ManifestSetSchema {
                 12, "ignore", .list(.object(ignoreRule)),
                 "Fields that may differ from the manifests."),
             Field(
-                13, "prune", .oneOf("KeepData", "All", "Never"),
+                13, "prune", .oneOf("All", "KeepData", "Never"),
                 "Which removed objects are deleted; KeepData if unset."),
             Field(
-                14, "rollback", .oneOf("UnlessJobRan", "Always", "Never"),
+                14, "rollback", .oneOf("Always", "Never", "UnlessJobRan"),
                 "Whether a bad commit goes back; UnlessJobRan if unset."),
             Field(15, "suspend", .boolean, "Stops fetching and writing."),
         ])
