@@ -50,7 +50,7 @@ keelson: .build/release/keelson ## Builds keelson alone for release
 
 # The package manager takes up to ten seconds to find that nothing has changed.
 .build/release/keelson: .make/build.mk Package.swift .build/commit-$(COMMIT) $(shell find Sources)
-	@[ -x $@ ] || echo "building keelson: about 10 minutes the first time on two idle cores"
+	@[ -x $@ ] || echo "building keelson: 10 to 25 minutes the first time on two idle cores"
 	@KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product keelson
 	@touch $@
 

@@ -9,8 +9,15 @@ import Testing
 
     @Test(
         arguments: [
-            (0, ["startTime": "t"], 1), (6, ["startTime": "t"], 0), (0, [:], 0),
-            (0, ["startTime": "t", "conditions": [["type": "Complete", "status": "True"]]], 0),
+            (0, ["startTime": "2026-01-31T12:00:00Z"], 1),
+            (6, ["startTime": "2026-01-31T12:00:00Z"], 0), (0, [:], 0),
+            (
+                0,
+                [
+                    "startTime": "2026-01-31T12:00:00Z",
+                    "conditions": [["type": "Complete", "status": "True"]],
+                ], 0
+            ),
         ] as [(JSON, JSON, Int)])
     func `the plan warns of a Job that would repeat its only attempt`(
         limit: JSON, status: JSON, warnings: Int
