@@ -41,7 +41,7 @@ import Testing
         let apply = "keelson snapshot apply $B $K --to-time \(time) -n shop"
         #expect(
             try site.sh(apply + " --to-namespace copy").contains("Objects: 3 created, 0 changed"))
-        #expect(try site.sh(apply + " --to-namespace copy").contains("changed 0, same 3"))
+        #expect(try site.sh(apply + " --to-namespace copy").contains("0 changed, 3 unchanged"))
         #expect(try site.sh(apply).contains("Objects: 1 created, 1 changed"))
         let tea = "get configmap prices -o 'jsonpath={.data.tea}'"
         #expect(try site.sh("keelson -n shop \(tea); keelson -n copy \(tea)") == "33")

@@ -47,7 +47,7 @@ KNOWN_DIFFERENCES = re.compile(r"""
   | .*containers\.0\.restartPolicy\ zero
   | ControllerRevision\ update | warned\ ReplicationController\ update
 """, re.VERBOSE)
-OWN_RESOURCES = re.compile(r"((models|backup)\.keelson\.dev|metrics\.k8s\.io)/")
+OWN_RESOURCES = re.compile(r"(((models|backup)\.)?keelson\.dev|metrics\.k8s\.io)/")
 # Only tried as dry runs: once stored, they would make a server call out or change later verdicts.
 NEVER_STORED = re.compile(r".*Webhook|APIService|ValidatingAdmission|LimitRange|ResourceQuota"
                           r"|FlowSchema|PriorityLevel|ServiceCIDR")
