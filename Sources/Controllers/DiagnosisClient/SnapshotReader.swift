@@ -105,7 +105,7 @@ package struct SnapshotReader: Sendable {
     }
 
     /// Creates a pod as a dry run. A webhook that cannot be called refuses every pod, and nothing else
-    /// shows that until somebody needs one.
+    /// shows that until a pod is created.
     private mutating func tryAdmission(in namespace: String) async {
         let pod: JSON = [
             "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "keelson-status-"],

@@ -120,7 +120,7 @@ extension SetWorker {
             return
         }
         let written: JSON = try await checker.write(object, after: check)
-        // Somebody else may have created it since the check.
+        // Another client may have created it since the check.
         if check.live == nil, Resource(written).metadata.managedFields.count > 1 {
             compareAgain([id])
         } else {
