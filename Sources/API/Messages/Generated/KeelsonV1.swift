@@ -894,32 +894,36 @@ package enum KeelsonV1 {
     package struct VolumeState: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(hasData: Bool? = nil, node: String? = nil) {
+        package init(hasData: Bool? = nil, node: String? = nil, isEmpty: Bool? = nil) {
             json = .emptyObject
             if let hasData { self.hasData = hasData }
             if let node { self.node = node }
+            if let isEmpty { self.isEmpty = isEmpty }
         }
         package var hasData: Bool { get { json[bool: "hasData"] } set { json[bool: "hasData"] = newValue } }
         package var node: String? { get { json[stringOrNil: "node"] } set { json[stringOrNil: "node"] = newValue } }
+        package var isEmpty: Bool { get { json[bool: "isEmpty"] } set { json[bool: "isEmpty"] = newValue } }
     }
 
     /// The response to `order`.
     package struct VolumeTask: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil) {
+        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil) {
             json = .emptyObject
             if let action { self.action = action }
             if let request { self.request = request }
             if let checkSeconds { self.checkSeconds = checkSeconds }
             if let prefersKept { self.prefersKept = prefersKept }
             if let mayStartEmpty { self.mayStartEmpty = mayStartEmpty }
+            if let savesFirst { self.savesFirst = savesFirst }
         }
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
         package var request: String { get { json[string: "request"] } set { json[string: "request"] = newValue } }
         package var checkSeconds: Int64? { get { json[int64OrNil: "checkSeconds"] } set { json[int64OrNil: "checkSeconds"] = newValue } }
         package var prefersKept: Bool { get { json[bool: "prefersKept"] } set { json[bool: "prefersKept"] = newValue } }
         package var mayStartEmpty: Bool { get { json[bool: "mayStartEmpty"] } set { json[bool: "mayStartEmpty"] = newValue } }
+        package var savesFirst: Bool { get { json[bool: "savesFirst"] } set { json[bool: "savesFirst"] = newValue } }
     }
 
     /// The response to `open` and `open-source`.
@@ -1042,13 +1046,15 @@ package enum KeelsonV1 {
     package struct Recorder: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(image: String? = nil, pullSecret: String? = nil) {
+        package init(image: String? = nil, pullSecret: String? = nil, workerTemplate: JSON? = nil) {
             json = .emptyObject
             if let image { self.image = image }
             if let pullSecret { self.pullSecret = pullSecret }
+            if let workerTemplate { self.workerTemplate = workerTemplate }
         }
         package var image: String? { get { json[stringOrNil: "image"] } set { json[stringOrNil: "image"] = newValue } }
         package var pullSecret: String? { get { json[stringOrNil: "pullSecret"] } set { json[stringOrNil: "pullSecret"] = newValue } }
+        package var workerTemplate: JSON? { get { json["workerTemplate"] } set { json["workerTemplate"] = newValue } }
     }
 
     /// The body of `POST recording/objects`.
@@ -1134,7 +1140,7 @@ package enum KeelsonV1 {
     package struct WorkerMessage: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(do: String? = nil, path: String? = nil, password: String? = nil, relay: Relay? = nil, backup: String? = nil, isLive: Bool? = nil, result: JSON? = nil, error: String? = nil, transferred: Int64? = nil, id: Int64? = nil, method: String? = nil, target: String? = nil, status: Int? = nil, length: Int? = nil) {
+        package init(do: String? = nil, path: String? = nil, password: String? = nil, relay: Relay? = nil, backup: String? = nil, isLive: Bool? = nil, result: JSON? = nil, error: String? = nil, transferred: Int64? = nil, id: Int64? = nil, method: String? = nil, target: String? = nil, status: Int? = nil, length: Int? = nil, ageMilliseconds: Int64? = nil) {
             json = .emptyObject
             if let `do` { self.do = `do` }
             if let path { self.path = path }
@@ -1150,6 +1156,7 @@ package enum KeelsonV1 {
             if let target { self.target = target }
             if let status { self.status = status }
             if let length { self.length = length }
+            if let ageMilliseconds { self.ageMilliseconds = ageMilliseconds }
         }
         package var `do`: String { get { json[string: "do"] } set { json[string: "do"] = newValue } }
         package var path: String { get { json[string: "path"] } set { json[string: "path"] = newValue } }
@@ -1165,13 +1172,14 @@ package enum KeelsonV1 {
         package var target: String { get { json[string: "target"] } set { json[string: "target"] = newValue } }
         package var status: Int? { get { json[intOrNil: "status"] } set { json[intOrNil: "status"] = newValue } }
         package var length: Int? { get { json[intOrNil: "length"] } set { json[intOrNil: "length"] = newValue } }
+        package var ageMilliseconds: Int64? { get { json[int64OrNil: "ageMilliseconds"] } set { json[int64OrNil: "ageMilliseconds"] = newValue } }
     }
 
     /// What a worker pod returns for `open` and `backup`.
     package struct WorkerResult: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(isDirect: Bool? = nil, hasData: Bool? = nil, isPartial: Bool? = nil, owner: FileOwner? = nil, backup: String? = nil, hasChanged: Bool? = nil, warning: String? = nil) {
+        package init(isDirect: Bool? = nil, hasData: Bool? = nil, isPartial: Bool? = nil, owner: FileOwner? = nil, backup: String? = nil, hasChanged: Bool? = nil, warning: String? = nil, room: String? = nil) {
             json = .emptyObject
             if let isDirect { self.isDirect = isDirect }
             if let hasData { self.hasData = hasData }
@@ -1180,6 +1188,7 @@ package enum KeelsonV1 {
             if let backup { self.backup = backup }
             if let hasChanged { self.hasChanged = hasChanged }
             if let warning { self.warning = warning }
+            if let room { self.room = room }
         }
         package var isDirect: Bool { get { json[bool: "isDirect"] } set { json[bool: "isDirect"] = newValue } }
         package var hasData: Bool? { get { json[boolOrNil: "hasData"] } set { json[boolOrNil: "hasData"] = newValue } }
@@ -1188,6 +1197,7 @@ package enum KeelsonV1 {
         package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
         package var hasChanged: Bool? { get { json[boolOrNil: "hasChanged"] } set { json[boolOrNil: "hasChanged"] = newValue } }
         package var warning: String? { get { json[stringOrNil: "warning"] } set { json[stringOrNil: "warning"] = newValue } }
+        package var room: String? { get { json[stringOrNil: "room"] } set { json[stringOrNil: "room"] = newValue } }
     }
 
     /// The owner of a volume's files.

@@ -115,4 +115,25 @@ package enum StoredV1 {
         package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
         package var password: String { get { json[string: "password"] } set { json[string: "password"] = newValue } }
     }
+
+    /// How far a backup or a restore of a volume has got.
+    package struct VolumeRun: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(id: String? = nil, kind: String? = nil, phase: String? = nil, pods: [String]? = nil, source: String? = nil, backup: String? = nil) {
+            json = .emptyObject
+            if let id { self.id = id }
+            if let kind { self.kind = kind }
+            if let phase { self.phase = phase }
+            if let pods { self.pods = pods }
+            if let source { self.source = source }
+            if let backup { self.backup = backup }
+        }
+        package var id: String { get { json[string: "id"] } set { json[string: "id"] = newValue } }
+        package var kind: String { get { json[string: "kind"] } set { json[string: "kind"] = newValue } }
+        package var phase: String { get { json[string: "phase"] } set { json[string: "phase"] = newValue } }
+        package var pods: [String] { get { json[strings: "pods"] } set { json[strings: "pods"] = newValue } }
+        package var source: String? { get { json[stringOrNil: "source"] } set { json[stringOrNil: "source"] = newValue } }
+        package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
+    }
 }

@@ -51,7 +51,7 @@ package struct DoctorCommand: ParsableCommand {
             }
             let archive: SupportBundle? = try bundle.map(SupportBundle.init(path:))
             defer { archive?.discard() }
-            Interruption.catchSignals()
+            InterruptFlag.catchSignals()
             try examine(options, report, archive)
             try archive?.write(report: report.lines)
             if let bundle { Standard.say("wrote \(bundle); read it before you share it") }

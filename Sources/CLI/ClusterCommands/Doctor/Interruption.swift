@@ -1,21 +1,9 @@
 internal import CommandSupport
-internal import Glibc
 internal import HostSystem
-internal import Synchronization
 
 /// Turns SIGINT, SIGTERM and SIGHUP into an error of the next wait, so that what was started is
 /// removed.
 enum Interruption {
-    private static let hasHappened: Atomic<Bool> = Atomic(false)
-
-    static func catchSignals() {
-        // The first use initialises the flag, which a handler must not do.
-        hasHappened.store(false, ordering: .relaxed)
-        for number in [SIGINT, SIGTERM, SIGHUP] {
-            signal(number) { _ in Interruption.hasHappened.store(true, ordering: .relaxed) }
-        }
-    }
-
     /// Tries a request four times: a machine that is slow or in trouble drops some.
     static func retrying<Value>(_ request: () throws -> Value) throws -> Value {
         for _ in 0..<3 {
@@ -29,7 +17,7 @@ enum Interruption {
     static func wait<Value>(_ timeout: Duration, for step: () throws -> Value?) throws -> Value? {
         let deadline: ContinuousClock.Instant = .now + timeout
         repeat {
-            if hasHappened.load(ordering: .relaxed) { throw CommandFailure("interrupted") }
+            if InterruptFlag.isRaised { throw CommandFailure("interrupted") }
             if let value = try step() { return value }
             Standard.pause(.milliseconds(250))
         } while .now < deadline

@@ -126,9 +126,9 @@ extension MessageSchema {
 
             # Volumes, for nodes: `POST volumes/node/VOLUME/VERB`
             VolumeState: The body of `order`.
-              hasData:Bool node?
+              hasData:Bool node? isEmpty:Bool
             VolumeTask: The response to `order`.
-              action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool
+              action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool savesFirst:Bool
             Repository: The response to `open` and `open-source`.
               password isInitialized:Bool backup needsIndex:Bool advice?
             CommitRequest: The body of `commit`.
@@ -150,7 +150,7 @@ extension MessageSchema {
 
             # The installed recorder
             Recorder: The response to `GET recording`.
-              image? pullSecret?
+              image? pullSecret? workerTemplate:JSON?
             RecordedObjectsRequest: The body of `POST recording/objects`.
               at namespace?
             RecordedObjects: The response to `POST recording/objects`. An item is `[key, value]`.
@@ -165,8 +165,10 @@ extension MessageSchema {
             WorkerMessage: The head of a frame to or from a worker pod.
               do path password relay:Relay? backup isLive:Bool result:JSON? error?
               transferred:Int64? id:Int64? method? target status:Int? length:Int?
+              ageMilliseconds:Int64?
             WorkerResult: What a worker pod returns for `open` and `backup`.
               isDirect:Bool hasData:Bool? isPartial:Bool owner:FileOwner? backup hasChanged:Bool? warning?
+              room?
             FileOwner: The owner of a volume's files.
               uid:Int? gid:Int?
             """)

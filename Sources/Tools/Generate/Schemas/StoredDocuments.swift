@@ -14,5 +14,7 @@ extension MessageSchema {
               claim cluster? namespaceUID? password? goneSeconds:Int64?
             ImportSource: The backup of another cluster that a claim is filled from.
               location directory claim backup password
+            VolumeRun: How far a backup or a restore of a volume has got.
+              id kind phase pods:[String] source? backup?
             """)
 }
