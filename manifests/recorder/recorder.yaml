@@ -54,8 +54,6 @@ spec:
       serviceAccountName: recorder
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
       topologySpreadConstraints:
         - maxSkew: 1

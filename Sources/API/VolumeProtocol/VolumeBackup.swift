@@ -1,4 +1,4 @@
-internal import ResourceModel
+package import ResourceModel
 
 /// One complete backup of a volume. Its record is an empty file whose name holds all of this, so
 /// that one listing is the catalog.
@@ -34,6 +34,13 @@ package struct VolumeBackup: Sendable, Equatable {
     package var time: String { Timestamp.text(seconds: seconds) }
     package var isSparse: Bool { dataBytes < bytes }
     package var summary: String { "the backup of \(time) (\(VolumeKeys.size(dataBytes)))" }
+
+    /// What a plan adds about a restore in place; empty if the volume has room for both copies.
+    package func remark(onCapacity capacity: Quantity?, usedBytes: Int64) -> String {
+        guard let capacity, capacity.roundedUp - usedBytes < dataBytes else { return "" }
+        return
+            "; the volume seems too small for both copies, so its files are backed up and deleted before the download"
+    }
 
     /// Whether a text is a name that restic gives to a file: a SHA-256 in hexadecimal.
     package static func isID(_ text: some StringProtocol) -> Bool {

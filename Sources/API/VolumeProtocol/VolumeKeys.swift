@@ -11,13 +11,13 @@ package enum VolumeKeys {
 
     /// On a claim or a namespace: `"false"` opts out. The claim's value wins.
     package static let enabled: String = "backup.keelson.dev/enabled"
-    /// On a claim that `snapshot apply` restores.
+    /// On a restored claim: the moment and the claim whose data it gets.
     package static let restoreTime: String = "backup.keelson.dev/restore-time"
     package static let restoreSource: String = "backup.keelson.dev/restore-source"
 
-    /// On a claim of a stock Kubernetes until a restore has filled it: a `FillPhase`.
+    /// On a claim of a stock Kubernetes whose restore by release 5a81f3e4 has not finished.
     package static let filling: String = "backup.keelson.dev/filling"
-    /// On such a claim: `"false"` has it read without a VolumeSnapshot.
+    /// On a claim of a stock Kubernetes: `"false"` has it read without a VolumeSnapshot.
     package static let snapshot: String = "backup.keelson.dev/snapshot"
     /// On a pod.
     package static let preCommand: String = "backup.keelson.dev/pre-command"
@@ -32,6 +32,8 @@ package enum VolumeKeys {
     package static let orphans: String = "_orphans"
     /// How the outcome of a request begins if there is nothing to back up.
     package static let noDirectory: String = "the volume has no directory"
+    package static let overwriteAdvice: String =
+        "To back up the volume and replace its files, restore again with --overwrite-volumes"
     /// On a Node: the same as text, where the node or its server is of release a6afa5f.
     package static let kept: String = "backup.keelson.dev/kept-volumes"
 
@@ -84,8 +86,13 @@ package enum VolumeKeys {
 
 package struct VolumeError: Error, Equatable, CustomStringConvertible {
     package let description: String
+    /// Whether a backup starts over after it.
+    package let isTransient: Bool
 
-    package init(_ description: String) { self.description = description }
+    package init(_ description: String, isTransient: Bool = false) {
+        self.description = description
+        self.isTransient = isTransient
+    }
 
     /// The text of any error, without the wrapping of a Status.
     package static func text(of error: any Error) -> String {

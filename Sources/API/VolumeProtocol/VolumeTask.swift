@@ -20,6 +20,8 @@ package struct VolumeTask: Sendable, Equatable {
     package var prefersKept: Bool = false
     /// Whether a volume without any backup starts empty.
     package var mayStartEmpty: Bool = false
+    /// Whether a restore in place backs up the files once their pods have stopped.
+    package var savesFirst: Bool = false
 
     package init() {}
 
@@ -30,11 +32,12 @@ package struct VolumeTask: Sendable, Equatable {
         checkSeconds = min(3_600, max(1, task.checkSeconds ?? 30))
         prefersKept = task.prefersKept
         mayStartEmpty = task.mayStartEmpty
+        savesFirst = task.savesFirst
     }
 
     package var message: KeelsonV1.VolumeTask {
         KeelsonV1.VolumeTask(
             action: action.rawValue, request: request, checkSeconds: checkSeconds,
-            prefersKept: prefersKept, mayStartEmpty: mayStartEmpty)
+            prefersKept: prefersKept, mayStartEmpty: mayStartEmpty, savesFirst: savesFirst)
     }
 }

@@ -110,6 +110,14 @@ package struct RcloneLocation: Sendable {
                 "RCLONE_AZUREBLOB_ACCOUNT",
                 variables["AZURE_STORAGE_ACCOUNT"] ?? variables["AZURE_STORAGE_ACCOUNT_NAME"])
             offer("RCLONE_AZUREBLOB_KEY", variables["AZURE_STORAGE_KEY"])
+            if let token = variables["AZURE_STORAGE_SAS_TOKEN"],
+                let account = settings["RCLONE_AZUREBLOB_ACCOUNT"]
+            {
+                let service: String =
+                    settings["RCLONE_AZUREBLOB_ENDPOINT"]
+                    ?? "https://\(account).blob.core.windows.net"
+                offer("RCLONE_AZUREBLOB_SAS_URL", "\(service)?\(token.trimmingPrefix("?"))")
+            }
         default:
             offer("RCLONE_SFTP_KEY_PEM", try file("RCLONE_SFTP_KEY_FILE"))
             offer(

@@ -14,19 +14,21 @@ package final class ClaimFiller: VolumeFiller {
         let source: VolumeSource
         let endpoint: ClusterEndpoint
         let image: RecorderImage
-        let overwrites: Bool
+        let allowsDataLoss: Bool
         /// For a pod to start or to end; nil for none.
         let timeout: Duration?
         let isQuiet: Bool
+        var isStopped: @Sendable () -> Bool = { InterruptFlag.isRaised }
 
         package init(
-            source: VolumeSource, endpoint: ClusterEndpoint, image: RecorderImage, overwrites: Bool,
+            source: VolumeSource, endpoint: ClusterEndpoint, image: RecorderImage,
+            allowsDataLoss: Bool,
             timeout: Duration?, isQuiet: Bool
         ) {
             self.source = source
             self.endpoint = endpoint
             self.image = image
-            self.overwrites = overwrites
+            self.allowsDataLoss = allowsDataLoss
             self.timeout = timeout
             self.isQuiet = isQuiet
         }
@@ -40,132 +42,157 @@ package final class ClaimFiller: VolumeFiller {
     package let claims: SavedClaims
     private let settings: Settings
     private let client: ClusterClient
-    private var pending: [ObjectName: GroupRestore.Claim] = [:]
-    /// The claims that an aborted restore has marked but not touched, and that this one leaves alone.
-    private var abandoned: Set<ObjectName> = []
+    private let leases = VolumeLeases()
+    private let id: String = VolumeLeases.newID()
+    private let began: ContinuousClock.Instant = .now
+    private var pending: [ObjectName: ClaimRestore.Request] = [:]
     /// The claims that had a volume in the plan. Only those can be in the restore point.
     private var bound: Set<ObjectName> = []
     private var created: Set<ObjectName> = []
-    /// The claims whose files this run has begun to replace.
-    private var written: Set<ObjectName> = []
+    private var reserved: Set<ObjectName> = []
 
     package init(_ claims: SavedClaims, _ settings: Settings) {
-        (self.claims, self.settings, client) = (
-            claims, settings, ClusterClient(quiet: settings.endpoint)
-        )
+        self.claims = claims
+        self.settings = settings
+        client = ClusterClient(quiet: settings.endpoint)
     }
 
     /// A fill ends before the writes do, so nothing is waited for after them.
     var volumes: [KeelsonV1.RestoredVolume] {
-        abandoned.union(pending.keys).map {
+        pending.map {
             KeelsonV1.RestoredVolume(
-                namespace: $0.namespace ?? "", name: $0.name,
-                overwrites: pending[$0]?.fill == .replace)
+                namespace: $0.namespace ?? "", name: $0.name, overwrites: $1.savedAt != nil)
         }
     }
 
     func plan(
         _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
         isWriting: Bool
-    )
-        async throws -> [String: String]
-    {
+    ) async throws -> [String: String] {
         let name: ObjectName = record.name
-        let live: PersistentVolumeClaim? = present.map { PersistentVolumeClaim($0) }
-        let initial: FillPhase = isRetained ? .retained : .new
-        let phase: FillPhase? = if let live { FillPhase(of: live) } else { initial }
-        if !isWriting, live?.spec.volumeName.isEmpty == false { bound.insert(name) }
-        if isWriting, live == nil { created.insert(name) }
-        var fill = ClaimFill(
-            phase: phase, overwrites: settings.overwrites, canBackUp: bound.contains(name))
-        let isUnfinished: Bool = live != nil && (phase == .new || phase == .writing)
-        if written.contains(name), isUnfinished { fill = .replace }
-        if live != nil, fill != .keep, fill != .replace, !created.contains(name),
-            let user = try client.users(of: [name.name], in: name.namespace ?? "").first(where: {
-                $0.status.phase == .running
-            })
-        {
-            throw VolumeError(
-                "pod \(user.name) has started on it before a restore had filled it. "
-                    + GroupRestore.remedy)
-        }
+        let live = PersistentVolumeClaim(present ?? .null)
+        if !isWriting, !live.spec.volumeName.isEmpty { bound.insert(name) }
+        if isWriting, present == nil { created.insert(name) }
         pending[name] = nil
         guard
-            let (origin, backup) = try await claims.choose(
-                &record, saved: saved, present: fill == .keep ? present : nil,
-                isRetained: phase == .retained && fill != .replace,
-                find: { [settings, seconds = claims.seconds] claim in
-                    try await runBlocking {
-                        try settings.source.find(
-                            claim, atOrBefore: seconds, ClusterClient(quiet: settings.endpoint))?
-                            .backup
-                    }
-                })
-        else {
-            if live != nil, phase != nil, !isUnfinished { abandoned.insert(name) }
-            guard isUnfinished else { return [:] }
-            throw VolumeError(
-                "an earlier restore has not filled it, and there is no backup at or before this time"
-            )
+            let choice = try await claims.choose(
+                &record, saved: saved, present: present, isRetained: isRetained,
+                find: { try await find($0, atOrBefore: claims.seconds) })
+        else { return [:] }
+        let users: [Pod] = try client.users(of: [name.name], in: name.namespace ?? "")
+        var request = ClaimRestore.Request(
+            name: name, id: id,
+            planner: VolumeRunPlanner(
+                .restore(source: choice.origin.description, backup: choice.backup.name), id: id),
+            origin: choice.origin, backup: choice.backup,
+            model: claims.pods(of: name).first ?? users.first)
+        request.planner.ownsFiles = choice.ownsFiles
+        request.planner.isNew = created.contains(name)
+        if claims.overwrites, bound.contains(name) {
+            request.savedAt = began
+            record.volume? += choice.backup.remark(
+                onCapacity: live.status.capacity["storage"],
+                usedBytes: try await find(ClaimIdentity(live) ?? choice.origin, atOrBefore: nil)?
+                    .dataBytes ?? 0)
         }
-        let model: Pod? =
-            try claims.pods(of: name).first
-            ?? client.users(of: [name.name], in: name.namespace ?? "").first
-        // A pod that waits for a missing claim would start on it at once.
-        let paused: Set<String> = try PausedWorkloads(
-            namespace: name.namespace ?? "", client: client
-        ).pause(
-            usersOf: name.name, isDryRun: !isWriting || present != nil)
-        record.volume? += paused.sorted().map {
-            "; \($0) is scaled to zero until this command completes"
-        }.joined()
-        pending[name] = GroupRestore.Claim(
-            name: name, origin: origin, backup: backup, fill: fill, phase: phase,
-            isCreated: created.contains(name), model: model)
-        return present == nil ? [VolumeKeys.filling: initial.rawValue] : [:]
+        if present == nil || claims.overwrites {
+            let workloads = PausedWorkloads(namespace: name.namespace ?? "", client: client)
+            record.volume? += try workloads.pause(usersOf: name.name, isDryRun: true).sorted().map {
+                "; \($0) is scaled to zero until the volume is filled"
+            }.joined()
+            // A pod that waits for a missing claim would start on it at once.
+            if isWriting, present == nil, !users.isEmpty {
+                try reserve(name)
+                try workloads.pause(usersOf: name.name, isDryRun: false)
+            }
+        } else if choice.ownsFiles, choice.backup.bytes == 0,
+            live.annotation(VolumeKeys.filling) == nil
+        {
+            return [:]
+        } else if choice.ownsFiles, !users.isEmpty, live.spec.accessModes == ["ReadWriteOncePod"] {
+            record.caveats.append("its data is not checked, because no second pod can mount it")
+            return [:]
+        }
+        pending[name] = request
+        return [:]
+    }
+
+    private func find(_ claim: ClaimIdentity, atOrBefore seconds: Int64?) async throws
+        -> VolumeBackup?
+    {
+        try await runBlocking { [settings] in
+            try settings.source.find(
+                claim, atOrBefore: seconds, ClusterClient(quiet: settings.endpoint))?.backup
+        }
+    }
+
+    /// Claims it before its turn, so that a workload stays scaled down until its last claim is filled.
+    private func reserve(_ claim: ObjectName) throws {
+        guard try leases.list(in: claim.namespace, client)[claim] == nil else { return }
+        try leases.replace(nil, with: VolumeRun(.restore, id: id), of: claim, client)
+        reserved.insert(claim)
     }
 
     func fill(_ names: [ObjectName]) async -> [ObjectName: String] {
-        let due: [GroupRestore.Claim] = names.compactMap { pending[$0] }
+        var due: [ClaimRestore.Request] = reserved.union(names).sorted { $0.key < $1.key }
+            .compactMap { pending[$0] }
         pending = [:]
-        let groups: [GroupRestore] = Dictionary(grouping: due) { $0.model?.uid ?? $0.name.key }
-            .values
-            .sorted { $0[0].name.key < $1[0].name.key }.map {
-                GroupRestore(claims: $0, settings: settings)
-            }
+        guard !due.isEmpty else { return [:] }
+        InterruptFlag.catchSignals()
+        defer { InterruptFlag.releaseSignals() }
+        async let _: Void = { [leases, settings] in await leases.renew(at: settings.endpoint) }()
+        for (index, request) in due.enumerated() where claims.overwrites || request.planner.isNew {
+            // After a failure, the claim's own run takes the Lease, and keeps a clone's files.
+            try? reserve(request.name)
+            let live: JSON? = try? client.call(
+                "GET",
+                ClusterClient.path(ObjectName.claims, in: request.name.namespace, request.name.name)
+            )
+            due[index].isClone =
+                request.planner.isNew && !request.planner.ownsFiles
+                && PersistentVolumeClaim(live ?? .null).spec.dataSourceRef != nil
+            due[index].planner.overwrites = claims.overwrites || due[index].isClone
+        }
+        reserved = []
+        let groups: [[ClaimRestore.Request]] = Dictionary(grouping: due) {
+            $0.model?.uid ?? $0.name.key
+        }
+        .values.sorted { $0[0].name.key < $1[0].name.key }
         var errors: [ObjectName: String] = [:]
-        let outcomes: [GroupRestore.Outcome] = await withTaskGroup(of: GroupRestore.Outcome.self) {
-            tasks in
-            var outcomes: [GroupRestore.Outcome] = []
-            for (index, group) in groups.enumerated() {
-                if index >= Self.workersMax, let outcome = await tasks.next() {
-                    outcomes.append(outcome)
-                }
-                tasks.addTask {
-                    await runBlocking(group.run)
-                }
+        for (name, error) in await Self.run(groups, settings, leases) {
+            if InterruptFlag.isRaised {
+                Standard.complain(PlainText.line("error: \(name): \(error.text)"))
             }
-            for await outcome in tasks { outcomes.append(outcome) }
-            return outcomes
-        }
-        for outcome in outcomes {
-            errors.merge(outcome.errors) { $1 }
-            written.formUnion(outcome.written)
-        }
-        let released: [ObjectName] = names.filter(abandoned.contains)
-        abandoned = []
-        for (namespace, own) in Dictionary(grouping: due.map(\.name) + released, by: \.namespace) {
-            do {
-                for name in own where released.contains(name) {
-                    try GroupRestore.mark(name, nil, client)
-                }
-                try PausedWorkloads(namespace: namespace ?? "", client: client).resume()
-            } catch {
-                errors[own[0]] =
-                    errors[own[0]] ?? "its workload is still scaled down: "
-                    + VolumeError.text(of: error)
+            if error.holdsBack {
+                errors[name] = error.text
+            } else {
+                claims.missing[name] = error.text
             }
         }
         return errors
+    }
+
+    private typealias Errors = [ObjectName: (text: String, holdsBack: Bool)]
+
+    /// The claims of one pod are filled in turn.
+    private static func run(
+        _ groups: [[ClaimRestore.Request]], _ settings: Settings, _ leases: VolumeLeases
+    ) async -> Errors {
+        await withTaskGroup(of: Errors.self) { tasks in
+            var errors: Errors = [:]
+            for (index, var group) in groups.enumerated() {
+                if index >= workersMax, let more = await tasks.next() { errors.merge(more) { $1 } }
+                group[0].companions = group.dropFirst().filter(\.planner.isNew).map(\.name.name)
+                tasks.addTask { [group] in
+                    await runBlocking {
+                        group.reduce(into: [:]) {
+                            $0[$1.name] = ClaimRestore($1, settings, leases).run()
+                        }
+                    }
+                }
+            }
+            for await more in tasks { errors.merge(more) { $1 } }
+            return errors
+        }
     }
 }

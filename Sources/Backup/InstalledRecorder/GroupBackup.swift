@@ -1,3 +1,4 @@
+internal import Backups
 internal import ClusterAccess
 internal import HostSystem
 internal import Messages
@@ -24,6 +25,12 @@ final class GroupBackup {
         var milliseconds: Int64 = 0
         var report = KeelsonV1.VolumeReport(action: "backup")
 
+        var record: VolumeRun?
+
+        var name: ObjectName {
+            ObjectName(
+                kind: ObjectName.claims, namespace: due.claim.namespace, name: due.claim.name)
+        }
         var isPending: Bool { report.error == nil && report.message == nil }
 
         init(_ due: DueClaim) { self.due = due }
@@ -33,6 +40,13 @@ final class GroupBackup {
     private let context: VolumeScheduler.Context
     private let client: ClusterClient
     private let check: () throws -> Void
+    private var seen = VolumeObservation()
+    private var pods: [Pod] = []
+    /// The pods whose turn has not come, because an earlier pre hook has failed.
+    private var skipped: Set<String> = []
+    /// Whether each pre hook has succeeded.
+    private var hookResults: Set<Bool> = []
+    private var postFailure: (any Error)?
     private var tokens: [String] = []
     private var hookFailures: [String] = []
     /// While hooks hold the application: when they have to release it.
@@ -48,57 +62,98 @@ final class GroupBackup {
     /// - Returns: for each claim, the body of its `report`.
     func run() -> [KeelsonV1.VolumeReport] {
         defer { tokens.forEach(context.relay.revoke) }
-        do {
-            _ = try readUsers()
-            forEach(prepare)
-            // Only a failed snapshot leaves claims for another round, and each claim's can fail only once.
-            while items.contains(where: \.isPending) { try runRound() }
-        } catch {
-            forEach { _ in throw error }
+        let id: String = VolumeLeases.newID()
+        var planner = VolumeRunPlanner(.backup, id: id)
+        planner.run(observe: observe, perform: perform) {
+            ($0 as? VolumeError)?.isTransient == true
         }
+        if case .failed(let error)? = planner.outcome { forEach { _ in throw error } }
+        for item in items { context.leases.abandon(item.name, id: id) }
         return items.map(\.report)
     }
 
-    private func runRound() throws {
-        forEach { if $0.snapshotClass == nil, $0.worker == nil { try startInPlace($0) } }
-        if try Self.haveHooks(readUsers()) {
-            // Little is then left for the time in which the hooks hold the application.
-            forEach { if $0.snapshotClass == nil { try read($0, isLive: true) } }
+    /// The claims whose Leases it takes. A restore that asks for a backup holds the Lease itself.
+    private var leased: [Item] { items.filter { !$0.due.isPartOfRestore } }
+
+    private func observe() throws -> VolumeObservation {
+        guard seen.record == nil else { return seen }
+        let runs: [ObjectName: VolumeRun] = try context.leases.list(
+            in: items[0].name.namespace, client)
+        for item in leased { item.record = runs[item.name] }
+        let others: [VolumeRun] = leased.compactMap(\.record)
+        seen.record =
+            others.first { $0.kind == .restore } ?? others.max { $0.pods.count < $1.pods.count }
+        // There is one recorder, and it has one backup in a namespace at a time.
+        if seen.record?.kind == .backup { seen.record?.isExpired = true }
+        return seen
+    }
+
+    private func record(_ run: VolumeRun?) throws {
+        var own: VolumeRun? = run
+        for item in leased {
+            try context.leases.replace(item.record, with: own, of: item.name, client)
+            item.record = own
+            // A recovery runs each hook once.
+            own?.pods = []
         }
-        guard items.contains(where: \.isPending) else { return }
-        let pods: [Pod] = try readUsers()
-        let hasHooks: Bool = try Self.haveHooks(pods)
-        let holdMax: Duration? = try pods.filter { try BackupHook(.post, of: $0) != nil }.map {
-            try BackupHook.timeout(of: $0)
-        }.min()
-        var areCut: Bool = false
-        let areHooked: Bool = try PodHooks(
-            volume: items[0].due.volume.name, client: client,
-            onTolerated: { self.hookFailures.append($0) }
-        )
-        .run(in: pods) {
-            hookDeadline = holdMax.map { .now + $0 }
+        seen.record = run
+    }
+
+    private func perform(_ step: VolumeRunPlanner.Step) throws {
+        let hooks = PodHooks(client: client) { self.hookFailures.append($0) }
+        // The claims of a pod are taken together, so all of them start over.
+        let fallback = VolumeError("the snapshots kept failing", isTransient: true)
+        switch step {
+        case .wait: throw VolumeError("the claim is being restored")
+        case .record(let run): try record(run)
+        case .release: try record(nil)
+        case .prepare:
+            _ = try readUsers()
+            forEach { if $0.opened.password.isEmpty { try prepare($0) } }
+            forEach { if $0.snapshotClass == nil, $0.worker == nil { try startInPlace($0) } }
+            if try readUsers().contains(where: { try BackupHook(.pre, of: $0) != nil }) {
+                // Little is then left for the time in which the hooks hold the application.
+                forEach { if $0.snapshotClass == nil { try read($0, isLive: true) } }
+            }
+            pods = leased.contains(where: \.isPending) ? try readUsers() : []
+            seen.hookedPods = try pods.filter { try BackupHook(.post, of: $0) != nil }.map(\.uid)
+        case .lock:
+            skipped = Set(pods.map(\.uid))
+            for pod in pods {
+                let hook: BackupHook? = try BackupHook(.pre, of: pod)
+                skipped.remove(pod.uid)
+                if let hook { hookResults.insert(try hooks.run(hook, in: pod)) }
+            }
+        case .capture:
+            hookDeadline = try pods.filter { seen.hookedPods.contains($0.uid) }.map {
+                try .now + BackupHook.timeout(of: $0)
+            }.min()
             defer { hookDeadline = nil }
-            areCut = cutSnapshots(by: hookDeadline ?? .now + .seconds(300))
+            guard cutSnapshots(by: hookDeadline ?? .now + .seconds(300)) else { throw fallback }
             forEach {
-                if areCut, $0.snapshotClass == nil { try readInPlace($0, mayRepeat: !hasHooks) }
+                if $0.snapshotClass == nil { try readInPlace($0, mayRepeat: hookResults.isEmpty) }
             }
+        case .unlock(let uids):
+            postFailure = try hooks.unlock(
+                uids.filter { !skipped.contains($0) }, in: items[0].name.namespace)
+        case .commit:
+            if let postFailure { throw postFailure }
+            forEach(finish)
+            if items.contains(where: \.isPending) { throw fallback }
+        default: break
         }
-        // The claims of a pod are taken together, so all of them wait for the next round.
-        guard areCut else { return }
-        forEach { item in
-            guard let snapshot = item.snapshot else {
-                let isIdle: Bool = item.users.isEmpty && item.pass?.hasChanged == false
-                return try commit(item, areHooked ? .hooks : isIdle ? .idle : .live)
-            }
-            let clone: String
-            do { clone = try snapshot.clone(check: check) } catch {
-                return try fallBack(item, after: error)
-            }
-            try start(item, reading: clone, on: nil)
-            try read(item)
-            try commit(item, .snapshot)
+    }
+
+    private func finish(_ item: Item) throws {
+        guard let snapshot = item.snapshot else {
+            let isIdle: Bool = item.users.isEmpty && item.pass?.hasChanged == false
+            return try commit(item, hookResults == [true] ? .hooks : isIdle ? .idle : .live)
         }
+        do { try start(item, reading: snapshot.clone(check: check), on: nil) } catch {
+            return try fallBack(item, after: error)
+        }
+        try read(item)
+        try commit(item, .snapshot)
     }
 
     /// - Returns: false if one has failed.
@@ -132,6 +187,7 @@ final class GroupBackup {
         item.snapshotFailure = "; its VolumeSnapshot failed: " + VolumeError.text(of: error)
         item.snapshotClass = nil
         item.snapshot = nil
+        item.worker = nil
     }
 
     private func checkDeadline() throws {
@@ -177,14 +233,11 @@ final class GroupBackup {
         return pods
     }
 
-    private static func haveHooks(_ pods: [Pod]) throws -> Bool {
-        try pods.contains { try BackupHook(.pre, of: $0) != nil }
-    }
-
     private func prepare(_ item: Item) throws {
         try post("activity", KeelsonV1.VolumeActivity(text: "backing up").json, for: item.due)
         item.opened = try KeelsonV1.Repository(post("open", for: item.due))
-        item.snapshotClass = try ClaimSnapshot.snapshotClass(for: item.due, client)
+        item.snapshotClass =
+            item.due.isPartOfRestore ? nil : try ClaimSnapshot.snapshotClass(for: item.due, client)
     }
 
     private func startInPlace(_ item: Item) throws {
@@ -208,13 +261,14 @@ final class GroupBackup {
         var spec = WorkerPodSpec(
             role: .backup, subject: Resource(item.due.claim.json), claims: [claim],
             image: context.image, model: item.users.first ?? Pod(JSON.null), node: node)
+        // A clone can only be made where its snapshot is: in the volume's zone, or on its node.
+        spec.nodes = item.due.volume.spec.nodeAffinity?.required
         while item.worker == nil {
             let worker = try WorkerPod(
                 spec, client, timeout: .seconds(node == nil ? 1_800 : 300),
                 check: { [unowned self] in try checkDeadline() },
                 onDelay: { show($0, for: item.due) })
             let facts: KeelsonV1.WorkerResult = try worker.open(
-                claim: 0,
                 RepositoryAccess(password: repository.password, relay: relay, files: repository))
             // The user may be the image's, and an NFS server may squash root.
             if let owner = facts.owner, spec.owner == nil,
@@ -226,12 +280,7 @@ final class GroupBackup {
                 (item.worker, item.isDirect) = (worker, facts.isDirect)
             }
         }
-        var shown: ContinuousClock.Instant = .now
-        item.worker?.onProgress = { [unowned self, due = item.due] bytes in
-            guard shown.duration(to: .now) > .seconds(10) else { return }
-            shown = .now
-            show("\(VolumeKeys.size(bytes)) transferred", for: due)
-        }
+        item.worker?.onProgress = { [unowned self, due = item.due] in show($0, for: due) }
         try item.worker?.perform("prepare", .init(item.opened.json))
     }
 

@@ -1,8 +1,10 @@
+internal import Backups
 package import ClusterAccess
 internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeBackups
+internal import VolumeProtocol
 
 /// Removes what backups and restores of claims have made, after their end or their crash. Every call blocks.
 package struct OrphanCleaner {
@@ -25,7 +27,7 @@ package struct OrphanCleaner {
         ] {
             for object in try client.items(
                 ClusterClient.path(resource, in: namespace, api: api), labels: selector)
-            where !object.isTerminating {
+            where !object.isTerminating && WorkerMark.role(of: object) != nil {
                 guard
                     WorkerMark.backedUpClaim(of: object).map({ !isActive($0) })
                         ?? (resource == "pods" && Pod(object.json).isFinished)
@@ -54,23 +56,31 @@ package struct OrphanCleaner {
         }
     }
 
-    /// Runs the post hooks that a crash has left out.
-    package func finishHooks() throws {
-        var results: [Result<Void, any Error>] = []
-        for volume in try client.items("/api/v1/persistentvolumes") {
-            let spec: PersistentVolumeSpec = PersistentVolume(volume.json).spec
-            guard let uids = volume.annotation(PodHooks.journal),
-                !isActive(spec.claimRef?.uid ?? "")
-            else { continue }
-            let pods: [Resource] = try client.items(
-                ClusterClient.path("pods", in: spec.claimRef?.namespace)
-            ).filter { uids.contains($0.uid) }
-            results.append(
-                Result {
-                    try PodHooks(volume: volume.name, client: client).finish(
-                        in: pods.map { Pod($0.json) })
-                })
+    /// Runs the post hooks that a crash has left out. There is one recorder, so no other backup is alive.
+    /// - Parameter busy: the namespaces in which this recorder is backing up.
+    package func finishHooks(outside busy: [String] = []) throws {
+        let leases = VolumeLeases()
+        let hooks = PodHooks(client: client)
+        var failure: (any Error)?
+        for (claim, run) in try leases.list(in: nil, client)
+        where run.kind == .backup && !busy.contains(claim.namespace ?? "") {
+            do {
+                _ = try hooks.unlock(run.pods, in: claim.namespace)
+                try leases.replace(run, with: nil, of: claim, client)
+            } catch {
+                failure = error
+            }
         }
-        for result in results { try result.get() }
+        // Release 5a81f3e4 kept the pods' UIDs on the volume.
+        let journal: String = "backup.keelson.dev/hooks-pending"
+        for volume in try client.items("/api/v1/persistentvolumes") {
+            guard let uids = volume.annotation(journal)?.split(separator: ",") else { continue }
+            _ = try hooks.unlock(
+                uids.map(String.init), in: PersistentVolume(volume.json).spec.claimRef?.namespace)
+            try client.call(
+                "PATCH", "/api/v1/persistentvolumes/" + volume.name,
+                VolumeKeys.patch([journal: nil]))
+        }
+        if let failure { throw failure }
     }
 }

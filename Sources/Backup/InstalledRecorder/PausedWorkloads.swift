@@ -5,7 +5,7 @@ internal import VolumeProtocol
 
 /// Keeps the pods of a namespace away from claims while those are filled, by scaling their workloads to zero. Every call blocks.
 struct PausedWorkloads {
-    /// On a workload, so that a repeated restore scales it back.
+    /// On a workload, written together with its scale-down. Only a workload that has it is scaled up.
     private static let replicas: String = "backup.keelson.dev/paused-replicas"
 
     let namespace: String
@@ -53,17 +53,23 @@ struct PausedWorkloads {
         return names
     }
 
-    /// Unless a claim still lacks its data.
-    func resume() throws {
-        guard
-            try client.items(ClusterClient.path("persistentvolumeclaims", in: namespace))
-                .allSatisfy({ $0.annotation(VolumeKeys.filling) == nil })
-        else { return }
+    private static func uses(_ claim: String, _ workload: Resource) -> Bool {
+        let set = StatefulSet(workload.json)
+        return set.spec.template.spec.volumes.contains {
+            $0.persistentVolumeClaim?.claimName == claim
+        }
+            || set.spec.volumeClaimTemplates.contains { claim.hasPrefix("\($0.name)-\(set.name)-") }
+    }
+
+    /// - Parameter held: the claims that restores are still filling.
+    func resume(usersOf claim: String, unlessUsing held: [String]) throws {
         for resource in ["statefulsets", "deployments", "replicasets"] {
             for workload in try client.items(path(resource)) {
-                guard let count = workload.annotation(Self.replicas).flatMap({ Int64($0) }) else {
-                    continue
-                }
+                // With no claim held, this also finds a workload whose template has changed since.
+                guard let count = workload.annotation(Self.replicas).flatMap({ Int64($0) }),
+                    held.isEmpty || Self.uses(claim, workload),
+                    !held.contains(where: { Self.uses($0, workload) })
+                else { continue }
                 var patch: JSON = VolumeKeys.patch([Self.replicas: nil])
                 // A Deployment copies its annotations to its ReplicaSet. A user may have scaled the workload up since.
                 if workload.controller?.kind?.kind != "Deployment",

@@ -6,54 +6,30 @@ internal import VolumeProtocol
 
 /// The hooks of the pods that use a volume, through exec. Every call blocks.
 struct PodHooks {
-    /// On a volume, from before the first hook until after the last, so that the next recorder runs what a crash has left out.
-    static let journal: String = "backup.keelson.dev/hooks-pending"
-
-    let volume: String
     let client: ClusterClient
     /// Hears of the failures that `on-error: Continue` tolerates.
     var onTolerated: (String) -> Void = { _ in }
 
-    /// Runs each pod's command before `body`, and the one after it whatever has happened.
-    /// - Returns: whether there are commands before it, and all have succeeded.
-    func run(in pods: [Pod], around body: () throws -> Void) throws -> Bool {
-        let hooks: [(pre: BackupHook?, post: BackupHook?)] = try pods.map {
-            (try BackupHook(.pre, of: $0), try BackupHook(.post, of: $0))
-        }
-        let isOwed: Bool = hooks.contains { $0.post != nil }
-        if isOwed { try note(pods.map(\.uid).joined(separator: ",")) }
-        var (begun, outcomes): ([Pod], Set<Bool>) = ([], [])
-        let result = Result {
-            for (pod, own) in zip(pods, hooks) {
-                begun.append(pod)
-                if let pre = own.pre { outcomes.insert(try run(pre, in: pod)) }
+    /// Runs the post hooks of those of these pods that still exist.
+    /// - Returns: the first hook's failure.
+    /// - Throws: if a pod cannot be reached.
+    func unlock(_ uids: [String], in namespace: String?) throws -> (any Error)? {
+        guard !uids.isEmpty else { return nil }
+        var errors: [any Error] = []
+        for pod in try client.items(ClusterClient.path("pods", in: namespace))
+        where uids.contains(pod.uid) {
+            do {
+                _ = try BackupHook(.post, of: Pod(pod.json)).map { try run($0, in: Pod(pod.json)) }
+            } catch {
+                errors.append(error)
             }
-            try body()
         }
-        let ending = Result { if isOwed { try finish(in: begun) } }
-        try result.get()
-        try ending.get()
-        return outcomes == [true]
-    }
-
-    /// Runs the commands after a backup. The journal stays while a pod could not be reached.
-    func finish(in pods: [Pod]) throws {
-        let results: [Result<Bool?, any Error>] = pods.map { pod in
-            Result { try BackupHook(.post, of: pod).map { try run($0, in: pod) } }
-        }
-        for case .failure(let error) in results where !(error is VolumeError) { throw error }
-        try note(nil)
-        for result in results { _ = try result.get() }
-    }
-
-    private func note(_ uids: String?) throws {
-        try client.call(
-            "PATCH", ClusterClient.path("persistentvolumes", in: nil, volume),
-            VolumeKeys.patch([Self.journal: uids]))
+        if let error = errors.first(where: { !($0 is VolumeError) }) { throw error }
+        return errors.first
     }
 
     /// - Returns: false if it has failed and is optional.
-    private func run(_ hook: BackupHook, in pod: Pod) throws -> Bool {
+    func run(_ hook: BackupHook, in pod: Pod) throws -> Bool {
         do {
             let command: RemoteCommand = try client.exec(
                 hook.command, in: hook.container, of: pod, hasInput: false)

@@ -13,12 +13,19 @@ package struct RecorderInstallation {
     package static let deployment = ObjectName(
         kind: "deployments.apps", namespace: namespace, name: "recorder")
     package static let users: String = "keelson-recorder-users"
+    /// On the ServiceAccount, if the pod has an identity that no other annotation shows.
+    package static let podIdentity: String = "backup.keelson.dev/pod-identity"
+    /// On the Deployment, so that an upgrade keeps them.
+    private static let templateKey: String = "backup.keelson.dev/recorder-template"
+    private static let workerTemplateKey: String = "backup.keelson.dev/worker-template"
 
     package var image = RecorderImage()
     package var backsUpVolumes: Bool = true
     /// Those of `RecordingOptions`, by name.
     package var flags: [String: String] = [:]
-    package var groups: [String] = ["system:authenticated"]
+    package var groups: [String] = []
+    /// The `PodTemplate` of the recorder.
+    package var template: JSON?
     package var accountAnnotations: StringMap = [:]
     /// The variables of the Secret `recorder`: `LOCATION`, and its credentials.
     package var variables: [String: String] = [:]
@@ -34,10 +41,18 @@ package struct RecorderInstallation {
     /// What its Deployment says.
     package init?(_ deployment: JSON?) {
         let pod: PodSpec = Deployment(deployment ?? .null).spec.template.spec
-        guard let container = pod.containers.first else { return nil }
+        guard let container = pod.containers.first(where: { $0.name == "recorder" }) else {
+            return nil
+        }
         image = RecorderImage(
             name: container.image,
             pullSecret: pod.imagePullSecrets.first?.name)
+        func stored(_ key: String) -> JSON? {
+            // Only `backup install` writes it.
+            Resource(deployment ?? .null).annotation(key).flatMap { try? JSON(parsing: $0) }
+        }
+        template = stored(Self.templateKey)
+        image.template = stored(Self.workerTemplateKey)
         for word in container.args {
             let parts: [Substring] = word.trimmingPrefix("--").split(
                 separator: "=", maxSplits: 1)
@@ -52,7 +67,11 @@ package struct RecorderInstallation {
     }
 
     /// In the order in which they are applied. No restore brings them to another cluster.
-    package var objects: [JSON] {
+    package func objects() throws -> [JSON] {
+        // A CA bundle can be larger than the kernel allows an environment variable to be.
+        var environment: [String: String] = variables
+        var files: [String: String] = ["key": keys]
+        files[BackupSecret.authorities] = environment.removeValue(forKey: BackupSecret.authorities)
         let parts: [JSON] = [
             CoreV1.Namespace.named(Self.namespace) {
                 $0.metadata.labels = ["pod-security.kubernetes.io/enforce": "restricted"]
@@ -60,7 +79,7 @@ package struct RecorderInstallation {
             CoreV1.ServiceAccount.named("recorder", in: Self.namespace) {
                 $0.metadata.annotations = accountAnnotations
             },
-            Self.secret("recorder", variables), Self.secret("recorder-key", ["key": keys]),
+            Self.secret("recorder", environment), Self.secret("recorder-key", files),
             CoreV1.Service.named("recorder", in: Self.namespace) {
                 $0.spec.selector = Self.labels
                 $0.spec.ports = [.with { $0.port = Self.port }]
@@ -71,7 +90,7 @@ package struct RecorderInstallation {
             var object = Resource(part)
             object.metadata.labels[Resource.backupExclusion] = "true"
             return object.json
-        } + [workload]
+        } + [try workload()]
     }
 
     private static let labels: StringMap = ["app": namespace]
@@ -110,7 +129,9 @@ package struct RecorderInstallation {
         let volumes: [RbacV1.PolicyRule] = [
             RoleBuilder.rule("get create delete", "pods persistentvolumeclaims"),
             RoleBuilder.rule("get create", "pods/exec"),
-            RoleBuilder.rule("patch", "persistentvolumes"),
+            RoleBuilder.rule("patch", "persistentvolumes persistentvolumeclaims"),
+            RoleBuilder.rule("get create update patch delete", "leases", in: "coordination.k8s.io"),
+            RoleBuilder.rule("get patch", "deployments replicasets statefulsets", in: "apps"),
             RoleBuilder.rule("get create delete", "volumesnapshots", in: ClaimSnapshot.group),
             RoleBuilder.rule("patch delete", "volumesnapshotcontents", in: ClaimSnapshot.group),
         ]
@@ -142,12 +163,16 @@ package struct RecorderInstallation {
         ]
         if backsUpVolumes {
             (all["volume-image"], all["image-pull-secret"]) = (image.name, image.pullSecret)
+            // The kubelet would expand $(NAME).
+            all["worker-template"] = image.template?.encodedText.replacing("$", with: "$$")
         }
         var environment: [CoreV1.EnvVar] = [
             CoreV1.EnvVar("TMPDIR", "/scratch"), CoreV1.EnvVar("POD_IP", field: "status.podIP"),
         ]
         if variables[BackupSecret.authorities] != nil {
-            environment.append(CoreV1.EnvVar("AWS_CA_BUNDLE", "/etc/location/ca.crt"))
+            environment += ["AWS_CA_BUNDLE", "RCLONE_CA_CERT"].map {
+                CoreV1.EnvVar($0, "/etc/recorder/ca.crt")
+            }
         }
         let arguments: [String] =
             ["backup", "run"] + all.merging(flags) { $1 }.map { "--\($0)=\($1)" }.sorted()
@@ -178,14 +203,14 @@ package struct RecorderInstallation {
                 $0.capabilities = .with { $0.drop = ["ALL"] }
             }
             $0.volumeMounts = [
-                .init("key", at: "/etc/recorder"), .init("location", at: "/etc/location"),
+                .init("key", at: "/etc/recorder"),
                 .init("scratch", at: "/scratch"),
             ]
         }
     }
 
     /// One replica: after a restart its watches resume where they were.
-    private var workload: JSON {
+    private func workload() throws -> JSON {
         var digest = Digest()
         digest.update(
             Self.secret("", variables).encoded + accountAnnotations.json.encoded + keys.utf8)
@@ -210,20 +235,11 @@ package struct RecorderInstallation {
             $0.containers = [container]
             $0.imagePullSecrets = image.pullSecrets
             $0.tolerations = tolerations
-            $0.securityContext = .with {
-                $0.runAsNonRoot = true
-                $0.runAsUser = 65_532
-                $0.fsGroup = 65_532
-                $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
-            }
+            $0.securityContext = WorkerPodSpec.restricted
             $0.volumes = [
                 .with {
                     $0.name = "key"
                     $0.secret = .with { $0.secretName = "recorder-key" }
-                },
-                .with {
-                    $0.name = "location"
-                    $0.secret = .with { $0.secretName = "recorder" }
                 },
                 .with {
                     $0.name = "scratch"
@@ -231,12 +247,17 @@ package struct RecorderInstallation {
                 },
             ]
         }
-        let spec = DeploymentSpec.with {
+        var spec = DeploymentSpec.with {
             $0.replicas = 1
             $0.selector = .with { $0.matchLabels = Self.labels }
             $0.template.metadata = metadata
             $0.template.spec = pod
         }
-        return Deployment.named("recorder", in: Self.namespace) { $0.spec = spec }
+        spec.template.json = try PodTemplate.apply(template, to: spec.template.json)
+        return Deployment.named("recorder", in: Self.namespace) {
+            $0.metadata.annotations[Self.templateKey] = template?.encodedText
+            $0.metadata.annotations[Self.workerTemplateKey] = image.template?.encodedText
+            $0.spec = spec
+        }
     }
 }

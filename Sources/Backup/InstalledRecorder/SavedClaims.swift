@@ -10,11 +10,11 @@ package import VolumeProtocol
 package final class SavedClaims {
     /// Since 1970; nil for the last backups.
     package var seconds: Int64?
-    let overwrites: Bool
+    package let overwrites: Bool
     /// Whether the recorded cluster backed up its volumes, so that a claim without a backup is an error.
     package var expectsBackups: Bool = false
-    /// The claims that should get data, and have no backup.
-    package private(set) var missing: Set<ObjectName> = []
+    /// The claims that lack their data although the objects are restored, each with the reason.
+    package var missing: [ObjectName: String] = [:]
     /// The first choice stays: the restore point adds a backup.
     package private(set) var chosen: [ObjectName: (origin: ClaimIdentity, backup: VolumeBackup)] =
         [:]
@@ -38,13 +38,13 @@ package final class SavedClaims {
     }
 
     /// Writes the choice into the record.
-    /// - Parameter present: the claim, if it exists and is not waiting for data.
-    /// - Returns: nil if the volume stays as it is.
+    /// - Parameter present: the claim, if it exists.
+    /// - Returns: nil if there is no backup. `ownsFiles` is that of `VolumeRunPlanner`.
     package func choose(
         _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
         find: (ClaimIdentity) async throws -> VolumeBackup?
     )
-        async throws -> (origin: ClaimIdentity, backup: VolumeBackup)?
+        async throws -> (origin: ClaimIdentity, backup: VolumeBackup, ownsFiles: Bool)?
     {
         let (name, claim): (ObjectName, PersistentVolumeClaim) = (
             record.name, PersistentVolumeClaim(saved)
@@ -55,39 +55,43 @@ package final class SavedClaims {
             : claim.spec.volumeName.isEmpty ? nil : ClaimIdentity(claim)
         guard let origin else { return nil }
         let label: String = "volume \(name.namespace ?? "")/\(name.name): "
-        if let present, !overwrites {
-            let backup: VolumeBackup?
-            // Only a hint, which a user without the right to that data does not get.
-            do { backup = try await find(origin) } catch { return nil }
-            record.volume = backup.map {
-                label + "keeps its data; --overwrite-volumes would restore " + $0.summary
-            }
-            // With another volume it lacks that data, as after an earlier run of the same restore.
-            guard backup == nil,
-                isCopy || PersistentVolumeClaim(present).spec.volumeName != claim.spec.volumeName
-            else { return nil }
+        let live = PersistentVolumeClaim(present ?? .null)
+        let ownsFiles: Bool =
+            isRetained || live.annotation(VolumeKeys.restoreSource) == origin.description
+            || (!isCopy && live.spec.volumeName == claim.spec.volumeName)
+        let keepsData: Bool = present != nil && ownsFiles && !overwrites
+        do {
+            if chosen[name] == nil { chosen[name] = try await find(origin).map { (origin, $0) } }
+        } catch  where keepsData {
+            // A user without the right to that data may still restore the objects.
+            record.caveats.append("its data is not checked: " + VolumeError.text(of: error))
         }
-        if chosen[name] == nil, overwrites || present == nil {
-            chosen[name] = try await find(origin).map { (origin, $0) }
+        if keepsData {
+            guard let backup = chosen[name]?.backup else { return nil }
+            record.note = nil
+            record.volume =
+                label + "keeps its data; --overwrite-volumes would restore " + backup.summary
+            return (origin, backup, true)
         }
         guard let choice = chosen[name] else {
             if isRetained {
                 record.caveats.append(
                     "its retained volume is not checked for data, since no backup could fill it")
             } else if expectsBackups || overwrites, !isExempt(claim, name) {
-                missing.insert(name)
+                missing[name] = "its data has no backup at or before that time"
                 record.volume = label + "no backup of its data at or before that time"
             }
             return nil
         }
         if !isRetained { record.note = nil }
-        let source: String = isRetained ? "if it is empty, from " : "from "
+        let source: String =
+            (isRetained || present != nil) && !overwrites ? "if it is empty, from " : "from "
         record.volume =
             label + source + choice.backup.summary
             + (seconds.map {
                 ", \(HumanDuration.text(seconds: $0 - choice.backup.seconds)) before the objects"
             } ?? "")
-        return choice
+        return (choice.origin, choice.backup, ownsFiles)
     }
 
     private func isExempt(_ claim: PersistentVolumeClaim, _ name: ObjectName) -> Bool {

@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import Backups
 internal import ClusterAccess
 internal import HostSystem
 internal import Logging
@@ -18,6 +19,7 @@ package final class VolumeScheduler: Sendable {
         let relay: RepositoryGrants
         let image: RecorderImage
         let log: Logger
+        let leases = VolumeLeases()
     }
 
     /// Requests have as many slots again.
@@ -28,6 +30,8 @@ package final class VolumeScheduler: Sendable {
         var active: [String: String] = [:]
         var failures: [String: (count: Int, retryAt: ContinuousClock.Instant)] = [:]
         var checkAt: ContinuousClock.Instant = .now
+        /// When the expired restore of a claim may be recovered again.
+        var recoverAt: [ObjectName: ContinuousClock.Instant] = [:]
         var isStopping: Bool = false
         var problem: String?
     }
@@ -46,6 +50,8 @@ package final class VolumeScheduler: Sendable {
         state.withLock { $0 = State() }
         await withDiscardingTaskGroup { tasks in
             tasks.addTask { await self.context.volumes.sweepRegularly(self.context.log) }
+            tasks.addTask { await self.context.leases.renew(at: self.context.endpoint) }
+            tasks.addTask { await self.watchRestores() }
             var queue: [[DueClaim]] = []
             repeat {
                 if state.withLock({ $0.checkAt <= .now }) { queue = await check() }
@@ -57,6 +63,49 @@ package final class VolumeScheduler: Sendable {
             } while (try? await Task.sleep(for: .milliseconds(200))) != nil
             state.withLock { $0.isStopping = true }
         }
+    }
+
+    /// Recovers the restores whose commands have gone, and starts the backups that wait for a restore.
+    private func watchRestores() async {
+        await withDiscardingTaskGroup { tasks in
+            var known: [ObjectName: VolumeRun] = [:]
+            while (try? await Task.sleep(for: .seconds(known.isEmpty ? 5 : 2))) != nil {
+                // `check` reads the same Leases, and reports a failure.
+                let runs: [ObjectName: VolumeRun]? = try? await runBlocking { [context] in
+                    try context.leases.list(in: nil, ClusterClient(quiet: context.endpoint)).filter
+                    { $1.kind == .restore }
+                }
+                guard let runs else { continue }
+                if runs != known { wake() }
+                known = runs
+                for (claim, run) in runs where run.isExpired {
+                    guard state.withLock({ $0.recoverAt[claim].map { $0 < .now } ?? true }) else {
+                        continue
+                    }
+                    state.withLock { $0.recoverAt[claim] = .now + .seconds(86_400) }
+                    tasks.addTask { await runBlocking { self.recover(run, of: claim) } }
+                }
+            }
+        }
+    }
+
+    private func recover(_ run: VolumeRun, of claim: ObjectName) {
+        let id: String = VolumeLeases.newID()
+        var settings = ClaimFiller.Settings(
+            source: .service(context.volumes, namespace: claim.namespace ?? ""),
+            endpoint: context.endpoint,
+            image: context.image, allowsDataLoss: false, timeout: .seconds(300), isQuiet: true)
+        settings.isStopped = { self.state.withLock { $0.isStopping } }
+        let request = ClaimRestore.Request(
+            name: claim, id: id, planner: VolumeRunPlanner(.recover, id: id),
+            origin: run.source.flatMap(ClaimIdentity.init(parsing:)),
+            backup: run.backup.flatMap(VolumeBackup.init(name:)))
+        let error: String? = ClaimRestore(request, settings, context.leases).run()?.text
+        context.log.warning(
+            "took over an interrupted restore",
+            metadata: ["claim": "\(claim)", "result": "\(error ?? "released")"])
+        state.withLock { $0.recoverAt[claim] = error == nil ? nil : .now + .seconds(300) }
+        wake()
     }
 
     private func check() async -> [[DueClaim]] {
@@ -77,7 +126,7 @@ package final class VolumeScheduler: Sendable {
                 let leftovers = OrphanCleaner(
                     client: ClusterClient(quiet: context.endpoint), isActive: active.keys.contains)
                 // An application may be locked, so its hooks come first.
-                let hooks = Result { try leftovers.finishHooks() }
+                let hooks = Result { try leftovers.finishHooks(outside: Array(active.values)) }
                 try leftovers.removeWorkers(in: nil)
                 try hooks.get()
             }

@@ -1,5 +1,7 @@
+internal import Backups
 internal import ClusterAccess
 internal import Messages
+internal import Primitives
 internal import ResourceModel
 package import VolumeBackups
 internal import VolumeProtocol
@@ -9,21 +11,76 @@ package enum VolumeSource: Sendable {
     /// The command reads it, and passes the data on.
     case location(SavedVolumes)
     case recorder
+    /// The recorder itself, with the rights of a user of one namespace, who may have written the record that it acts on.
+    case service(VolumeService, namespace: String)
+
+    private static func call(
+        _ method: String, _ path: [String], _ body: JSON?, in namespace: String
+    ) -> VolumeCall {
+        VolumeCall(
+            method: method, path: path, query: { _ in nil }, body: body?.encoded ?? [], node: nil,
+            isAdministrator: false
+        ) { _, _, asked, _ in
+            if asked != namespace { throw VolumeError("its backup belongs to another namespace") }
+        }
+    }
+
+    /// Has the recorder back up a claim that a restore holds. Blocks.
+    /// - Returns: the time of the backup.
+    func backUp(_ claim: ObjectName, _ client: ClusterClient, check: () throws -> Void) throws
+        -> String
+    {
+        client.detour = client.detour ?? RecorderLink().send
+        func send(_ method: String, _ verb: [String] = [], _ body: JSON? = nil) throws -> JSON {
+            let path: [String] = ["claims", claim.namespace ?? "", claim.name] + verb
+            guard case .service(let service, let namespace) = self else {
+                return try client.call(
+                    method, ([VolumeKeys.route] + path).joined(separator: "/"), body)
+            }
+            return try JSON(
+                parsing: Blocking.wait {
+                    try await service.respond(to: Self.call(method, path, body, in: namespace))
+                })
+        }
+        _ = try send("POST", ["backup"], KeelsonV1.ClaimRequest(isRestorePoint: true).json)
+        var row = KeelsonV1.ClaimStatus()
+        // A later request may replace this one, and saves the same files.
+        try Blocking.poll(for: .seconds(3_600)) {
+            try check()
+            row.json = try send("GET")
+            return row.request.map { _ in "the recorder has not finished the backup" }
+        }
+        if let error = row.outcome.error { throw VolumeError(error) }
+        return row.lastBackup ?? ""
+    }
 
     /// Blocks.
     /// - Parameter seconds: nil for the last backup.
     func find(_ claim: ClaimIdentity, atOrBefore seconds: Int64?, _ client: ClusterClient) throws
         -> (backup: VolumeBackup, access: RepositoryAccess)?
     {
-        if case .location(let volumes) = self {
-            return try Blocking.wait { try await volumes.find(claim, atOrBefore: seconds) }.map {
-                (
-                    $0.backup,
-                    RepositoryAccess(
-                        password: $0.repository.password, relay: nil, files: $0.repository)
-                )
+        let saved: SavedVolume?
+        switch self {
+        case .recorder: return try ask(for: claim, atOrBefore: seconds, client)
+        case .location(let volumes):
+            saved = try Blocking.wait { try await volumes.find(claim, atOrBefore: seconds) }
+        case .service(let service, let namespace):
+            saved = try Blocking.wait {
+                try await service.saved(
+                    claim, atOrBefore: seconds, for: Self.call("GET", [], nil, in: namespace))
             }
         }
+        return saved.map {
+            (
+                $0.backup,
+                RepositoryAccess(password: $0.repository.password, relay: nil, files: $0.repository)
+            )
+        }
+    }
+
+    private func ask(for claim: ClaimIdentity, atOrBefore seconds: Int64?, _ client: ClusterClient)
+        throws -> (backup: VolumeBackup, access: RepositoryAccess)?
+    {
         client.detour = client.detour ?? RecorderLink().send
         var found = KeelsonV1.RecordedVolume()
         // It may be restarting.

@@ -20,16 +20,18 @@ final class WorkerPod {
     private static let silenceMax: Duration = .seconds(120)
 
     let pod: Pod
-    var onProgress: (_ transferredBytes: Int64) -> Void = { _ in }
+    var onProgress: (String) -> Void = { _ in }
+    private var shown: ContinuousClock.Instant = .now
     private let client: ClusterClient
     private let check: () throws -> Void
     private let stream: RemoteCommand
     private var files: (any APITransport)?
     private var buffer: Bytes = []
 
-    var user: Int? { pod.spec.securityContext?.runAsUser }
+    var user: Int? {
+        pod.spec.containers.first?.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser
+    }
 
-    /// The caller removes the pod by its label, also after a failure.
     /// - Parameters:
     ///   - check: ends any wait by throwing.
     ///   - onDelay: hears once why the pod is slow to start.
@@ -39,6 +41,14 @@ final class WorkerPod {
     ) throws {
         var pod: Pod = try Self.create(spec, client)
         let created: Pod = pod
+        var hasStarted: Bool = false
+        defer {
+            // The recorder removes one that stays.
+            if !hasStarted {
+                _ = try? client.call(
+                    "DELETE", ClusterClient.path("pods", in: pod.namespace, pod.name))
+            }
+        }
         do {
             try Blocking.poll(for: timeout) { _ in
                 onDelay("waiting for pod \(created.name)" + Self.lastWarning(of: created, client))
@@ -68,6 +78,7 @@ final class WorkerPod {
         stream = try client.exec(
             ["/usr/local/bin/keelson", WorkerFrame.verb, "serve"], in: WorkerPodSpec.container,
             of: pod, hasInput: true)
+        hasStarted = true
     }
 
     /// In brackets; empty if there is none, or none can be read.
@@ -85,7 +96,7 @@ final class WorkerPod {
         // A new namespace gets its account, and a new quota its status, a moment later.
         try Blocking.poll(for: .seconds(30)) {
             var refusal: String = ""
-            for candidate in spec.candidates {
+            for candidate in try spec.candidates() {
                 do {
                     created = try client.call(
                         "POST", ClusterClient.path("pods", in: spec.subject.namespace), candidate)
@@ -106,11 +117,21 @@ final class WorkerPod {
         try client.callIfFound("DELETE", ClusterClient.path("pods", in: pod.namespace, pod.name))
     }
 
-    /// Chooses the claim and the repository of the next commands.
-    func open(claim index: Int, _ access: RepositoryAccess) throws -> KeelsonV1.WorkerResult {
+    /// Asks the volume what it holds, and whether a backup fits.
+    func inspect(for backup: VolumeBackup?, changesWithin age: Duration?) throws
+        -> KeelsonV1.WorkerResult
+    {
+        let arguments = KeelsonV1.WorkerMessage(
+            path: WorkerPodSpec.mountPath(0), backup: backup?.name,
+            ageMilliseconds: age.map { Int64($0 / .milliseconds(1)) })
+        return try KeelsonV1.WorkerResult(perform("open", arguments))
+    }
+
+    /// Chooses the repository of the next commands.
+    func open(_ access: RepositoryAccess) throws -> KeelsonV1.WorkerResult {
         files = access.files
         let arguments = KeelsonV1.WorkerMessage(
-            path: WorkerPodSpec.mountPath(index), password: access.password, relay: access.relay)
+            path: WorkerPodSpec.mountPath(0), password: access.password, relay: access.relay)
         return try KeelsonV1.WorkerResult(perform("open", arguments))
     }
 
@@ -137,7 +158,10 @@ final class WorkerPod {
             while let frame = try WorkerFrame(taking: &buffer) {
                 if let result = frame.head.result { return result }
                 if let error = frame.head.error { throw VolumeError(error) }
-                if let bytes = frame.head.transferred { onProgress(bytes) }
+                if let bytes = frame.head.transferred, shown.duration(to: .now) > .seconds(10) {
+                    shown = .now
+                    onProgress("\(VolumeKeys.size(bytes)) transferred")
+                }
                 if let id = frame.head.id, let files {
                     send(try Self.relay(frame, id, to: files))
                 }

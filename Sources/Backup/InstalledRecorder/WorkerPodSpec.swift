@@ -7,7 +7,7 @@ internal import VolumeProtocol
 /// The pod that reads or fills claims. It takes its user and its place from a pod of the application.
 struct WorkerPodSpec: Sendable {
     enum Role: String {
-        case backup, restore
+        case backup, restore, check
     }
 
     static let label: String = WorkerMark.label
@@ -32,6 +32,8 @@ struct WorkerPodSpec: Sendable {
     var node: String?
     /// The `uid` and `gid` of the files, where those of the model will not do.
     var owner: KeelsonV1.FileOwner?
+    /// The nodes that can reach the volume.
+    var nodes: CoreV1.NodeSelector?
 
     static func mountPath(_ index: Int) -> String { "/volumes/\(index)" }
     static func prefix(_ role: Role) -> String { "keelson-\(role)-" }
@@ -65,27 +67,37 @@ struct WorkerPodSpec: Sendable {
     var user: Int? { (owner?.uid ?? context.runAsUser).flatMap { $0 == 0 ? nil : $0 } }
 
     /// To be tried in turn, until admission takes one. Only root keeps all owners; the others pass Pod Security's
-    /// `restricted`. A quota may demand amounts.
-    var candidates: [JSON] {
+    /// `restricted`. A quota may demand amounts, and OpenShift assigns the user itself.
+    func candidates() throws -> [JSON] {
         let amounts: [ResourceRequirements] = Self.limits.map { limits in
             .with {
                 $0.requests = ResourceAmounts(["cpu": "20m", "memory": "64Mi"])
                 $0.limits = ResourceAmounts(limits)
             }
         }
-        return (owner == nil ? [true, false] : [false]).flatMap { isRoot in
-            ([ResourceRequirements(.emptyObject)] + amounts).map {
-                pod(isRoot: isRoot, resources: $0).json
-            }
+        let sizes: [ResourceRequirements] = [ResourceRequirements(.emptyObject)] + amounts
+        let unprivileged: [Pod] = sizes.map { pod(isRoot: false, resources: $0) }
+        let unassigned: [Pod] = unprivileged.map {
+            var pod: Pod = $0
+            pod.spec.securityContext = Self.restricted
+            return pod
+        }
+        let asRoot: [Pod] = owner == nil ? sizes.map { pod(isRoot: true, resources: $0) } : []
+        return try (asRoot + unprivileged + unassigned).map {
+            try PodTemplate.apply(image.template, to: $0.json)
         }
     }
 
+    /// The user is the image's, unless admission assigns one.
+    static let restricted = CoreV1.PodSecurityContext.with {
+        $0.runAsNonRoot = true
+        $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
+    }
+
     private func pod(isRoot: Bool, resources: ResourceRequirements) -> Pod {
-        var identity = CoreV1.PodSecurityContext.with {
-            $0.seccompProfile = .with { $0.type = "RuntimeDefault" }
-            $0.runAsNonRoot = !isRoot
-            $0.runAsUser = isRoot ? 0 : user ?? 65_532
-        }
+        var identity: CoreV1.PodSecurityContext = Self.restricted
+        identity.runAsNonRoot = !isRoot
+        identity.runAsUser = isRoot ? 0 : user ?? 65_532
         identity.runAsGroup = isRoot ? 0 : owner?.gid ?? context.runAsGroup ?? user
         identity.seLinuxOptions = context.seLinuxOptions
         identity.supplementalGroups =
@@ -98,14 +110,14 @@ struct WorkerPodSpec: Sendable {
         let added: [String] =
             !isRoot
             ? []
-            : role == .backup
+            : role != .restore
                 ? ["DAC_OVERRIDE"]
                 : ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "MKNOD", "SETFCAP"]
         var mounts: [CoreV1.VolumeMount] = claims.indices.map { index in
             CoreV1.VolumeMount.with {
                 $0.name = "claim-\(index)"
                 $0.mountPath = Self.mountPath(index)
-                $0.readOnly = role == .backup
+                $0.readOnly = role != .restore
             }
         }
         var volumes: [CoreV1.Volume] = claims.enumerated().map { index, claim in
@@ -169,6 +181,24 @@ struct WorkerPodSpec: Sendable {
         spec.nodeSelector = own.nodeSelector
         if let nodes = own.affinity?.nodeAffinity {
             spec.affinity = .with { $0.nodeAffinity = nodes }
+        }
+        if let nodes {
+            spec.affinity = .with {
+                $0.nodeAffinity = .with {
+                    $0.requiredDuringSchedulingIgnoredDuringExecution = nodes
+                }
+            }
+        }
+        // No pod says which taints the volume's node has.
+        if model.name.isEmpty, !PersistentVolumeClaim(subject.json).spec.volumeName.isEmpty,
+            nodes != nil || role != .backup
+        {
+            spec.tolerations = [
+                .with {
+                    $0.operator = "Exists"
+                    $0.effect = .noSchedule
+                }
+            ]
         }
         guard role == .restore, PersistentVolumeClaim(subject.json).spec.volumeName.isEmpty else {
             return

@@ -198,7 +198,7 @@ struct ClaimRoutes {
                     + "up on another")
         }
         // A restore that keeps failing may be replaced by one from another backup.
-        if let pending = situation.request, pending.action != .backup,
+        if situation.request?.holdsClaim == true,
             request.action != .restore || situation.annotation(VolumeKeys.error) == nil
         {
             throw VolumeError(Self.busy)
@@ -263,7 +263,8 @@ struct ClaimRoutes {
         }
         guard request.overwrites || !situation.isMounted else {
             throw VolumeError(
-                "a CSI or NFS volume is restored in place: --overwrite replaces its data")
+                "a CSI or NFS volume is restored in place: give --overwrite-volumes to replace its data"
+            )
         }
         let seconds: Int64? = options.seconds ?? situation.lastRegularSeconds
         request.source = try await predecessor(situation, at: seconds)

@@ -51,8 +51,8 @@ struct NodeRoutes {
             }
             return try await (ancestor ?? locations.own).serve(file, of: source.claim, call)
         case ("POST", "order"):
-            result = try await order(
-                situation, hasData: try call.message(KeelsonV1.VolumeState.self).hasData)
+            let state: KeelsonV1.VolumeState = try call.message()
+            result = try await order(situation, hasData: state.hasData, isEmpty: state.isEmpty)
         case ("POST", "open"): result = try await open(situation)
         case ("POST", "open-source"): result = try await openSource(situation)
         case ("POST", "commit"): result = try await commit(situation, try call.message())
@@ -103,10 +103,10 @@ struct NodeRoutes {
         let awaitsData: Bool =
             situation.isRestorePending && !body.hasData
             && !pods.contains(where: VolumeService.hasStarted)
-        return try await order(situation, hasData: !awaitsData)
+        return try await order(situation, hasData: !awaitsData, isEmpty: body.isEmpty)
     }
 
-    private func order(_ given: VolumeBackupState, hasData: Bool) async throws
+    private func order(_ given: VolumeBackupState, hasData: Bool, isEmpty: Bool) async throws
         -> KeelsonV1.VolumeTask
     {
         var situation: VolumeBackupState = given
@@ -118,11 +118,12 @@ struct NodeRoutes {
         if let request = situation.request, request.id != order.request, situation.claim != nil {
             let text: String =
                 hasData
-                ? "the volume has data on node \(situation.node), which is left as it is: "
-                    + "--overwrite replaces it"
+                ? "the volume \(isEmpty ? "is empty" : "has data") on node \(situation.node), and was not changed. "
+                    + VolumeKeys.overwriteAdvice
                 : "\(VolumeKeys.noDirectory) on node \(situation.node)"
-            try await end(
-                request.id, situation, KeelsonV1.VolumeOutcome(error: text), [VolumeKeys.hold: nil])
+            let outcome: KeelsonV1.VolumeOutcome =
+                request.isCheck && !isEmpty ? .init(message: "has its data") : .init(error: text)
+            try await end(request.id, situation, outcome, [VolumeKeys.hold: nil])
         }
         if hasData, order.action != .restore {
             var changes: [String: String?] = situation.settlement
@@ -232,7 +233,7 @@ struct NodeRoutes {
         let prunes: Bool = try await VolumeArchive.with(own) { [backup] in
             try $0.commit(
                 backup, of: situation.identity, isRepaired: body.isRepaired,
-                mayExpire: situation.request?.isRestorePoint != true,
+                mayExpire: situation.request?.precedesRestore != true,
                 mayPrune: isDue && situation.request == nil)
         }
         let place: String = "\(own.settings.policy.locationMark)/\(own.directory)"
@@ -242,7 +243,7 @@ struct NodeRoutes {
             VolumeBackupState.method: BackupMethod(rawValue: body.method)?
                 .rawValue,
             VolumeBackupState.claimUID: situation.identity.uid,
-            VolumeBackupState.restorePointsSince: situation.request?.isRestorePoint == true
+            VolumeBackupState.restorePointsSince: situation.request?.precedesRestore == true
                 ? situation.annotation(VolumeBackupState.restorePointsSince) ?? backup.time : nil,
         ]
         if situation.annotation(VolumeBackupState.place) != place {

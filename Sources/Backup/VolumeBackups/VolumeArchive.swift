@@ -98,6 +98,17 @@ struct VolumeArchive {
         return password
     }
 
+    /// Encrypts the passwords of a cluster's repositories with the first key, so that the others can be dropped.
+    func reencrypt(cluster: String) throws {
+        for name in try storage.list("claims").map({ "claims/" + $0.name }) {
+            // One that has another key may be another cluster's.
+            guard let found = try? document(name), !found.isCurrent,
+                StoredV1.RepositoryRecord(found.json).cluster == cluster
+            else { continue }
+            try save(found.json, as: name)
+        }
+    }
+
     /// Whether `restic init` has finished. What an interrupted one has left would stop the next, and
     /// so would the files of a backup that began in another repository.
     func isInitialized(_ claim: ClaimIdentity) throws -> Bool {
@@ -231,8 +242,10 @@ struct VolumeArchive {
             try reader.finish()
         } catch ArchiveError.wrongKey, ArchiveError.missingKey {
             throw VolumeError(
-                "wrong encryption key: this volume's backups have a key that the Secret of "
-                    + "backuppolicy/default lacks. Add it to encryptionKey as a further line")
+                "wrong encryption key: this volume's backups need an earlier key. Add it as a further line of the "
+                    + "backups' key. If it is lost, delete \(location.directory)/\(name) and "
+                    + "\(location.directory)/\(BytePath(name).name)/ in the location to start new backups"
+            )
         }
         return (try JSON(parsing: content), reader.header?.isCurrent(settings.keys) ?? false)
     }

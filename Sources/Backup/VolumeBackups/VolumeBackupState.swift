@@ -45,6 +45,8 @@ struct VolumeBackupState: Sendable {
     var request: VolumeRequest?
     var nowSeconds: Int64
     var recorder: RecorderSettings?
+    /// On a stock Kubernetes, the restore that holds the claim.
+    var restore: VolumeRun?
     /// Whether the annotation of a pod keeps it out of Velero's backups.
     var isExcludedByPod: Bool = false
 
@@ -64,11 +66,17 @@ struct VolumeBackupState: Sendable {
             ? isMounted || Self.node(of: volume) != nil
             : volume.spec.volumeMode != "Block"
     }
-    var isFilling: Bool {
+    /// Whether release 5a81f3e4 has begun a restore and not finished it.
+    private var hasFillingMark: Bool {
         recorder != nil && claim?.annotation(VolumeKeys.filling) != nil
     }
-    /// A restore that follows an aborted one saves whatever the volume has by then.
-    var allowsBackup: Bool { !isFilling || request?.isRestorePoint == true }
+    var isFilling: Bool { restore != nil || hasFillingMark }
+    /// A restore saves what it replaces, also after another one that has stalled.
+    var allowsBackup: Bool {
+        !isFilling
+            || (request?.isRestorePoint == true
+                && [nil, .saving, .stalled].contains(restore?.phase))
+    }
     private var reader: String { recorder == nil ? "node \(node)" : "the recorder" }
     var node: String { (isMounted ? annotation(Self.backupNode) : Self.node(of: volume)) ?? "" }
     var namespaceUID: String { namespace?.uid ?? "" }
@@ -138,9 +146,9 @@ struct VolumeBackupState: Sendable {
 
     /// What an operator has to act on.
     var problem: String? {
-        if isFilling {
-            return
-                "its restore has not finished: if that was interrupted, run the same keelson restore again"
+        if restore?.phase == .stalled || hasFillingMark {
+            return "its restore has not finished, and its workload may be scaled to zero. "
+                + VolumeKeys.overwriteAdvice
         }
         // A node clears the error of a volume that has become exempt.
         if recorder == nil || exemption == nil,
@@ -259,6 +267,10 @@ struct VolumeBackupState: Sendable {
             order.request = request.id
             order.prefersKept = request.action == .restore && !request.overwrites
             order.mayStartEmpty = request.source != nil && (isNew || isMounted) && !hasData
+            // Without a restore point, the user has given --allow-data-loss.
+            order.savesFirst =
+                request.overwrites && policy?.backsUpVolumes == true
+                && annotation(Self.restorePointsSince) != nil && annotation(VolumeKeys.error) == nil
         } else if !hasData, isClaimRestored || isClusterRestored {
             order.action = .restore
             order.prefersKept = true

@@ -28,8 +28,7 @@ extension VolumeRequest {
                 == true
         else { throw VolumeError(ClaimRoutes.disabled) }
         guard
-            VolumeRequest(try await store.document(Self.key(identity)).value)?.action ?? .backup
-                == .backup
+            VolumeRequest(try await store.document(Self.key(identity)).value)?.holdsClaim != true
         else { throw VolumeError(ClaimRoutes.busy) }
         var request: VolumeRequest = VolumeRequest(.backup)
         request.isRestorePoint = isRestorePoint

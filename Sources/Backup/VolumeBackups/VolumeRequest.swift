@@ -21,6 +21,8 @@ package struct VolumeRequest: Sendable, Equatable {
     package var overwrites: Bool = false
     /// A backup before a restore expires no other: that may be the one to be restored.
     var isRestorePoint: Bool = false
+    /// A restore that succeeds without a change if the volume has files.
+    var isCheck: Bool = false
     /// The node to which the volume moves.
     var target: String?
 
@@ -37,6 +39,7 @@ package struct VolumeRequest: Sendable, Equatable {
         overwrites = json["overwrites"] == true
         target = json["target"].stringValue
         isRestorePoint = json["isRestorePoint"] == true
+        isCheck = json["isCheck"] == true
     }
 
     /// A recorder keeps a request, which is always for a backup, as its ID on the volume until that has its outcome.
@@ -55,8 +58,14 @@ package struct VolumeRequest: Sendable, Equatable {
         json["seconds"] = seconds.map(JSON.integer)
         json["target"] = target.map(JSON.string)
         if isRestorePoint { json["isRestorePoint"] = true }
+        if isCheck { json["isCheck"] = true }
         return json
     }
+
+    /// Whether another request has to wait for it.
+    var holdsClaim: Bool { action != .backup && !isCheck }
+    /// Whether a backup for it has data that is about to be replaced.
+    var precedesRestore: Bool { isRestorePoint || (action == .restore && overwrites) }
 
     static func key(_ claim: ClaimIdentity) -> String { prefix + claim.description }
 

@@ -68,9 +68,18 @@ package struct VolumeRestores {
         let label: String = "volume \(identity.namespace)/\(identity.name): "
         // Storage outside the nodes has its data as long as its volume exists.
         let replacesMounted: Bool = VolumeKeys.isMounted(volume.value) && (overwrites || isLeaving)
-        guard node != nil || volume.value == nil || replacesMounted else { return nil }
+        let reader: String? = try await reader(of: live, identity)
+        guard (node ?? reader) != nil || volume.value == nil || replacesMounted else { return nil }
         if !overwrites, exists || step.action != .create {
-            guard let node, let backup = try? await backup(of: source) else { return nil }
+            guard let node = node ?? reader, let backup = try? await backup(of: source) else {
+                return nil
+            }
+            if source == identity, backup.bytes > 0, reader != nil {
+                try await submit(for: identity, from: source, on: volume, isCheck: true)
+            } else if source == identity, reader == nil {
+                step.note =
+                    step.note ?? "its data cannot be checked, because node \(node) is not ready"
+            }
             return label + "keeps its data on node \(node); --overwrite-volumes would restore "
                 + Self.text(backup)
         }
@@ -87,7 +96,7 @@ package struct VolumeRestores {
                     ? "keelson node remove \(kept.node)"
                     : "keelson volume move \(identity.name) -n \(identity.namespace)")
         }
-        let text: String
+        var text: String
         do {
             guard let backup = try await backup(of: source) else {
                 if source.namespace != identity.namespace, step.action == .create {
@@ -104,6 +113,11 @@ package struct VolumeRestores {
                 return hasPolicy ? label + "no backup of its data at or before that time" : nil
             }
             text = "from " + Self.text(backup)
+            if replacesMounted {
+                text += backup.remark(
+                    onCapacity: live.spec.capacity["storage"],
+                    usedBytes: live.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) } ?? 0)
+            }
         } catch {
             text = "its backups cannot be listed from here: \(error)"
         }
@@ -115,15 +129,60 @@ package struct VolumeRestores {
                     overwrites: overwrites && exists))
             return label + text
         }
-        var request: VolumeRequest = VolumeRequest(.restore)
-        (request.source, request.seconds, request.overwrites) = (source, seconds, overwrites)
-        try await request.save(for: identity, in: store)
+        try await submit(for: identity, from: source, on: exists ? volume : nil, isCheck: false)
+        return label + text
+    }
+
+    /// The ready node that can look into a volume.
+    private func reader(of volume: PersistentVolume, _ claim: ClaimIdentity) async throws -> String?
+    {
+        var node: String? = VolumeBackupState.node(of: volume)
+        if VolumeKeys.isMounted(volume.json) {
+            // A pod that is encrypted at rest cannot be read from here.
+            node = try await store.range(
+                RangeRequest(.prefix("/registry/core/pods/\(claim.namespace)/")),
+                isSerializable: false
+            ).answer.keyValues.compactMap { try? Pod(JSON(parsing: $0.value)) }.first {
+                $0.status.phase == .running && !$0.isTerminating
+                    && $0.claimsByVolume.values.contains(claim.name)
+            }?.nodeName
+        }
+        guard let node, try await VolumeService.isReady(node, in: store) else { return nil }
+        return node
+    }
+
+    /// Asks the volume's node, unless it is doing the same already.
+    /// - Parameter volume: nil if it does not exist yet.
+    private mutating func submit(
+        for claim: ClaimIdentity, from source: ClaimIdentity, on volume: StoredDocument?,
+        isCheck: Bool
+    ) async throws {
+        var request = VolumeRequest(.restore)
+        request.source = source
+        request.seconds = seconds
+        request.overwrites = overwrites
+        request.isCheck = isCheck
+        var record: StoredDocument = try await store.document(VolumeRequest.key(claim))
+        let live = PersistentVolume(volume?.value ?? .null)
+        let other: VolumeRequest? =
+            live.annotation(VolumeKeys.error) == nil ? VolumeRequest(record.value) : nil
+        let isRepeated: Bool =
+            other?.source == source && other?.seconds == seconds && other?.overwrites == overwrites
+        if let other, isCheck || isRepeated {
+            // The outcome of any request shows whether the volume is there.
+            request.id = other.id
+        } else if !isDryRun {
+            record.value = request.json
+            guard volume == nil || other?.holdsClaim != true, try await store.save([record]) else {
+                throw VolumeError("claim \(claim.name): " + ClaimRoutes.busy)
+            }
+            if let volume { try await request.announce(onVolumeAt: volume.key, in: store) }
+        }
+        let replaces: Bool = overwrites && volume != nil
         pending.append(
             Pending(
-                claim: identity, request: request.id, mark: nil, overwrites: overwrites && exists,
-                isRecreated: overwrites && exists && source != identity))
-        if exists { try await request.announce(onVolumeAt: volume.key, in: store) }
-        return label + text
+                claim: claim, request: request.id, mark: nil, overwrites: replaces,
+                isRecreated: replaces && source != claim))
     }
 
     static func annotate(_ object: inout JSON, _ key: String, _ value: String) {

@@ -33,12 +33,15 @@ package struct DueClaim: Sendable {
     /// The ID of a user's request.
     package let request: String?
     package let needsDrill: Bool
+    /// Whether a restore holds the claim, and waits for this backup.
+    package let isPartOfRestore: Bool
 
     init(_ situation: VolumeBackupState) {
         (identity, request) = (situation.identity, situation.request?.id)
         (claim, volume) = (
             situation.claim ?? .absent, situation.volume
         )
+        isPartOfRestore = situation.restore != nil
         let last: Int64 =
             situation.annotation(VolumeBackupState.lastDrill).flatMap(Timestamp.seconds) ?? 0
         needsDrill =
@@ -55,7 +58,14 @@ extension VolumeService {
         func isDue(_ situation: VolumeBackupState) -> Bool {
             situation.request != nil || situation.dueSeconds ?? .max <= situation.nowSeconds
         }
-        let all: [VolumeBackupState] = try await situations(in: nil).compactMap(\.1).filter {
+        let bound: [VolumeBackupState] = try await situations(in: nil).compactMap(\.1)
+        // Such a claim may be released, or ask for a backup, at any moment.
+        if bound.contains(where: {
+            $0.restore?.phase == .saving || ($0.request != nil && !$0.allowsBackup)
+        }) {
+            wait = 0
+        }
+        let all: [VolumeBackupState] = bound.filter {
             $0.isSupported && $0.allowsBackup
                 && ($0.request != nil || $0.claim?.isTerminating != true)
         }

@@ -113,6 +113,7 @@ package struct VolumeService: Sendable {
     package func sweepRegularly(_ log: Logger) async {
         var period: Duration = .seconds(30)
         var last: ContinuousClock.Instant?
+        var keys: String = ""
         // The policy is read more often than that, since its interval may become shorter.
         while (try? await Task.sleep(for: min(period, .seconds(30)))) != nil {
             do {
@@ -122,6 +123,13 @@ package struct VolumeService: Sendable {
                 period = .nanoseconds(
                     min(3_600_000_000_000, settings.policy.settings.intervalNanoseconds ?? .max))
                 period = max(period, .seconds(10))
+                if settings.keys.text != keys, settings.keys.text.split(separator: "\n").count > 1 {
+                    let cluster: String = try await clusterID()
+                    try await VolumeArchive.with(try await locations().own) {
+                        try $0.reencrypt(cluster: cluster)
+                    }
+                    keys = settings.keys.text
+                }
                 if let last, last.duration(to: .now) < period { continue }
                 last = .now
                 try await sweep()
@@ -215,7 +223,20 @@ package struct VolumeService: Sendable {
             },
             namespace: namespace.map(CoreV1.Namespace.init), policy: policy,
             request: recorder == nil ? VolumeRequest(request) : VolumeRequest(announcedOn: volume),
-            nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder)
+            nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder,
+            restore: restores(in: identity.namespace)[[identity.namespace, identity.name]])
+    }
+
+    /// The restores that hold claims of a stock Kubernetes, by namespace and name.
+    private func restores(in namespace: String?) async throws -> [[String?]: VolumeRun] {
+        guard recorder != nil else { return [:] }
+        let leases: [CoordinationV1.Lease] = try await list(
+            "/apis/coordination.k8s.io/v1/" + (namespace.map { "namespaces/\($0)/" } ?? "")
+                + "leases?labelSelector=\(VolumeRun.key)%3Drestore")
+        return leases.reduce(into: [:]) {
+            $0[[$1.namespace, $1.annotation(VolumeRun.claimKey)]] = VolumeRun(
+                text: $1.annotation(VolumeRun.key))
+        }
     }
 
     /// Each claim, with its situation if it is bound.
@@ -230,6 +251,7 @@ package struct VolumeService: Sendable {
             try await list("/api/v1/persistentvolumes"))
         let namespaces: [String: CoreV1.Namespace] = byName(try await list("/api/v1/namespaces"))
         let policy: BackupPolicy? = try await policy()
+        let restores: [[String?]: VolumeRun] = try await restores(in: namespace)
         return claims.compactMap { claim in
             guard let identity = ClaimIdentity(claim),
                 recorder == nil || WorkerMark.backedUpClaim(of: Resource(claim.json)) == nil
@@ -243,7 +265,8 @@ package struct VolumeService: Sendable {
                     volume: volume, identity: identity, claim: claim,
                     namespace: namespaces[identity.namespace], policy: policy,
                     request: recorder == nil ? nil : VolumeRequest(announcedOn: volume),
-                    nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder)
+                    nowSeconds: Self.nowMilliseconds / 1_000, recorder: recorder,
+                    restore: restores[[identity.namespace, identity.name]])
             )
         }
     }

@@ -7,13 +7,19 @@ package enum WorkerMark {
     /// `ROLE-UID`, with the UID of the claim that the object works for.
     package static let label: String = "backup.keelson.dev/worker"
 
+    /// `backup`, `restore` or `check`; nil for a user's object.
+    package static func role(of object: Resource) -> String? {
+        guard let role = object.labels[label].stringValue?.prefix(while: { $0 != "-" }),
+            // A user's copy of a clone's manifest has its labels too.
+            object.name.hasPrefix("keelson-\(role)-")
+        else { return nil }
+        return String(role)
+    }
+
     /// The UID of the claim whose backup has made an object; nil for any other object.
     package static func backedUpClaim(of object: Resource) -> String? {
-        guard let value = object.labels[label].stringValue, value.hasPrefix("backup-"),
-            // A user's copy of a clone's manifest has its labels too.
-            object.name.hasPrefix("keelson-backup-")
-        else { return nil }
-        return String(value.dropFirst("backup-".count))
+        guard role(of: object) == "backup" else { return nil }
+        return object.labels[label].stringValue.map { String($0.dropFirst("backup-".count)) }
     }
 
     /// Whether a PersistentVolume or a VolumeSnapshotContent was provisioned for a backup's clone or snapshot.

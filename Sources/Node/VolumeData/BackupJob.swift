@@ -13,110 +13,128 @@ struct BackupJob: Sendable {
     private static let longPass: Duration = .seconds(30)
     /// File times come from a clock that lags by up to a tick.
     private static let tickNanoseconds: Int64 = 20_000_000
-    private static let attemptsMax: Int = 3
+    private static let restarted = VolumeError(
+        "its containers kept starting during the backup", isTransient: true)
 
-    let job: VolumeJob
+    private let job: VolumeJob
+    private var opened = KeelsonV1.Repository()
+    private var path: String = ""
+    /// That of the last pass.
+    private var snapshot: String?
+    /// Nil if no container ran during the first pass.
+    private var freeze: Freeze?
+    private var pods: [Pod] = []
+    /// The pods whose turn has not come, because an earlier pre hook has failed.
+    private var skipped: Set<String> = []
+    /// Whether each pre hook has run and succeeded.
+    private var hookResults: Set<Bool> = []
+    private var tolerated: Set<String> = []
+    private var postFailure: (any Error)?
+    private var message: String = ""
+
+    private var restic: Restic { job.restic("own", opened, showing: "backing up") }
+
+    init(job: VolumeJob) { self.job = job }
 
     /// - Returns: what was done, for the user.
     func run() async throws -> String {
         await job.show("backing up")
-        let opened = try await KeelsonV1.Repository(job.client.post("open"))
-        let restic: Restic = job.restic("own", opened, showing: "backing up")
-        try await restic.prepare(opened)
-        let isRepair: Bool = opened.needsIndex
-        let path: String = try await runBlocking { try VolumeFiles.resolved(job.path) }
-        var parent: String? = VolumeBackup(name: opened.backup)?.snapshot
-        for _ in 0..<Self.attemptsMax {
-            let uses: Int = job.activity.uses(of: job.name)
-            let start: Int64 = HostClock.now() - Self.tickNanoseconds
-            // After this, a write through a mapping changes the file's time again.
-            try await runBlocking { try HostFiles.syncFileSystem(of: path) }
-            let began: ContinuousClock.Instant = .now
-            guard try await job.users.containers().contains(where: \.state.isRunning) else {
-                let snapshot: String = try await restic.backUp(path, parent)
-                parent = snapshot
-                guard try await !job.users.containers().contains(where: \.state.isRunning),
-                    job.activity.uses(of: job.name) == uses
-                else { continue }
-                return try await commit(
-                    snapshot, restic, path, .idle, frozen: nil, isRepair: isRepair)
-            }
-            parent = try await restic.backUp(path, parent, isLive: true)
-            var since: Int64 = start
-            if began.duration(to: .now) > Self.longPass {
-                since = HostClock.now() - Self.tickNanoseconds
-                try await runBlocking {
-                    try HostFiles.syncFileSystem(of: path)
-                    try job.markChanged(in: path, sinceNanoseconds: start)
-                }
-                parent = try await restic.backUp(path, parent, isLive: true)
-            }
-            let freeze: Freeze = Freeze(job: job, path: path, sinceNanoseconds: since)
-            var tolerated: Set<String> = []
-            let (snapshot, hasHooks): (String, Bool) = try await withCommands(tolerated: &tolerated)
-            { [parent] timeout in
-                try await freeze.during(atMost: timeout) {
-                    try await restic.backUp(path, parent, onStage: freeze.reach)
-                }
-            }
-            guard let frozen = await freeze.duration else { continue }
-            return try await commit(
-                snapshot, restic, path, hasHooks ? .hooks : .frozen, frozen: frozen,
-                isRepair: isRepair) + tolerated.sorted().map { "; \($0)" }.joined()
-        }
-        throw VolumeError("its containers kept starting during the backup")
+        var state: BackupJob = self
+        state.opened = try await KeelsonV1.Repository(job.client.post("open"))
+        try await state.restic.prepare(state.opened)
+        state.path = try await runBlocking { try VolumeFiles.resolved(job.path) }
+        state.snapshot = VolumeBackup(name: state.opened.backup)?.snapshot
+        try await job.run(VolumeJob.planner(.backup), .backup) { try await state.perform($0, &$1) }
+        return state.message + state.tolerated.sorted().map { "; \($0)" }.joined()
     }
 
-    /// Runs each pod's command before `body`, and the one after it whatever has happened.
-    /// - Returns: also whether there are commands before it, and all have succeeded.
-    private func withCommands(
-        tolerated: inout Set<String>, _ body: (Duration) async throws -> String
-    ) async throws -> (
-        String, hasHooks: Bool
-    ) {
-        let pods: [Pod] = await job.users.pods().map { Pod($0) }
-        let timeout: Duration = try pods.map(BackupHook.timeout).min() ?? .seconds(60)
-        let hooks: [(pre: BackupHook?, post: BackupHook?)] = try pods.map {
-            (try BackupHook(.pre, of: $0), try BackupHook(.post, of: $0))
-        }
-        if hooks.contains(where: { ($0.pre ?? $0.post) != nil }) {
-            job.activity.releaseSlot(of: job.name)
-        }
-        var (owed, outcomes): ([(BackupHook, JSON)], Set<Bool>) = ([], [])
-        var result: Result<String, any Error>
-        do {
-            for (pod, own) in zip(pods, hooks) {
-                if let post = own.post { owed.append((post, pod.json)) }
-                if let pre = own.pre {
-                    outcomes.insert(
-                        try await job.users.run(pre, in: pod.json, tolerated: &tolerated))
+    mutating func perform(_ step: VolumeRunPlanner.Step, _ seen: inout VolumeObservation)
+        async throws
+    {
+        switch step {
+        case .prepare:
+            try await copyWhileRunning()
+            pods = freeze == nil ? [] : await job.users.pods().map { Pod($0) }
+            seen.hookedPods = try pods.filter { try BackupHook(.post, of: $0) != nil }.map(\.uid)
+        case .lock:
+            skipped = Set(pods.map(\.uid))
+            for pod in pods {
+                let hook: BackupHook? = try BackupHook(.pre, of: pod)
+                skipped.remove(pod.uid)
+                if hook != nil || !seen.hookedPods.isEmpty {
+                    job.activity.releaseSlot(of: job.name)
                 }
+                guard let hook else { continue }
+                hookResults.insert(
+                    try await job.users.run(hook, in: pod.json, tolerated: &tolerated))
             }
-            result = .success(try await body(timeout))
-        } catch {
-            result = .failure(error)
+        case .capture:
+            guard let freeze else { return }
+            snapshot = try await freeze.during(
+                atMost: try pods.map(BackupHook.timeout).min() ?? .seconds(60),
+                isLocked: !seen.hookedPods.isEmpty
+            ) { [restic, path, snapshot] in
+                try await restic.backUp(path, snapshot, onStage: freeze.reach)
+            }
+            if await freeze.duration == nil { throw Self.restarted }
+        case .unlock(let uids): try await unlock(uids.filter { !skipped.contains($0) })
+        case .commit:
+            if let postFailure { throw postFailure }
+            message = try await commit(frozen: await freeze?.duration)
+        default: break
         }
-        for (hook, pod) in owed {
+    }
+
+    private mutating func copyWhileRunning() async throws {
+        let uses: Int = job.activity.uses(of: job.name)
+        var since: Int64 = HostClock.now() - Self.tickNanoseconds
+        // After this, a write through a mapping changes the file's time again.
+        try await runBlocking { [path] in try HostFiles.syncFileSystem(of: path) }
+        let began: ContinuousClock.Instant = .now
+        let isLive: Bool = try await job.users.areRunning()
+        snapshot = try await restic.backUp(path, snapshot, isLive: isLive)
+        if !isLive, try await job.users.areRunning() || job.activity.uses(of: job.name) != uses {
+            throw Self.restarted
+        }
+        if isLive, began.duration(to: .now) > Self.longPass {
+            let start: Int64 = since
+            since = HostClock.now() - Self.tickNanoseconds
+            try await runBlocking { [job, path] in
+                try HostFiles.syncFileSystem(of: path)
+                try job.markChanged(in: path, sinceNanoseconds: start)
+            }
+            snapshot = try await restic.backUp(path, snapshot, isLive: true)
+        }
+        freeze = isLive ? Freeze(job: job, path: path, sinceNanoseconds: since) : nil
+    }
+
+    private mutating func unlock(_ uids: [String]) async throws {
+        let known: [Pod] = await pods + job.users.pods().map { Pod($0) }
+        for uid in uids {
+            guard let pod = known.first(where: { $0.uid == uid }) else {
+                if try await job.users.runtime.sandboxes(ofPod: uid).isEmpty { continue }
+                throw VolumeError("the node has not listed its pods yet")
+            }
             do {
-                try await job.users.run(hook, in: pod, tolerated: &tolerated)
+                guard let hook = try BackupHook(.post, of: pod) else { continue }
+                try await job.users.run(hook, in: pod.json, tolerated: &tolerated)
             } catch {
-                result = result.flatMap { _ in .failure(error) }
+                postFailure = postFailure ?? error
             }
         }
-        return (try result.get(), outcomes == [true])
+        // A node that is shutting down may have cut a hook short, and repeats it when it starts.
+        try Task.checkCancellation()
     }
 
-    private func commit(
-        _ snapshot: String, _ restic: Restic, _ path: String, _ method: BackupMethod,
-        frozen: Duration?, isRepair: Bool
-    ) async throws -> String {
+    private func commit(frozen: Duration?) async throws -> String {
+        let method: BackupMethod = frozen == nil ? .idle : hookResults == [true] ? .hooks : .frozen
         let (bytes, dataBytes): (Int64, Int64) = try await runBlocking {
             try VolumeFiles.sizes(path)
         }
         let backup: VolumeBackup = VolumeBackup(
-            milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
+            milliseconds: 0, snapshot: snapshot ?? "", bytes: bytes, dataBytes: dataBytes)
         let commit = KeelsonV1.CommitRequest(
-            backup: backup.name, isRepaired: isRepair, method: method.rawValue)
+            backup: backup.name, isRepaired: opened.needsIndex, method: method.rawValue)
         if try await KeelsonV1.CommitResponse(job.client.post("commit", commit.json)).prunes {
             await job.show("removing expired backups")
             try await restic.run(["prune"])
@@ -135,6 +153,7 @@ private actor Freeze {
     private let since: Int64
     private var freezer: Freezer?
     private var began: ContinuousClock.Instant?
+    private var lockedAt: ContinuousClock.Instant?
     private var containers: Set<String> = []
     /// Nil if a container has started meanwhile, so that the snapshot may be inconsistent.
     private(set) var duration: Duration?
@@ -145,9 +164,12 @@ private actor Freeze {
         since = sinceNanoseconds
     }
 
+    /// - Parameter isLocked: a hook holds the pods already, so their time counts from now.
     func during(
-        atMost timeout: Duration, _ pass: @escaping @Sendable () async throws -> String
+        atMost timeout: Duration, isLocked: Bool,
+        _ pass: @escaping @Sendable () async throws -> String
     ) async throws -> String {
+        lockedAt = isLocked ? .now : nil
         let snapshot: String
         do {
             snapshot = try await run(pass, atMost: timeout)
@@ -206,7 +228,7 @@ private actor Freeze {
     }
 
     private func exceeds(_ timeout: Duration) -> Bool {
-        began.map { $0.duration(to: .now) > timeout } ?? false
+        (lockedAt ?? began).map { $0.duration(to: .now) > timeout } ?? false
     }
 
     private func thaw() throws {

@@ -56,7 +56,7 @@ struct Restic: Sendable {
         makeRoom: () async -> Bool = { false }
     ) async throws -> String? {
         try await runBlocking { try HostFiles.makeFolder(staging) }
-        let writesHoles: Bool = backup.isSparse ? try await Self.restoresSparseFiles() : false
+        let writesHoles: Bool = try await Self.writesHoles(backup)
         let needed: Int64 = writesHoles ? backup.dataBytes : backup.bytes
         while let space = await runBlocking({ VolumeFiles.space(at: staging) }),
             space.available < needed
@@ -145,9 +145,11 @@ struct Restic: Sendable {
         return "restic \(verb) failed: " + words.joined(separator: " ").prefix(400)
     }
 
-    /// Whether `restore --sparse` exists, which came with 0.15.
-    static func restoresSparseFiles() async throws -> Bool {
-        try await ResticProcess().run(["restore", "--help"]).output.text.firstRange(of: "--sparse")
+    /// `restore --sparse` came with 0.15.
+    static func writesHoles(_ backup: VolumeBackup) async throws -> Bool {
+        guard backup.isSparse else { return false }
+        return try await ResticProcess().run(["restore", "--help"]).output.text.firstRange(
+            of: "--sparse")
             != nil
     }
 }

@@ -3,7 +3,7 @@ internal import HostSystem
 internal import Runtimes
 internal import VolumeProtocol
 
-/// Replaces the content of a mounted volume, whose root cannot be renamed. Every call blocks.
+/// Replaces the content of a mounted volume, whose root cannot be renamed. Every synchronous call blocks.
 struct RestoreInPlace: Sendable {
     private static let stagingName: String = ".keelson-restore"
     /// Exists from the first removal to the last rename: what is beside it is neither old nor new.
@@ -23,14 +23,27 @@ struct RestoreInPlace: Sendable {
         return !names.contains(Self.installingName) && names.contains { !Self.kept.contains($0) }
     }
 
-    /// - Parameter restored: the directory in `staging`.
-    func install(_ restored: String) throws {
-        if HostFiles.status(installing) == nil { try HostFiles.makeFolder(installing) }
+    /// A checksum of the change times since a moment, outside the download; zero if no file has changed.
+    func changes(sinceNanoseconds since: Int64 = 0) throws -> Int64 {
+        try VolumeFiles.changes(root, since: since) &- VolumeFiles.changes(staging, since: since)
+    }
+
+    func room(for backup: VolumeBackup) async throws -> VolumeObservation.Room {
+        let needed: Int64 = try await Restic.writesHoles(backup) ? backup.dataBytes : backup.bytes
+        return await runBlocking {
+            // The margin is for directories and partly used blocks.
+            guard let free = VolumeFiles.space(at: root)?.available, free - needed / 20 < needed,
+                free + VolumeTree.usedBytes(staging) - needed / 20 < needed
+            else { return .beside }
+            return free + VolumeTree.usedBytes(root) < needed ? .insufficient : .inPlace
+        }
+    }
+
+    /// Deletes the files, and leaves the volume marked as partial.
+    func clear() throws {
+        if !isPartial { try HostFiles.makeFolder(installing) }
         try HostFiles.sync(root)
-        let (top, source): (Descriptor, Descriptor) = (
-            try HostFiles.open(root, O_RDONLY | O_DIRECTORY),
-            try HostFiles.open(restored, O_RDONLY | O_DIRECTORY)
-        )
+        let top: Descriptor = try HostFiles.open(root, O_RDONLY | O_DIRECTORY)
         for entry in try DirectoryEntry.all(in: top, at: root) where !Self.kept.contains(entry.text)
         {
             var name: String = entry.text
@@ -41,6 +54,13 @@ struct RestoreInPlace: Sendable {
             }
             try VolumeFiles.remove("\(root)/\(name)")
         }
+    }
+
+    /// - Parameter restored: the directory in `staging`.
+    func install(_ restored: String) throws {
+        try clear()
+        let top: Descriptor = try HostFiles.open(root, O_RDONLY | O_DIRECTORY)
+        let source: Descriptor = try HostFiles.open(restored, O_RDONLY | O_DIRECTORY)
         for entry in try DirectoryEntry.all(in: source, at: restored)
         where !Self.kept.contains(entry.text) {
             try VolumeFiles.move(entry, into: top)

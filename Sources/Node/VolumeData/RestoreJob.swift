@@ -28,47 +28,51 @@ struct RestoreJob: Sendable {
             if order.mayStartEmpty { return nil }
             throw VolumeError(opened.advice ?? "it has no backup")
         }
-        if let root = job.mountPoint {
-            return try await restore(backup, opened, in: RestoreInPlace(root: root))
-        }
-        let staging: String = "\(job.nodeDirectory)/volumes/.restoring/\(job.name)"
-        let folders: VolumeFolders = VolumeFolders()
-        try await folders.remove(staging)
-        let result: String
+        var planner: VolumeRunPlanner = VolumeJob.planner(.restore(source: "", backup: backup.name))
+        let isPartial: Bool = await runBlocking { place?.isPartial == true }
+        // The hold has kept all pods away from files that are half replaced.
+        planner.overwrites = !order.prefersKept || isPartial
+        planner.fetchesFirst = place == nil
+        var isSaved: Bool = place != nil && (isPartial || !order.savesFirst)
+        var message: String = ""
         do {
-            result = try await fetch(backup, opened, into: staging)
-            try await install(from: staging)
+            // The server ends the hold when it gets the report, so `resume` has nothing to do.
+            try await job.run(planner, .restore) { step, seen in
+                switch step {
+                case .quiesce: try await quiesce()
+                case .inspect:
+                    seen.content = await job.hasData() ? .files : .empty
+                    seen.isSaved = isSaved
+                    seen.room = try await place?.room(for: backup) ?? .beside
+                case .save:
+                    try await save()
+                    isSaved = true
+                case .clear: try await runBlocking { try place?.clear() }
+                case .fetch: message = try await fetch(backup, opened)
+                case .install: try await runBlocking(install)
+                case .verify where backup.bytes > 0:
+                    if await job.isEmpty() {
+                        throw VolumeError("the volume is empty after the restore")
+                    }
+                default: break
+                }
+            }
         } catch {
             // What is left is removed at the next attempt, or the next start.
-            try? await folders.remove(staging)
+            if !(error is Postponed) { try? await removeStaging() }
             throw error
         }
-        try await folders.remove(staging)
-        return result
+        try await removeStaging()
+        return message
     }
 
-    /// A running pod could swap the directories that restic writes as root for symlinks.
-    private func restore(
-        _ backup: VolumeBackup, _ opened: KeelsonV1.Repository, in place: RestoreInPlace
-    )
-        async throws -> String
-    {
-        guard try await KeelsonV1.VolumeRelease(job.client.post("release"))[optional: \.pods] == [],
-            try await !job.users.containers().contains(where: \.state.isRunning)
-        else {
-            await job.show("stopping its pods")
-            throw Postponed()
-        }
-        try await runBlocking { try HostFiles.removeTree(place.staging) }
-        do {
-            let result: String = try await fetch(backup, opened, into: place.staging)
-            try await runBlocking { try place.install(try Self.directory(in: place.staging)) }
-            return result
-        } catch {
-            // What is left is removed at the next attempt.
-            try? await runBlocking { try HostFiles.removeTree(place.staging) }
-            throw error
-        }
+    private var place: RestoreInPlace? { job.mountPoint.map(RestoreInPlace.init) }
+    private var staging: String {
+        place?.staging ?? "\(job.nodeDirectory)/volumes/.restoring/\(job.name)"
+    }
+
+    private func removeStaging() async throws {
+        try await runBlocking { try HostFiles.removeTree(staging) }
     }
 
     static func directory(in staging: String) throws -> String {
@@ -80,11 +84,12 @@ struct RestoreJob: Sendable {
     }
 
     /// - Returns: what was done, for the user.
-    private func fetch(_ backup: VolumeBackup, _ opened: KeelsonV1.Repository, into staging: String)
+    private func fetch(_ backup: VolumeBackup, _ opened: KeelsonV1.Repository)
         async throws -> String
     {
         let text: String = "restoring \(backup.summary)"
         await job.show(text)
+        try await removeStaging()
         let warning: String? = try await job.restic("source", opened, showing: text).restore(
             backup, into: staging, on: job.mountPoint == nil ? "node's disk" : "volume"
         ) {
@@ -93,20 +98,35 @@ struct RestoreJob: Sendable {
         return "restored from \(backup.summary)" + (warning.map { "; warning: " + $0 } ?? "")
     }
 
-    private func install(from staging: String) async throws {
-        let restored: String = try Self.directory(in: staging)
-        if HostFiles.isFolder(job.path) {
-            guard !order.prefersKept else {
-                throw VolumeError(
-                    "\(job.path) was created during the restore, and is left as it is")
-            }
-            guard HostFiles.link(job.path) == nil else {
-                throw VolumeError("\(job.path) is a symlink, which a restore cannot replace")
-            }
-            try await VolumeFolders().checkNoMounts(in: job.path)
-            try await job.stopPods()
-            try await kept.keep(job.name, .replaced, nowSeconds: HostClock.now() / 1_000_000_000)
+    private func quiesce() async throws {
+        let isInUse: Bool = try await job.users.areRunning()
+        if place != nil {
+            // A running pod could swap the directories that restic writes as root for symlinks.
+            let release = try await KeelsonV1.VolumeRelease(job.client.post("release"))
+            if release[optional: \.pods] == [], !isInUse { return try await removeStaging() }
+            await job.show("stopping its pods")
+            throw Postponed()
         }
+        _ = try Self.directory(in: staging)
+        guard !order.prefersKept, isInUse || HostFiles.isFolder(job.path) else { return }
+        guard HostFiles.link(job.path) == nil else {
+            throw VolumeError("\(job.path) is a symlink, which a restore cannot replace")
+        }
+        try await VolumeFolders().checkNoMounts(in: job.path)
+        try await job.stopPods()
+    }
+
+    private func save() async throws {
+        guard place == nil else {
+            _ = try await BackupJob(job: job).run()
+            return
+        }
+        try await kept.keep(job.name, .replaced, nowSeconds: HostClock.unixSeconds)
+    }
+
+    private func install() throws {
+        let restored: String = try Self.directory(in: staging)
+        if let place { return try place.install(restored) }
         try HostFiles.rename(restored, to: job.path)
         try HostFiles.sync("\(job.nodeDirectory)/volumes")
     }

@@ -195,6 +195,7 @@ package actor VolumeAgent {
             activity: activity)
         var delay: Duration = .seconds(2)
         do {
+            try await job.recover()
             if VolumeKeys.isMounted(volume.json) {
                 delay =
                     try await mounts.withMount(of: volume.name) { path in
@@ -222,14 +223,15 @@ package actor VolumeAgent {
 
     /// - Returns: the time until the server is asked again.
     private func ask(_ job: VolumeJob, _ claim: CoreV1.ObjectReference) async throws -> Duration {
-        let state = KeelsonV1.VolumeState(hasData: await job.hasData(), node: node)
+        let state = KeelsonV1.VolumeState(
+            hasData: await job.hasData(), node: node, isEmpty: await job.isEmpty())
         let task = try await KeelsonV1.VolumeTask(job.client.post("order", state.json))
         return await perform(VolumeTask(task), job, claim)
     }
 
     /// Sets aside this node's copy of a volume that has moved, once nothing runs on it.
     private func retire(_ job: VolumeJob) async throws {
-        guard try await !job.users.containers().contains(where: \.state.isRunning) else { return }
+        guard try await !job.users.areRunning() else { return }
         try await kept.keep(job.name, .replaced, nowSeconds: HostClock.now() / 1_000_000_000)
         forget(job.name)
     }

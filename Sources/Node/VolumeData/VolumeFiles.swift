@@ -127,16 +127,14 @@ enum VolumeFiles {
         return nil
     }
 
-    static func hasChanged(_ path: String, sinceNanoseconds since: Int64) throws(HostFailure)
-        -> Bool
-    {
-        var newest: Int64 = 0
+    /// The sum of the files' change times that are at or after a moment, all in nanoseconds.
+    static func changes(_ path: String, since: Int64) throws(HostFailure) -> Int64 {
+        var sum: Int64 = 0
         try VolumeTree.forEachFile(in: path) { _, status in
-            newest = max(
-                newest, Int64(status.st_ctim.tv_sec) * 1_000_000_000 + Int64(status.st_ctim.tv_nsec)
-            )
+            let time = Int64(status.st_ctim.tv_sec * 1_000_000_000 + status.st_ctim.tv_nsec)
+            if time >= since { sum &+= time }
         }
-        return newest >= since
+        return sum
     }
 
     static func copyOwnerAndMode(from source: String, to path: String) throws(HostFailure) {

@@ -36,6 +36,12 @@ struct VolumeJob: Sendable {
         return (try? await runBlocking { try RestoreInPlace(root: mountPoint).hasData() }) ?? true
     }
 
+    /// Unlike `hasData`, this looks into a directory of the node.
+    func isEmpty() async -> Bool {
+        // What cannot be read is not known to be empty.
+        (try? await runBlocking { try RestoreInPlace(root: path).hasData() }) == false
+    }
+
     /// Has restic read again what was changed since a moment. Blocks.
     func markChanged(in path: String, sinceNanoseconds since: Int64) throws {
         do {
@@ -68,10 +74,15 @@ struct VolumeJob: Sendable {
         activity.releaseSlot(of: name)
         await show("stopping its pods")
         let deleted: [String] = try await KeelsonV1.VolumeRelease(client.post("release")).pods
-        while true {
+        let grace: Int =
+            await users.pods().compactMap { Pod($0).spec.terminationGracePeriodSeconds?.count }
+            .max() ?? 0
+        let deadline: ContinuousClock.Instant = .now + .seconds(min(grace, 86_400) + 300)
+        while .now < deadline {
             let isLeft: Bool = await users.pods().contains { deleted.contains(Pod($0).uid) }
-            if !isLeft, try await !users.containers().contains(where: \.state.isRunning) { return }
+            if !isLeft, try await !users.areRunning() { return }
             try await Task.sleep(for: .milliseconds(250))
         }
+        throw VolumeError("its pods have not ended five minutes after their grace period")
     }
 }

@@ -36,6 +36,10 @@ struct VolumeUsers: Sendable {
         return records
     }
 
+    func areRunning() async throws -> Bool {
+        try await containers().contains(where: \.state.isRunning)
+    }
+
     /// - Parameter tolerated: gets the failure of an optional hook.
     /// - Returns: false if it did not run, or failed and is optional.
     @discardableResult

@@ -12,6 +12,8 @@ internal import VolumeProtocol
 /// The work is an exec into it, so its pod's spec has no secret, and it ends when its driver goes.
 package struct VolumeWorker: Sendable {
     private static let heartbeatFile: String = "/tmp/heartbeat"
+    /// The checksum of the files that a restore has decided to replace.
+    private static let inspectedFile: String = "/tmp/inspected"
     private static let idleSecondsMax: Int = 120
 
     private let path: String
@@ -78,13 +80,26 @@ package struct VolumeWorker: Sendable {
         let place = RestoreInPlace(root: path)
         switch (command.do, VolumeBackup(name: command.backup))
         {
-        case ("open", _):
+        case ("open", let backup):
             var facts = KeelsonV1.WorkerResult(isDirect: !(restic.transport is WorkerStreams))
             // What cannot be read must not be replaced.
             facts.hasData = (try? place.hasData()) ?? true
             facts.isPartial = place.isPartial
             facts.owner = VolumeFiles.firstUnreadable(in: path).map {
                 KeelsonV1.FileOwner(uid: Int($0.st_uid), gid: Int($0.st_gid))
+            }
+            if let age = command.ageMilliseconds {
+                let since: Int64 = HostClock.now() - age * 1_000_000
+                facts.hasChanged = try await runBlocking {
+                    try place.changes(sinceNanoseconds: since) != 0
+                }
+            }
+            if let backup {
+                facts.room = try await place.room(for: backup).rawValue
+                try await runBlocking {
+                    try HostFiles.replace(
+                        Self.inspectedFile, with: Bytes("\(place.changes())".utf8))
+                }
             }
             return facts.json
         case ("prepare", _): try await restic.prepare(KeelsonV1.Repository(command.json))
@@ -111,8 +126,16 @@ package struct VolumeWorker: Sendable {
                 try? await runBlocking { try VolumeFiles.remove(place.staging) }
                 throw error
             }
-        case ("install", _):
-            try await runBlocking { try place.install(try RestoreJob.directory(in: place.staging)) }
+        case ("clear", _), ("install", _):
+            try await runBlocking {
+                if let inspected = HostFiles.text(Self.inspectedFile),
+                    try inspected != "\(place.changes())"
+                {
+                    throw VolumeError("a pod has written to the volume during the restore")
+                }
+                try command.do == "clear"
+                    ? place.clear() : place.install(RestoreJob.directory(in: place.staging))
+            }
         default:
             throw VolumeError(
                 "the worker's image and the keelson command are of different releases")
@@ -137,7 +160,7 @@ package struct VolumeWorker: Sendable {
                 milliseconds: 0, snapshot: snapshot, bytes: bytes, dataBytes: dataBytes)
             return KeelsonV1.WorkerResult(
                 backup: backup.name,
-                hasChanged: try VolumeFiles.hasChanged(path, sinceNanoseconds: start))
+                hasChanged: try VolumeFiles.changes(path, since: start) != 0)
         }
     }
 }

@@ -5,9 +5,12 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis
+internal import FoundationEssentials
 internal import HostSystem
 internal import InstalledRecorder
+internal import Manifests
 internal import Messages
+internal import ObjectStorage
 internal import Objects
 internal import Primitives
 internal import Recording
@@ -18,8 +21,9 @@ struct BackupInstallCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "install", abstract: "Back up the objects and volumes of a stock Kubernetes.",
         discussion: """
-            Applies the recorder with this shell's credentials for the location, and waits for its first snapshot. \
-            Run it again to upgrade: what no flag names stays as it is installed, and an empty value removes a setting.
+            Installs the recorder, a pod that takes the backups, and waits for its first snapshot. This shell's \
+            credentials for the location are copied into a Secret, unless you give --pod-identity. Run the command again \
+            to upgrade or to change a setting. Settings that you leave out are kept, and an empty value removes one.
 
             keelson backup install --to s3://bucket/prod --image registry.example.org/keelson:VERSION
             keelson backup install --backup-interval 6h --backup-keep-daily 30
@@ -45,13 +49,33 @@ struct BackupInstallCommand: ClusterCommand {
     var volumes: Bool?
     @Option(
         help: ArgumentHelp(
-            "Groups that may use the recorder, besides administrators (default: system:authenticated).",
+            "Groups that may use the recorder, besides administrators (default: none). They are allowed to create CertificateSigningRequests, which identify them.",
             valueName: "a,b")) var groups: String?
     @Option(
         help: ArgumentHelp(
             "Annotate the recorder's ServiceAccount, for workload identity.", valueName: "key=value"
         ))
     var serviceAccountAnnotation: [String] = []
+    @Flag(
+        inversion: .prefixedNo,
+        help:
+            "Copy no credentials, because the pod has its own, as with EKS Pod Identity or a node's role."
+    )
+    var podIdentity: Bool?
+    @Option(
+        help: ArgumentHelp(
+            "CA bundle that verifies the location (default: AWS_CA_BUNDLE).", valueName: "file"))
+    var cacert: String?
+    @Option(
+        help: ArgumentHelp(
+            "Pod metadata and spec to merge into the recorder's pod. Its container is named recorder.",
+            valueName: "file"))
+    var recorderTemplate: String?
+    @Option(
+        help: ArgumentHelp(
+            "Pod metadata and spec to merge into the pods that read and fill volumes. Their container is named worker.",
+            valueName: "file"))
+    var workerTemplate: String?
     @OptionGroup var options: RecordingOptions
     @Option(help: "How long to wait for the recorder; 0 does not wait.") var timeout: String = "5m"
     @OptionGroup var change: ChangeOptions
@@ -76,13 +100,14 @@ struct BackupInstallCommand: ClusterCommand {
             installed = try session.recorderInstallation()
         } catch  where change.dryRun == .client {
             Standard.complain(
-                "Warning: this is a new installation, since none could be read: "
+                "Warning: the installed settings could not be read, so the defaults are printed: "
                     + session.describe(error))
         }
         var installation: RecorderInstallation = try settings(
             over: installed ?? RecorderInstallation())
+        if change.dryRun == .none { try checkTemplates(of: installation, session) }
         installation.keys = try keys(besides: installation.keys)
-        for object in installation.objects {
+        for object in try installation.objects() {
             let place: ObjectPlace = try session.place(of: object)
             if change.dryRun == .none {
                 try session.apply(object, at: place, manager: change.manager("install"))
@@ -106,6 +131,15 @@ struct BackupInstallCommand: ClusterCommand {
         }
         result.backsUpVolumes = volumes ?? (installed.backsUpVolumes || installed.isFromManifest)
         result.groups = groups?.split(separator: ",").map(String.init) ?? installed.groups
+        if let recorderTemplate {
+            result.template = try Self.template(in: recorderTemplate, container: "recorder")
+        }
+        if let workerTemplate {
+            result.image.template = try Self.template(in: workerTemplate, container: "worker")
+        }
+        if let podIdentity {
+            result.accountAnnotations[RecorderInstallation.podIdentity] = podIdentity ? "true" : nil
+        }
         for pair in serviceAccountAnnotation {
             let parts: [String] = pair.split(
                 separator: "=", maxSplits: 1, omittingEmptySubsequences: false
@@ -129,24 +163,11 @@ struct BackupInstallCommand: ClusterCommand {
                 "a directory would be lost with the recorder's pod: give a URL with s3, gs, azblob or sftp"
             )
         }
-        if to != nil || installed.variables.isEmpty,
-            case let own = try BackupSecret.values(for: location), !own.isEmpty
-        {
-            result.variables = own
-        }
-        if [
-            "eks.amazonaws.com/role-arn", "iam.gke.io/gcp-service-account",
-            "azure.workload.identity/client-id",
-        ].contains(where: { result.accountAnnotations[$0] != nil }) {
-            // The user's own credentials would take the identity's place.
-            result.variables = result.variables.filter {
-                ["ENDPOINT", "ENDPOINT_URL", "REGION", "_ACCOUNT", "STYLE", "PROJECT", ".crt"]
-                    .contains(where: $0.key.hasSuffix)
-            }
-        }
+        result.variables = try variables(for: location, result)
         if result.variables["AWS_SESSION_TOKEN"] != nil {
             Standard.complain(
-                "Warning: these credentials are temporary, and backups will stop when they expire")
+                "Warning: these credentials are temporary, and backups will stop when they expire. If the pod has its own identity, give --pod-identity"
+            )
         }
         _ = try RcloneLocation(location)?.variables(result.variables)
         result.variables["LOCATION"] = location
@@ -157,6 +178,82 @@ struct BackupInstallCommand: ClusterCommand {
             try BackupSchedule(merged.settings(adding: ["--backup-dir=" + location]).backups)
         )
         return result
+    }
+
+    /// Nil for an empty path, which removes the template.
+    private static func template(in path: String, container: String) throws -> JSON? {
+        guard !path.isEmpty else { return nil }
+        let documents: [Manifest]
+        do {
+            documents = try Manifest.documents(
+                in: Bytes(SettingsText.decode(HostFiles.read(path)).utf8))
+        } catch {
+            throw CommandFailure("cannot read the pod template \(path): \(error)")
+        }
+        guard documents.count == 1, let members = documents[0].value.objectValue?.members,
+            members.allSatisfy({ ["metadata", "spec"].contains($0.name) }),
+            Pod(documents[0].value).spec.containers.allSatisfy({ $0.name == container })
+        else {
+            throw CommandFailure(
+                "invalid pod template \(path): expected one document with only metadata and spec, whose container is named \(container)"
+            )
+        }
+        return documents[0].value
+    }
+
+    /// Has the API server validate them now, since a worker starts only with the next backup.
+    private func checkTemplates(of installation: RecorderInstallation, _ session: Session) throws {
+        for (name, template) in [
+            ("recorder", installation.template), ("worker", installation.image.template),
+        ] where template != nil {
+            let pod: JSON = ["spec": ["containers": [["name": .string(name), "image": "keelson"]]]]
+            let trial: JSON = [
+                "metadata": ["generateName": .string(name + "-template-")],
+                "template": try PodTemplate.apply(template, to: pod),
+            ]
+            try session.client.call(
+                "POST", "/api/v1/namespaces/default/podtemplates?dryRun=All&fieldValidation=Strict",
+                trial)
+        }
+    }
+
+    /// The credentials, the endpoint and the CA bundle for the recorder's Secrets.
+    private func variables(for location: String, _ installation: RecorderInstallation) throws
+        -> [String: String]
+    {
+        let hasIdentity: Bool = [
+            "eks.amazonaws.com/role-arn", "iam.gke.io/gcp-service-account",
+            "azure.workload.identity/client-id", RecorderInstallation.podIdentity,
+        ].contains { installation.accountAnnotations[$0] != nil }
+        var variables: [String: String] = installation.variables
+        if to != nil || podIdentity == false || variables.isEmpty {
+            // The user's own login, such as AWS SSO, need not be one that the recorder could use.
+            let own: [String: String] =
+                hasIdentity
+                ? (try? BackupSecret.values(for: location)) ?? [:]
+                : try BackupSecret.values(for: location)
+            if !own.isEmpty {
+                variables = variables.filter { $0.key == BackupSecret.authorities }.merging(own) {
+                    $1
+                }
+            }
+        }
+        let shell: [String: String] = ProcessInfo.processInfo.environment
+        let isNewBucket: Bool = to?.hasPrefix("s3:") == true
+        if isNewBucket { variables["AWS_REGION"] = shell["AWS_REGION"] ?? variables["AWS_REGION"] }
+        if let path = cacert ?? (isNewBucket ? shell["AWS_CA_BUNDLE"] : nil) {
+            let bundle: String? = path.isEmpty ? nil : SettingsText.decode(try HostFiles.read(path))
+            guard bundle?.contains("BEGIN CERTIFICATE") != false else {
+                throw CommandFailure("the CA bundle \(path) has no certificate in PEM")
+            }
+            variables[BackupSecret.authorities] = bundle
+        }
+        // The user's own credentials would take the identity's place.
+        return variables.filter {
+            !hasIdentity
+                || ["ENDPOINT", "ENDPOINT_URL", "REGION", "_ACCOUNT", "STYLE", "PROJECT", ".crt"]
+                    .contains(where: $0.key.hasSuffix)
+        }
     }
 
     /// The first encrypts. Earlier ones stay, since backups need them.
@@ -250,7 +347,7 @@ struct BackupUninstallCommand: ClusterCommand {
                 "The backups' key is in " + (try BackupInstallCommand.save(installation.keys)))
         }
         // It needs its permissions to end a backup in order.
-        try session.remove(installation.objects.suffix(1), isSaid: true)
+        try session.remove(installation.objects().suffix(1), isSaid: true)
         try Blocking.poll(for: .seconds(120), onDelay: Blocking.printDelay) {
             try session.client.items(ClusterClient.path("pods", in: RecorderInstallation.namespace))
                 .first.map { "pod \($0.name) has not ended" }
@@ -258,7 +355,7 @@ struct BackupUninstallCommand: ClusterCommand {
         let leftovers = OrphanCleaner(client: session.client)
         session.attempt { try leftovers.finishHooks() }
         try leftovers.removeWorkers(in: nil)
-        try session.remove(installation.objects, isSaid: true)
+        try session.remove(installation.objects(), isSaid: true)
     }
 }
 
@@ -283,9 +380,11 @@ extension Session {
                 String(decoding: $0, as: UTF8.self)
             }
         }
-        if let bytes = CoreV1.Secret(try object("secrets", "recorder-key") ?? .null).data["key"]
-            .flatMap(Base64.decode)
-        {
+        let files: StringMap = CoreV1.Secret(try object("secrets", "recorder-key") ?? .null).data
+        if let bundle = files[BackupSecret.authorities].flatMap(Base64.decode) {
+            result.variables[BackupSecret.authorities] = String(decoding: bundle, as: UTF8.self)
+        }
+        if let bytes = files["key"].flatMap(Base64.decode) {
             result.keys = try BackupKeys(parsing: bytes, path: "the Secret recorder-key").text
         }
         let account = CoreV1.ServiceAccount(try object("serviceaccounts", "recorder") ?? .null)

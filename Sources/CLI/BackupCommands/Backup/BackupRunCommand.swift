@@ -52,6 +52,10 @@ struct BackupRunCommand: ClusterCommand {
     @Option(help: ArgumentHelp("Image pull Secret for --volume-image.", valueName: "name"))
     var imagePullSecret: String?
     @Option(
+        help: ArgumentHelp(
+            "Pod metadata and spec to merge into the pods of --volume-image.", valueName: "json"))
+    var workerTemplate: String?
+    @Option(
         help: ArgumentHelp("Record only while holding this Lease.", valueName: "namespace/name"))
     var leaderElect: String?
     @Option(help: ArgumentHelp("Serve /metrics and /healthz here.", valueName: "host:port"))
@@ -248,7 +252,7 @@ struct BackupRunCommand: ClusterCommand {
     private func server(of recorder: Recorder, _ session: Session, _ log: Logger) throws
         -> RecorderServer?
     {
-        guard (serve ?? volumeImage ?? imagePullSecret) != nil else { return nil }
+        guard (serve ?? volumeImage ?? imagePullSecret ?? workerTemplate) != nil else { return nil }
         guard let serve, let scope = recorder.scope, !once else {
             throw CommandFailure(
                 "--volume-image needs --serve, which cannot be combined with --once or --endpoints")
@@ -256,7 +260,9 @@ struct BackupRunCommand: ClusterCommand {
         return try RecorderServer(
             recorder, settings().backups, scope, on: serve,
             image: volumeImage.map {
-                RecorderImage(name: $0, pullSecret: imagePullSecret)
+                RecorderImage(
+                    name: $0, pullSecret: imagePullSecret,
+                    template: try workerTemplate.map { try JSON(parsing: $0) })
             },
             endpoint: session.client.endpoint, log: log)
     }
@@ -270,8 +276,15 @@ struct BackupRunCommand: ClusterCommand {
         }
         var settings: LeaderElection.Settings = LeaderElection.Settings(
             name: parts[1],
-            identity: "\(ProcessInfo.processInfo.hostName)_\(UUID().uuidString.lowercased())")
+            identity:
+                "\(ProcessInfo.processInfo.hostName)_\(serve ?? UUID().uuidString.lowercased())")
         settings.namespace = parts[0]
+        if serve != nil {
+            // An installed recorder has no standby, so a slow API server is no reason to step down.
+            // After a crash it has the same identity, and goes on at once.
+            settings.leaseMilliseconds = 130_000
+            settings.renewMilliseconds = 120_000
+        }
         log.info("waiting for the leader lease", metadata: ["lease": "\(leaderElect)"])
         return LeaderElection(
             settings, client: ObjectClient(transport, manager: "keelson-recorder"),

@@ -30,12 +30,21 @@ final class ClaimImporter: VolumeFiller {
         let name: ObjectName = record.name
         awaited[name] = nil
         guard
-            let (origin, backup) = try await claims.choose(
+            let (origin, backup, ownsFiles) = try await claims.choose(
                 &record, saved: saved, present: present, isRetained: isRetained,
                 find: {
                     try await source.find($0, atOrBefore: claims.seconds)?.backup
                 })
         else { return [:] }
+        guard present == nil || claims.overwrites else {
+            if !ownsFiles {
+                record.volume = nil
+                claims.missing[name] =
+                    "it has another volume than the one that was backed up. "
+                    + VolumeKeys.overwriteAdvice
+            }
+            return [:]
+        }
         guard
             try KeelsonV1.VolumeSettings(
                 session.client.callIfFound("GET", VolumeKeys.route + "/settings") ?? .null

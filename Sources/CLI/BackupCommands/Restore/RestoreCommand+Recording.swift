@@ -89,7 +89,7 @@ extension RestoreCommand {
             claims,
             ClaimFiller.Settings(
                 source: location.map(VolumeSource.location) ?? .recorder,
-                endpoint: session.client.endpoint, image: chosen, overwrites: overwriteVolumes,
+                endpoint: session.client.endpoint, image: chosen, allowsDataLoss: allowDataLoss,
                 timeout: try ShortDuration.parse(timeout, flag: "timeout"), isQuiet: output != nil))
         return claims
     }

@@ -101,6 +101,7 @@ package struct RestoreCommand: ClusterCommand {
         (destination.objects, destination.isExact, destination.isQuiet) = (
             source.destination, true, output != nil
         )
+        destination.allowsDataLoss = allowDataLoss
         var engine: RestoreEngine = RestoreEngine(destination, pruning: source.pruning)
         (engine.allowsDataLoss, engine.awaitsVolumes) = (allowDataLoss, !noWait)
         let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none || !yes)
@@ -127,9 +128,9 @@ package struct RestoreCommand: ClusterCommand {
         guard dryRun == .none else { return try finish(plan, document) }
 
         defer {
-            for claim in source.claims?.missing ?? [] {
+            for (claim, reason) in source.claims?.missing ?? [:] {
                 session.tell(
-                    PlainText.line("error: \(claim): its data has no backup at or before that time")
+                    PlainText.line("error: \(claim): \(reason)")
                 )
             }
         }

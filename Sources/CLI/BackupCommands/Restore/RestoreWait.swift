@@ -55,18 +55,17 @@ struct RestoreWait {
     /// The pods of an overwritten volume start again, also if their workload is not restored.
     private func startingPod(on claims: [KeelsonV1.RestoredVolume]) throws -> String? {
         for claim in claims {
-            let pods: [JSON] = try session.list(
-                try session.directory.kind(named: "pods"),
-                namespace: claim.namespace, fields: "status.phase=Pending"
-            ).items
-            for pod in pods
-            where Pod(pod).spec.volumes.contains(where: {
-                $0.persistentVolumeClaim?.claimName == claim.name
-            }) {
-                return Self.label(claim) + "waiting for pod " + Resource(pod).name
-            }
+            guard let pod = try pods(on: claim, "status.phase=Pending").first else { continue }
+            return Self.label(claim) + "waiting for pod " + pod.name
         }
         return nil
+    }
+
+    private func pods(on claim: KeelsonV1.RestoredVolume, _ fields: String) throws -> [Pod] {
+        try session.list(
+            try session.directory.kind(named: "pods"), namespace: claim.namespace, fields: fields
+        )
+        .items.map { Pod($0) }.filter { $0.claimsByVolume.values.contains(claim.name) }
     }
 
     private func place(of name: ObjectName) throws -> ObjectPlace {
@@ -87,7 +86,7 @@ struct RestoreWait {
         let rows: [KeelsonV1.ClaimStatus] = try Set(claims.map(\.namespace))
             .flatMap { try ClaimVolume.rows(session.client, in: $0) }
         var state: String?
-        claims.removeAll { claim in
+        try claims.removeAll { claim in
             let row: KeelsonV1.ClaimStatus =
                 rows.first {
                     $0.namespace == claim.namespace && $0.name == claim.name
@@ -98,8 +97,16 @@ struct RestoreWait {
             } else if isOver || row.settled == claim.id {
                 let message: String? = isOver ? row.outcome.message : nil
                 line?.end(PlainText.line(Self.label(claim) + (message ?? "has its data")))
+            } else if try isReplaced(claim, row) {
+                session.tell(
+                    PlainText.line(
+                        "error: " + Self.label(claim) + "another request has replaced this one"))
             } else {
-                if let node = row.node {
+                if let node = try row.node
+                    ?? pods(on: claim, "status.phase!=Succeeded,status.phase!=Failed").compactMap(
+                        \.nodeName
+                    ).first
+                {
                     state =
                         state ?? Self.label(claim)
                         + (row.activity ?? "waiting for node \(node)")
@@ -109,6 +116,20 @@ struct RestoreWait {
             return true
         }
         return state
+    }
+
+    /// An outcome is written just after its request is removed, so it takes two looks to know that neither exists.
+    private func isReplaced(_ claim: KeelsonV1.RestoredVolume, _ row: KeelsonV1.ClaimStatus) throws
+        -> Bool
+    {
+        guard row.outcome.id != nil, claim.id?.contains("@") == false else { return false }
+        return try [0, 2].allSatisfy { seconds in
+            Standard.pause(.seconds(seconds))
+            let now: KeelsonV1.ClaimStatus = try ClaimVolume(
+                session, name: claim.name, namespace: claim.namespace
+            ).get()
+            return now.request != claim.id && now.outcome.id != claim.id
+        }
     }
 
     private func check(_ workloads: inout [ObjectName], _ line: LiveLine?) throws -> String? {

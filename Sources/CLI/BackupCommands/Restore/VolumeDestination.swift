@@ -17,6 +17,7 @@ final class VolumeDestination: RestoreDestination {
     var overwrites: Bool = true
     /// Whether only a backup of the very second will do.
     var isExact: Bool = false
+    var allowsDataLoss: Bool = false
     var isQuiet: Bool = false
     /// What the plan has chosen.
     private(set) var backups: [ObjectName: VolumeBackup] = [:]
@@ -54,7 +55,9 @@ final class VolumeDestination: RestoreDestination {
                 )
             }
             backups[name] = backup
-            sources[name] = "volume \(name.namespace ?? "")/\(name.name): from \(backup.summary)"
+            sources[name] =
+                accepted.warning
+                ?? "volume \(name.namespace ?? "")/\(name.name): from \(backup.summary)"
             requests.append(
                 KeelsonV1.RestoredVolume(
                     namespace: name.namespace ?? "", name: name.name, id: accepted.request ?? "",
@@ -86,11 +89,12 @@ final class VolumeDestination: RestoreDestination {
                     ClaimFiller.Settings(
                         source: .recorder, endpoint: session.client.endpoint,
                         image: RecorderImage($0) ?? RecorderImage(),
-                        overwrites: true, timeout: .seconds(600), isQuiet: isQuiet))
+                        allowsDataLoss: allowsDataLoss, timeout: .seconds(600), isQuiet: isQuiet))
             }
         guard let filler else { return nil }
         guard overwrites else {
-            throw CommandFailure("the volume is restored in place: --overwrite replaces its data")
+            throw CommandFailure(
+                "the volume is restored in place: give --overwrite-volumes to replace its data")
         }
         let claim: JSON = try session.client.call(
             "GET", ClusterClient.path(ObjectName.claims, in: name.namespace, name.name))
@@ -110,7 +114,7 @@ final class VolumeDestination: RestoreDestination {
         guard let backup = filler.claims.chosen[name]?.backup else {
             throw CommandFailure("claim \(name.name) has no backup at or before that time")
         }
-        return KeelsonV1.ClaimResponse(backup: backup.name)
+        return KeelsonV1.ClaimResponse(warning: record.volume, backup: backup.name)
     }
 
     func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {

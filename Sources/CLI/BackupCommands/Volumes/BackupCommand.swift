@@ -97,6 +97,7 @@ struct BackupStatusCommand: ClusterCommand {
         var uncovered: [String] = [
             "container images and model files", "the backups' key and S3 credentials",
         ]
+        uncovered += Self.volumesWithoutClaims(session)
         if policy.isRemote == false {
             uncovered.append("the loss of the disk with the backup directory")
         }
@@ -121,6 +122,25 @@ struct BackupStatusCommand: ClusterCommand {
         ])
         Standard.say(problems.map { "  " + PlainText.line($0) })
         throw CommandFailure.told
+    }
+
+    /// The volumes that Velero's annotation asks to back up, such as an `emptyDir`.
+    private static func volumesWithoutClaims(_ session: Session) -> [String] {
+        // A tenant may list only the pods of a namespace, or none.
+        let all: [Resource]? =
+            session.namespaceIsGiven ? nil : try? session.client.items("/api/v1/pods")
+        let pods: [Resource]? =
+            all ?? (try? session.client.items(ClusterClient.path("pods", in: session.namespace)))
+        return (pods ?? []).flatMap { pod in
+            (pod.annotation("backup.velero.io/backup-volumes") ?? "").split {
+                $0 == "," || $0.isWhitespace
+            }
+            .filter { Pod(pod.json).claimsByVolume[String($0)] == nil }
+            .map {
+                PlainText.line(
+                    "volume \($0) of pod \(pod.namespace)/\(pod.name), which is not a claim")
+            }
+        }
     }
 
     /// All namespaces, unless one is given or the user may see only its own.

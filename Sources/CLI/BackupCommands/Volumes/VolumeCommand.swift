@@ -46,7 +46,11 @@ struct VolumeListCommand: ClusterCommand {
                 VolumeKeys.size($0.dataBytes), String($0.snapshot.prefix(8)),
             ]
         }
-        guard !rows.isEmpty else { return Standard.complain("Claim \(claim) has no backups.") }
+        guard !rows.isEmpty else {
+            return Standard.complain(
+                "Claim \(claim) has no backups. To take one, run: keelson volume backup \(claim) -n \(session.namespace)"
+            )
+        }
         Standard.say(PrintedTable(names: ["TIME", "AGE", "SIZE", "SNAPSHOT"], rows: rows).lines)
     }
 
@@ -99,21 +103,23 @@ struct VolumeRestoreCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "restore", abstract: "Restore a claim's volume from a backup.",
         discussion: """
-            With --overwrite, the present data is backed up, the command that undoes the run is printed, \
-            and the backup is downloaded. Then the pods that use the claim are \
-            deleted, and their controllers recreate them on the restored data.
+            A volume that has data is replaced only with --overwrite-volumes. The command backs up that data first, \
+            and prints the command that undoes the restore. The pods that use the claim are stopped while the \
+            files are replaced.
 
-            keelson volume restore data-db-0 --to-time 2h --overwrite
+            keelson volume restore data-db-0 --to 2h --overwrite-volumes
             """)
 
     @Argument(help: "Name of the claim.") var claim: String
     @Option(
         help: ArgumentHelp(
-            "Use the last backup at or before this time: RFC 3339, or an age such as 10m.",
+            "Use the last backup at or before this time: RFC 3339, or an age such as 10m (default: the last backup).",
             valueName: "time"))
-    var toTime: String?
+    var to: String?
+    @Option(help: .private) var toTime: String?
     @Flag(help: "Replace the volume's data. The present data is backed up first.")
-    var overwrite: Bool = false
+    var overwriteVolumes: Bool = false
+    @Flag(help: .private) var overwrite: Bool = false
     @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
     var allowDataLoss: Bool = false
     @Option(help: "Print the backup that would be restored, and change nothing.")
@@ -122,16 +128,19 @@ struct VolumeRestoreCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        let overwrite: Bool = overwrite || overwriteVolumes
         guard overwrite || !allowDataLoss else {
-            throw CommandFailure("--allow-data-loss needs --overwrite")
+            throw CommandFailure("--allow-data-loss needs --overwrite-volumes")
         }
         let destination: VolumeDestination = VolumeDestination(
-            [volume.claim: try toTime.map(Self.seconds)], session)
+            [volume.claim: try (to ?? toTime).map(Self.seconds)], session)
         destination.overwrites = overwrite
+        destination.allowsDataLoss = allowDataLoss
         try session.perform {
             var engine: RestoreEngine = RestoreEngine(destination)
             engine.allowsDataLoss = allowDataLoss
-            _ = try await engine.plan(validatesAll: true)
+            let plan: [RestoreRecord] = try await engine.plan(validatesAll: true)
+            Standard.say(plan.compactMap(\.volume).map { PlainText.line($0) })
             guard dryRun == .none else {
                 return Standard.say(
                     destination.backups.values.map {
@@ -156,15 +165,15 @@ struct VolumeRestoreCommand: ClusterCommand {
 
     private static func seconds(_ text: String) throws -> Int64 {
         // The error below names the forms that a volume's backups have.
-        guard case .time(let milliseconds)? = try? HistoryRequests.moment(text, flag: "to-time")
+        guard case .time(let milliseconds)? = try? HistoryRequests.moment(text, flag: "to")
         else {
             throw CommandFailure(
-                "invalid --to-time \(GoText.quoted(text)): expected a time such as "
+                "invalid --to \(GoText.quoted(text)): expected a time such as "
                     + "2026-01-31T12:00:00Z, or an age such as 10m")
         }
         let seconds: Int64 = milliseconds / 1_000
         guard seconds <= Standard.nowSeconds + 60 else {
-            throw CommandFailure("--to-time \(text) is in the future")
+            throw CommandFailure("--to \(text) is in the future")
         }
         return seconds
     }
