@@ -18,6 +18,7 @@ final class GroupBackup {
         /// Why it is read in place although it has a VolumeSnapshotClass.
         var snapshotFailure: String?
         var worker: WorkerPod?
+        var hostPath: String?
         var isDirect: Bool = false
         /// The result of the last pass.
         var pass: KeelsonV1.WorkerResult?
@@ -146,6 +147,7 @@ final class GroupBackup {
 
     private func finish(_ item: Item) throws {
         guard let snapshot = item.snapshot else {
+            guard item.worker != nil else { return }
             let isIdle: Bool = item.users.isEmpty && item.pass?.hasChanged == false
             return try commit(item, hookResults == [true] ? .hooks : isIdle ? .idle : .live)
         }
@@ -201,6 +203,16 @@ final class GroupBackup {
     private func forEach(_ step: (Item) throws -> Void) {
         for item in items where item.isPending {
             do { try step(item) } catch {
+                if item.hostPath == nil, "\(error)".contains("permission denied"),
+                    let path = hostPath(of: item)
+                {
+                    // The next round reads it as root.
+                    item.hostPath = path
+                    item.snapshotClass = nil
+                    item.snapshot = nil
+                    item.worker = nil
+                    continue
+                }
                 item.report.error =
                     "backup failed: " + VolumeError.text(of: error) + (item.snapshotFailure ?? "")
             }
@@ -241,14 +253,28 @@ final class GroupBackup {
     }
 
     private func startInPlace(_ item: Item) throws {
-        guard
-            item.users.isEmpty || item.due.claim.spec.accessModes != ["ReadWriteOncePod"]
-        else {
-            throw VolumeError(
-                "no second pod can mount a ReadWriteOncePod claim: it needs a VolumeSnapshotClass")
+        if !item.users.isEmpty, item.due.claim.spec.accessModes == ["ReadWriteOncePod"] {
+            item.hostPath = hostPath(of: item)
+            guard item.hostPath != nil else {
+                throw VolumeError(
+                    "no second pod can mount a ReadWriteOncePod claim: it needs a VolumeSnapshotClass, or keelson backup install --kubelet-dir"
+                )
+            }
         }
         let user: Pod? = item.users.first { $0.status.phase == .running } ?? item.users.first
         try start(item, reading: item.due.claim.name, on: user?.spec.nodeName)
+    }
+
+    /// Where the kubelet has mounted the volume for a running pod; nil if the administrator has not allowed that way.
+    private func hostPath(of item: Item) -> String? {
+        guard let kubelet = context.image.kubeletDirectory,
+            let pod = item.users.first(where: { $0.status.phase == .running })
+        else { return nil }
+        let volume: PersistentVolume = item.due.volume
+        let plugins: String = "\(kubelet)/pods/\(pod.uid)/volumes/kubernetes.io~"
+        if volume.spec.local != nil { return plugins + "local-volume/" + volume.name }
+        if volume.spec.nfs != nil { return plugins + "nfs/" + volume.name }
+        return volume.spec.hostPath?.path ?? plugins + "csi/\(volume.name)/mount"
     }
 
     private func start(_ item: Item, reading claim: String, on node: String?) throws {
@@ -263,6 +289,7 @@ final class GroupBackup {
             image: context.image, model: item.users.first ?? Pod(JSON.null), node: node)
         // A clone can only be made where its snapshot is: in the volume's zone, or on its node.
         spec.nodes = item.due.volume.spec.nodeAffinity?.required
+        spec.hostPath = item.hostPath
         while item.worker == nil {
             let worker = try WorkerPod(
                 spec, client, timeout: .seconds(node == nil ? 1_800 : 300),

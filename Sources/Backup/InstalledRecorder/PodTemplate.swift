@@ -8,8 +8,10 @@ package enum PodTemplate {
     package static func apply(_ template: JSON?, to pod: JSON) throws -> JSON {
         guard let template else { return pod }
         do {
-            return try StrategicMergePatch(KindDefinition.pod.schema, table: BuiltInKinds.schemaTable)
-                .applied(template, to: pod)
+            return try StrategicMergePatch(
+                KindDefinition.pod.schema, table: BuiltInKinds.schemaTable
+            )
+            .applied(template, to: pod)
         } catch {
             throw VolumeError("invalid pod template: " + error.message)
         }

@@ -11,14 +11,17 @@ package struct RecorderImage: Sendable {
     package var pullSecret: String?
     /// The `PodTemplate` of the workers.
     package var template: JSON?
+    /// If set, a worker may read a volume through a hostPath below it.
+    package var kubeletDirectory: String?
 
     package init(
         name: String = "localhost/keelson:" + ServerVersion.keelson, pullSecret: String? = nil,
-        template: JSON? = nil
+        template: JSON? = nil, kubeletDirectory: String? = nil
     ) {
         self.name = name
         self.pullSecret = pullSecret
         self.template = template
+        self.kubeletDirectory = kubeletDirectory
     }
 
     var message: KeelsonV1.Recorder {

@@ -59,6 +59,7 @@ package struct RecorderInstallation {
             if parts.count == 2 { flags[String(parts[0])] = String(parts[1]) }
         }
         backsUpVolumes = flags["volume-image"] != nil
+        image.kubeletDirectory = flags["kubelet-dir"]
         isFromManifest = flags["serve"] == nil
         flags = flags.filter {
             ["backup-", "include-", "exclude-"].contains(where: $0.key.hasPrefix)
@@ -74,7 +75,10 @@ package struct RecorderInstallation {
         files[BackupSecret.authorities] = environment.removeValue(forKey: BackupSecret.authorities)
         let parts: [JSON] = [
             CoreV1.Namespace.named(Self.namespace) {
-                $0.metadata.labels = ["pod-security.kubernetes.io/enforce": "restricted"]
+                $0.metadata.labels = [
+                    "pod-security.kubernetes.io/enforce": image.kubeletDirectory == nil
+                        ? "restricted" : "privileged"
+                ]
             },
             CoreV1.ServiceAccount.named("recorder", in: Self.namespace) {
                 $0.metadata.annotations = accountAnnotations
@@ -163,6 +167,7 @@ package struct RecorderInstallation {
         ]
         if backsUpVolumes {
             (all["volume-image"], all["image-pull-secret"]) = (image.name, image.pullSecret)
+            all["kubelet-dir"] = image.kubeletDirectory
             // The kubelet would expand $(NAME).
             all["worker-template"] = image.template?.encodedText.replacing("$", with: "$$")
         }

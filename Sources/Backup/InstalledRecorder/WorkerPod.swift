@@ -99,7 +99,7 @@ final class WorkerPod {
             for candidate in try spec.candidates() {
                 do {
                     created = try client.call(
-                        "POST", ClusterClient.path("pods", in: spec.subject.namespace), candidate)
+                        "POST", ClusterClient.path("pods", in: spec.namespace), candidate)
                     return nil
                 } catch let failure as APIFailure where [400, 403, 422].contains(failure.code) {
                     refusal = failure.message

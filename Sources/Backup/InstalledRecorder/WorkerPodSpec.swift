@@ -34,6 +34,10 @@ struct WorkerPodSpec: Sendable {
     var owner: KeelsonV1.FileOwner?
     /// The nodes that can reach the volume.
     var nodes: CoreV1.NodeSelector?
+    /// Where the kubelet has mounted the volume, for a worker in the recorder's namespace.
+    var hostPath: String?
+
+    var namespace: String { hostPath == nil ? subject.namespace : RecorderInstallation.namespace }
 
     static func mountPath(_ index: Int) -> String { "/volumes/\(index)" }
     static func prefix(_ role: Role) -> String { "keelson-\(role)-" }
@@ -123,7 +127,14 @@ struct WorkerPodSpec: Sendable {
         var volumes: [CoreV1.Volume] = claims.enumerated().map { index, claim in
             CoreV1.Volume.with {
                 $0.name = "claim-\(index)"
-                $0.persistentVolumeClaim = .with { $0.claimName = claim }
+                guard let hostPath else {
+                    $0.persistentVolumeClaim = .with { $0.claimName = claim }
+                    return
+                }
+                $0.hostPath = .with {
+                    $0.path = hostPath
+                    $0.type = "Directory"
+                }
             }
         }
         mounts.append(
@@ -175,7 +186,7 @@ struct WorkerPodSpec: Sendable {
     private func place(_ spec: inout PodSpec) {
         let own: PodSpec = model.spec
         spec[optional: \.tolerations] = own[optional: \.tolerations]
-        spec.hostUsers = own.hostUsers
+        if hostPath == nil { spec.hostUsers = own.hostUsers }
         spec[optional: \.nodeName] = node
         guard node == nil else { return }
         spec.nodeSelector = own.nodeSelector

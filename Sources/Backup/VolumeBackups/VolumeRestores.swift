@@ -164,8 +164,14 @@ package struct VolumeRestores {
         request.isCheck = isCheck
         var record: StoredDocument = try await store.document(VolumeRequest.key(claim))
         let live = PersistentVolume(volume?.value ?? .null)
+        // A node that is reading the volume has found it, and may be busy for long.
+        if isCheck, live.annotation(VolumeKeys.activity)?.hasSuffix("transferred") == true,
+            record.value == nil
+        {
+            return
+        }
         let other: VolumeRequest? =
-            live.annotation(VolumeKeys.error) == nil ? VolumeRequest(record.value) : nil
+            isCheck || live.annotation(VolumeKeys.error) == nil ? VolumeRequest(record.value) : nil
         let isRepeated: Bool =
             other?.source == source && other?.seconds == seconds && other?.overwrites == overwrites
         if let other, isCheck || isRepeated {

@@ -19,7 +19,7 @@ elif [ "$2" = installed ]; then
     . "$HERE/stock-volume-helpers.sh"
     stock_with_disks
     define
-    with_s3 must k backup install --to s3://bucket/oracle
+    with_s3 must k backup install --to s3://bucket/oracle --groups system:authenticated
     export DISKS
 else
     . "$HERE/stock-helpers.sh"

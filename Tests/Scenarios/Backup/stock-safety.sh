@@ -20,19 +20,35 @@ eventually is_clean
 early=$(now)
 restore() { k restore -n shop --to "$early" --yes "$@"; }
 
-step "the mark of an aborted restore does not give live data away"
+step "Ctrl-C takes the scale-down back"
+must k annotate pvc data-app-0 -n shop backup.keelson.dev/snapshot=false
 must inside 'echo live > rows'
-note backup.keelson.dev/filling=claimed
+"$KEELSON" restore -n shop --to "$early" --yes --overwrite-volumes > "$T/aborted.log" 2>&1 &
+eventually says '^0$' k get statefulset app -n shop -o 'jsonpath={.spec.replicas}'
+kill -INT $!
+wait $! && fail "an interrupted restore has succeeded"
+must says '^1$' k get statefulset app -n shop -o 'jsonpath={.spec.replicas}'
+running shop
+
+step "what release 5a81f3e4 has left in flight is taken back, and gives no data away"
+must inside 'touch locked'
+must k annotate pv "$volume" "backup.keelson.dev/hooks-pending=$(k get pod app-0 -n shop -o 'jsonpath={.metadata.uid}')"
+note backup.keelson.dev/filling=true
 must restore
 must not says filling k get pvc -n shop -o 'jsonpath={..annotations}'
-note backup.keelson.dev/filling=writing
-must fails_with 'pod app-0 has started on it.*--overwrite-volumes' restore
 must says '^live$' inside 'cat rows'
+eventually inside 'test ! -e locked'
+
+step "what is written after the restore point is saved too"
+must k annotate pod app-0 -n shop --overwrite 'backup.keelson.dev/post-command=rm /data/locked; echo late > /data/late'
 must restore --overwrite-volumes
+late=$(sed -n 's/.*the restore point lacks are in the backup of //p' "$T/said")
 undo=$(sed -n 's/^To undo this, run: keelson //p' "$T/said")
 eventually says '^old$' inside 'cat rows'
 must k $undo --yes
 eventually says '^live$' inside 'cat rows'
+must k volume restore data-app-0 -n shop --to "$late" --overwrite-volumes
+eventually says '^late$' inside 'cat late'
 
 step "a retained volume keeps its data, and gets its backup if it has none"
 must k delete statefulset/app pvc/data-app-0 -n shop
@@ -42,6 +58,17 @@ must k delete statefulset/app pvc/data-app-0 -n shop
 must find "$DISKS/$volume" -mindepth 1 -delete
 must restore
 must says '^old$' inside 'cat rows'
+
+step "what no pod of the namespace can read is read on the node, if the administrator allows it"
+must k backup install --kubelet-dir "$(echo "$T"/stock/*/kubelet)"
+install -m 600 -o 7 /dev/null "$DISKS/$volume/other"
+install -m 600 -o 8 /dev/null "$DISKS/$volume/third"
+note backup.keelson.dev/snapshot=false
+must k volume backup data-app-0 -n shop
+MODE=ReadWriteOncePod stateful default localhost/hello:1 'echo 1234 > /data/rows; exec sleep 9999'
+must k annotate pvc data-app-0 backup.keelson.dev/snapshot=false
+must says 'backed up 5 B' k volume backup data-app-0
+eventually is_clean
 
 step "a user's claim may be named like a clone"
 must k create -n shop -f - <<< '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: keelson-backup-store},

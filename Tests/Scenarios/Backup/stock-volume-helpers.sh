@@ -43,7 +43,7 @@ restricted() { must k create namespace "$1"; must k label namespace "$1" pod-sec
 stateful() {
     must k apply -n "$1" -f - <<END
 {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: app}, spec: {selector: {matchLabels: {app: app}},
- volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}}],
+ volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [${MODE:-ReadWriteOnce}], resources: {requests: {storage: 2Gi}}}}],
  template: {metadata: {labels: {app: app}, annotations: {${4:-}}}, spec: {terminationGracePeriodSeconds: 1,
   securityContext: {runAsNonRoot: true, ${RUN_AS-runAsUser: 999,} fsGroup: 999, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}},
   containers: [{name: c, image: "$2", command: [sh, -ec, '$3'], volumeMounts: [{name: data, mountPath: /data}],
@@ -51,6 +51,6 @@ stateful() {
 END
     running "$1"
 }
-leftovers() { k get pods,pvc,pv,volumesnapshots,volumesnapshotcontents,csr -A && ls "$DISKS"; }
-is_clean() { not says 'keelson-(backup|restore|login)-|snapcontent-' leftovers; }
+leftovers() { k get pods,pvc,pv,volumesnapshots,volumesnapshotcontents,csr,leases -A && ls "$DISKS"; }
+is_clean() { not says 'keelson-(backup|restore|check|volume|login)-|snapcontent-' leftovers; }
 recorder_pid() { pgrep --full '^/usr/local/bin/keelson backup run'; }

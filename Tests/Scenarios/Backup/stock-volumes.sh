@@ -4,7 +4,7 @@
 stock_with_disks
 must fails_with 'a directory would be lost' k backup install --to backups
 openssl rand -base64 32 > "$T/key"
-with_s3 k backup install --to s3://bucket/files --encryption-key-file "$T/key" --backup-keep 50 --dry-run -o yaml > "$T/install.yaml"
+with_s3 k backup install --to s3://bucket/files --encryption-key-file "$T/key" --backup-keep 50 --groups system:authenticated --dry-run -o yaml > "$T/install.yaml"
 must k apply -f "$T/install.yaml"
 restricted files
 hook() { echo "$1.hook.backup.velero.io/command: '[\"sh\", \"-c\", \"echo $1 > /data/state; while [ -e /data/hold-$1 ]; do sleep 1; done\"]'"; }
@@ -68,7 +68,7 @@ step "the recorder is killed between the hooks"
 must inside 'touch hold-pre'
 back_up > "$T/interrupted" 2>&1 &
 eventually grep -q pre "$data/state"
-eventually says 'pending' field "pv/$(volume_of files)" .metadata.annotations
+must says quiesced k get leases -n files -o yaml
 must not says 'AWS|secret|token|relay' k get pods -n files -l backup.keelson.dev/worker -o 'jsonpath={..spec}'
 kill -9 "$(recorder_pid)"
 rm "$data/hold-pre"

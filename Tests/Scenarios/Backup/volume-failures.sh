@@ -97,7 +97,7 @@ must slow
 one_error 'within the 10s that its pods may be frozen' k volume backup data-app-0
 is_ticking
 
-step "an agent that is killed leaves no pod frozen"
+step "an agent that is killed leaves no pod frozen, and runs the post hook when it is back"
 rm "$data/more"
 must k annotate pod/app-0 backup.keelson.dev/timeout-seconds-
 k volume backup data-app-0 > "$T/resumed" 2>&1 &
@@ -107,10 +107,12 @@ stop a1 -KILL
 is_ticking
 eventually not pgrep -x restic
 must fast
-must k annotate pod/app-0 backup.keelson.dev/pre-command-
+must k annotate --overwrite pod/app-0 'backup.keelson.dev/pre-command=test -e /run/data/unlocked'
+rm "$data/unlocked"
 start a1 agent --runtime containerd
 wait $command || must grep 'interrupted: node a1 is not ready' "$T/resumed"
 eventually says 'data-app-0 .* ok$' k volume list
+must k annotate pod/app-0 backup.keelson.dev/pre-command-
 rm "$data/more"
 
 step "a restore replaces the data only with the flag"

@@ -67,7 +67,7 @@ as_tenant shop must k apply -f - <<END
 END
 as_tenant shop eventually says 'other .*names another namespace' k volume list
 must says 'persistentvolumeclaim/other in shop: restore failed' k status
-as_tenant shop must fails_with 'left as it is: --overwrite' k volume restore data-app-0
+as_tenant shop must fails_with 'was not changed.*--overwrite-volumes' k volume restore data-app-0
 for field in certificate key; do
     python3 -c 'import json, sys; print(json.load(sys.stdin)[sys.argv[1]])' $field < "$T/a1/agent.json" > "$T/agent.$field"
 done

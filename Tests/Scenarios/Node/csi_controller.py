@@ -2,7 +2,7 @@
 
     csi_controller.py DISKS [snapshots]
 
-It acts on the same annotations and phases as kubernetes-csi's sidecars.
+It acts on the same annotations and phases as kubernetes-csi's sidecars. While DISKS/small exists, a new disk has 20 MiB.
 """
 
 import base64
@@ -68,8 +68,14 @@ def provision(claim: Object) -> None:
     term: Object = {"key": f"{NAME}/rack", "operator": "In", "values": [rack]}
     name: str = "pvc-" + metadata["uid"]
     if "dataSource" in spec and not (DISKS / name).exists():
+        # As with TopoLVM, a clone can only be made where its source is. With one node, only the pod's affinity shows that it would be.
+        pods: list[Object] = call("GET", f"/api/v1/namespaces/{metadata['namespace']}/pods")["items"]
+        if not any(metadata["name"] in str(pod["spec"].get("volumes")) and term["key"] in str(pod["spec"].get("affinity")) for pod in pods):
+            return
         subprocess.run(["cp", "-al", DISKS / spec["dataSource"]["name"], DISKS / name], check=True)
     (DISKS / name).mkdir(exist_ok=True)
+    if (DISKS / "small").exists() and not (DISKS / name).is_mount():
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=20m", "tmpfs", DISKS / name], check=True)
     volume: Object = {key: spec[key] for key in ("accessModes", "storageClassName", "volumeMode")}
     volume |= {
         "capacity": spec["resources"]["requests"],

@@ -71,7 +71,7 @@ class Plugin:
     def NodeGetInfo(self, _: Message) -> Message:
         return {
             "node_id": f"id-{NODE}",
-            "max_volumes_per_node": 8,
+            "max_volumes_per_node": 64 if KUBELET else 8,
             "accessible_topology": {"segments": {f"{NAME}/rack": "one"}},
         }
 

@@ -14,4 +14,8 @@ struct FullRestoreOracleTests {
     @Test func `so are those of 300 seeds`() throws {
         try Scenario.run("Backup/oracle", "history", "300")
     }
+
+    @Test func `volumes survive 200 seeds of accidents and disturbed restores`() throws {
+        try Scenario.run("Backup/volume-oracle", "keelson", "200")
+    }
 }

@@ -30,7 +30,7 @@ struct FullStockScenarioTests {
         "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
         "Backup/stock-faults", "Backup/stock-restore", "Backup/stock-coverage",
         "Backup/stock-volumes", "Backup/stock-postgres", "Backup/stock-stalls", "Backup/buckets",
-        "Backup/stock-safety",
+        "Backup/stock-safety", "Backup/stock-platform",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
@@ -40,6 +40,7 @@ struct FullStockScenarioTests {
 
     @Test func `volumes are restored although the recorder and its workers are killed`() throws {
         try Scenario.run("Backup/oracle", "installed", "8")
+        try Scenario.run("Backup/volume-oracle", "stock", "40")
     }
 
     @Test func `seeded mistakes are restored from a recording and from a snapshot of etcd`() throws

@@ -76,6 +76,11 @@ struct BackupInstallCommand: ClusterCommand {
             "Pod metadata and spec to merge into the pods that read and fill volumes. Their container is named worker.",
             valueName: "file"))
     var workerTemplate: String?
+    @Option(
+        help: ArgumentHelp(
+            "The kubelet's directory, usually /var/lib/kubelet. With it, a volume that no pod of its namespace can read is read through a hostPath, and the recorder's namespace allows privileged pods.",
+            valueName: "path"))
+    var kubeletDir: String?
     @OptionGroup var options: RecordingOptions
     @Option(help: "How long to wait for the recorder; 0 does not wait.") var timeout: String = "5m"
     @OptionGroup var change: ChangeOptions
@@ -136,6 +141,12 @@ struct BackupInstallCommand: ClusterCommand {
         }
         if let workerTemplate {
             result.image.template = try Self.template(in: workerTemplate, container: "worker")
+        }
+        if let kubeletDir {
+            guard kubeletDir.utf8.first ?? UInt8(ascii: "/") == UInt8(ascii: "/") else {
+                throw CommandFailure("--kubelet-dir needs an absolute path")
+            }
+            result.image.kubeletDirectory = kubeletDir.isEmpty ? nil : kubeletDir
         }
         if let podIdentity {
             result.accountAnnotations[RecorderInstallation.podIdentity] = podIdentity ? "true" : nil

@@ -56,6 +56,10 @@ struct BackupRunCommand: ClusterCommand {
             "Pod metadata and spec to merge into the pods of --volume-image.", valueName: "json"))
     var workerTemplate: String?
     @Option(
+        help: ArgumentHelp(
+            "The kubelet's directory on the nodes; see backup install.", valueName: "path"))
+    var kubeletDir: String?
+    @Option(
         help: ArgumentHelp("Record only while holding this Lease.", valueName: "namespace/name"))
     var leaderElect: String?
     @Option(help: ArgumentHelp("Serve /metrics and /healthz here.", valueName: "host:port"))
@@ -252,7 +256,8 @@ struct BackupRunCommand: ClusterCommand {
     private func server(of recorder: Recorder, _ session: Session, _ log: Logger) throws
         -> RecorderServer?
     {
-        guard (serve ?? volumeImage ?? imagePullSecret ?? workerTemplate) != nil else { return nil }
+        guard (serve ?? volumeImage ?? imagePullSecret ?? workerTemplate ?? kubeletDir) != nil
+        else { return nil }
         guard let serve, let scope = recorder.scope, !once else {
             throw CommandFailure(
                 "--volume-image needs --serve, which cannot be combined with --once or --endpoints")
@@ -262,7 +267,8 @@ struct BackupRunCommand: ClusterCommand {
             image: volumeImage.map {
                 RecorderImage(
                     name: $0, pullSecret: imagePullSecret,
-                    template: try workerTemplate.map { try JSON(parsing: $0) })
+                    template: try workerTemplate.map { try JSON(parsing: $0) },
+                    kubeletDirectory: kubeletDir)
             },
             endpoint: session.client.endpoint, log: log)
     }
@@ -282,8 +288,8 @@ struct BackupRunCommand: ClusterCommand {
         if serve != nil {
             // An installed recorder has no standby, so a slow API server is no reason to step down.
             // After a crash it has the same identity, and goes on at once.
-            settings.leaseMilliseconds = 130_000
-            settings.renewMilliseconds = 120_000
+            settings.leaseMilliseconds = 70_000
+            settings.renewMilliseconds = 60_000
         }
         log.info("waiting for the leader lease", metadata: ["lease": "\(leaderElect)"])
         return LeaderElection(

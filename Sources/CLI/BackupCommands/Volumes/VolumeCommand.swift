@@ -116,10 +116,10 @@ struct VolumeRestoreCommand: ClusterCommand {
             "Use the last backup at or before this time: RFC 3339, or an age such as 10m (default: the last backup).",
             valueName: "time"))
     var to: String?
-    @Option(help: .private) var toTime: String?
+    @Option(help: .hidden) var toTime: String?
     @Flag(help: "Replace the volume's data. The present data is backed up first.")
     var overwriteVolumes: Bool = false
-    @Flag(help: .private) var overwrite: Bool = false
+    @Flag(help: .hidden) var overwrite: Bool = false
     @Flag(help: "Overwrite a volume even if its present data cannot be backed up.")
     var allowDataLoss: Bool = false
     @Option(help: "Print the backup that would be restored, and change nothing.")
