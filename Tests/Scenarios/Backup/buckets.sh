@@ -24,6 +24,7 @@ must k snapshot list "${locations[sftp]}"
 must ssh-keygen -H -f "$T/.ssh/known_hosts"
 must k snapshot list "${locations[sftp]}"
 AZURE_STORAGE_ACCOUNT=other must fails_with AuthenticationFailed k snapshot list "${locations[azblob]}"
+AZURE_STORAGE_KEY='' AZURE_STORAGE_SAS_TOKEN='?sv=2022-11-02&sig=shared' must k snapshot list "${locations[azblob]}"
 RCLONE_SFTP_KEY_FILE=/dev/null must fails_with 'is empty' k snapshot list "${locations[sftp]}"
 GOOGLE_APPLICATION_CREDENTIALS=$T/user must fails_with 'not a Google credentials file' k snapshot list "${locations[gs]}"
 # As PowerShell saves it.

@@ -84,7 +84,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def azure(self, path, body):
         root = ROOT / "azblob"
         file = root / path.removeprefix("/account/bucket").lstrip("/")
-        if not self.headers.get("Authorization", "").startswith("SharedKey account:"):
+        if not self.headers.get("Authorization", "").startswith("SharedKey account:") and "sig=shared" not in self.path:
             return 403, b"", {"x-ms-error-code": "AuthenticationFailed"}
         match self.command, self.query.get("comp"):
             case "GET", "list":

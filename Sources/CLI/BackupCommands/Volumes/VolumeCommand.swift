@@ -14,7 +14,8 @@ internal import VolumeProtocol
 /// `keelson volume`: the contents of claims.
 package struct VolumeCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "volume", abstract: "Back up, restore and move the contents of claims.",
+        commandName: "volume", abstract: "List, back up and move the contents of claims.",
+        discussion: "To restore a claim's data, run: keelson restore pvc/NAME --to 2h --overwrite-volumes",
         subcommands: [
             VolumeListCommand.self, VolumeBackupCommand.self, VolumeRestoreCommand.self,
             VolumeMoveCommand.self,
@@ -108,7 +109,7 @@ struct VolumeRestoreCommand: ClusterCommand {
             files are replaced.
 
             keelson volume restore data-db-0 --to 2h --overwrite-volumes
-            """)
+            """, shouldDisplay: false)
 
     @Argument(help: "Name of the claim.") var claim: String
     @Option(
