@@ -1,3 +1,4 @@
+internal import Objects
 package import Primitives
 public import ResourceModel
 internal import Synchronization
@@ -12,6 +13,17 @@ package enum ObjectEvent: Sendable, Equatable {
     case deleted(JSON)
     /// Everything up to this version has been told.
     case bookmark(resourceVersion: Int64)
+}
+
+extension ObjectEvent {
+    /// Up to where things are known with this event.
+    package var resourceVersion: Int64 {
+        switch self {
+        case .added(let object), .modified(let object), .deleted(let object):
+            Resource(object).version
+        case .bookmark(let version): version
+        }
+    }
 }
 
 /// An open watch. One task reads it.

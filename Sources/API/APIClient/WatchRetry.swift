@@ -1,19 +1,20 @@
 internal import Primitives
 package import ResourceModel
 
-/// Decides what follows the end of a watch. Controllers, the recorder and the command line share it.
+/// Decides what follows the end of a watch.
 package struct WatchRetry: Sendable {
     package struct Step: Equatable, Sendable {
         package let needsList: Bool
         package let delay: Duration
+        /// The attempts that have ended since the last one that worked, including that one.
+        package let attempts: Int
     }
 
     /// A watch that was open for this long has worked, even if it had no events.
     private static let lasting: Duration = .seconds(5)
 
     private let backoff: Backoff
-    /// The attempts that have ended since the last one that worked, including that one.
-    package private(set) var attempts: Int = 0
+    private var attempts: Int = 0
 
     package init(firstDelay: Duration = .milliseconds(50), longestDelay: Duration = .seconds(5)) {
         backoff = Backoff(first: firstDelay, longest: longestDelay)
@@ -32,6 +33,6 @@ package struct WatchRetry: Sendable {
         // A kind that was not served for a while may have lost objects without an event.
         return Step(
             needsList: failure?.needsRelist == true || failure?.code == 404,
-            delay: backoff.delay(retry: attempts, jitter: jitter))
+            delay: backoff.delay(retry: attempts, jitter: jitter), attempts: attempts + 1)
     }
 }

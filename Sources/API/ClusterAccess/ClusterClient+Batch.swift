@@ -36,7 +36,7 @@ extension ClusterClient {
         }
         let group: DispatchGroup = DispatchGroup()
         // A handshake costs as much as a few requests. With -v, all are logged in order.
-        for _ in 1..<max(1, min(onResponse == nil ? Self.connectionsMax : 1, requests.count / 4)) {
+        for _ in 1..<max(1, min(endpoint.isVerbose ? 1 : Self.connectionsMax, requests.count / 4)) {
             DispatchQueue(label: "keelson.requests").async(group: group) {
                 [endpoint, requestTimeout] in
                 work(ClusterClient(endpoint, requestTimeout: requestTimeout) { _ in })

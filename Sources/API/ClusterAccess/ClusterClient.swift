@@ -1,22 +1,18 @@
-internal import APIClient
+package import APIClient
 @_exported public import ClusterConnection
-internal import Dispatch
 package import HTTPClient
 package import Primitives
 package import ResourceModel
 
-/// Asks an API server, one request after the other, on the caller's thread.
+/// The blocking calls of commands, on top of `ClusterTransport`.
 package final class ClusterClient {
     /// Where it asks.
     package let endpoint: ClusterEndpoint
-    /// Kept for as long as the client certificate stays the same.
-    private var connection: (identity: HTTPIdentity, http: HTTPConnection)?
+    private let transport: ClusterTransport
     /// How long an answer may take; nil for ever. Watches and logs are not bound by it.
     package let requestTimeout: Duration?
     /// Told what the server warns of.
     package var onWarning: (String) -> Void
-    /// Told a line about each response. It has no headers or bodies, which may hold credentials.
-    package var onResponse: ((String) -> Void)?
     /// Asked for the response to a request under `/keelson/` that the server has refused; nil leaves it at that.
     package var detour: ((Request, ClusterClient) throws -> Bytes?)?
 
@@ -29,6 +25,7 @@ package final class ClusterClient {
         self.endpoint = endpoint
         self.requestTimeout = requestTimeout
         self.onWarning = onWarning
+        transport = ClusterTransport(endpoint)
     }
 
     /// What is asked of the server.
@@ -93,91 +90,36 @@ package final class ClusterClient {
     /// Sends a request and hands on its answer as it comes, until the receiver wants no more.
     /// - Parameters:
     ///   - timeout: how long it may take; nil for ever.
-    ///   - onOpen: told when the server begins to answer and does not refuse.
     /// - Throws: `HTTPFailure.timedOut` when the time is over.
     package func stream(
         _ request: Request, timeout: Duration? = nil, reportsWarnings: Bool = false,
-        onOpen: @escaping () -> Void = {}, onPiece: @escaping (Bytes) -> Bool
+        onPiece: @escaping (Bytes) -> Bool
     ) throws {
-        var attempts: RequestAttempts = RequestAttempts(httpRequest(request, timeout), to: endpoint)
-        while true {
-            let attempt: RequestAttempts.Attempt = try attempts.next(endpoint.credentials?.current())
-            var head: HTTPHead?
-            var refusal: Bytes = []
-            var status: Int { head?.status ?? 0 }
-            var isOpen: Bool { (200..<300).contains(status) }
-            var lost: HTTPFailure?
-            let start: ContinuousClock.Instant = .now
-            do throws(HTTPFailure) {
-                try connection(for: attempt.identity).perform(attempt.request) {
-                    head = $0
-                    let url: RedactedURL = RedactedURL(attempt.request.address)
-                    let target: String = url.scheme + url.authority + url.path + (url.query.map { "?" + $0 } ?? "")
-                    let milliseconds: Int = Int((.now - start) / .milliseconds(1))
-                    self.onResponse?("\(request.method) \(target) \($0.status) in \(milliseconds) ms")
-                    if isOpen { onOpen() }
-                } onPiece: { piece in
-                    if isOpen { return onPiece(piece) }
-                    refusal += piece
-                    return refusal.count < 1 << 20
-                }
-            } catch {
-                if error != .stopped { lost = error }
-            }
-            // Not before the exchange has ended: `onWarning` may send a request of its own.
-            if reportsWarnings, let head { warn(head) }
-            let delay: Duration?
-            if let lost {
-                delay = head == nil ? attempts.delay(after: lost) : nil
-            } else if isOpen {
-                return
-            } else if !request.trustsResponse {
-                delay = nil
-            } else {
-                delay = try attempts.delay(afterStatus: status) { head?[$0] }
-            }
-            guard let delay else {
-                if let lost { throw lost }
-                throw Self.failure(status, refusal)
-            }
-            _ = DispatchSemaphore(value: 0).wait(timeout: .now() + delay / .seconds(1))
+        try CallerThread.run {
+            let answer: HTTPAnswer = try await self.open(request, timeout, reportsWarnings: reportsWarnings)
+            defer { answer.close() }
+            while let piece = try await answer.next(), onPiece(piece) {}
         }
     }
 
-    private func connection(for identity: HTTPIdentity) -> HTTPConnection {
-        if let connection, connection.identity.isSameClient(as: identity) { return connection.http }
-        let fresh: HTTPConnection = HTTPConnection(identity)
-        connection = (identity, fresh)
-        return fresh
-    }
-
-    /// Sends a request for a watch and hands on its events until the receiver wants no more or
-    /// the server ends the watch.
-    /// - Throws: `APIFailure` for an event that says so.
-    package func watch(
-        _ request: Request, timeout: Duration? = nil, onOpen: @escaping () -> Void = {},
-        onEvent: @escaping (_ type: String, _ object: JSON) throws -> Bool
-    ) throws {
-        var request: Request = request
-        let limit: WatchTimeout = WatchTimeout()
+    /// Opens a watch that lasts for at most `timeout`.
+    package func watch(_ given: Request, timeout: Duration?) async throws -> ObjectWatch {
+        var request: Request = given
+        let limit = WatchTimeout()
         request.query.append(("timeoutSeconds", String(limit.seconds)))
-        let timeout: Duration = min(timeout ?? limit.onClient, limit.onClient)
-        var lines = LineBuffer()
-        var problem: (any Error)?
-        try stream(request, timeout: timeout, onOpen: onOpen) { piece in
-            do {
-                guard lines.append(piece) else { throw HTTPFailure.lost("watch event is too long") }
-                while let line = lines.take() {
-                    let (type, object) = try ObjectWatch.parse(line)
-                    guard try onEvent(type, object) else { return false }
-                }
-                return true
-            } catch {
-                problem = error
-                return false
-            }
-        }
-        if let problem { throw problem }
+        let answer: HTTPAnswer = try await open(
+            request, min(timeout ?? limit.onClient, limit.onClient), reportsWarnings: false)
+        return ObjectWatch(transport.response(answer))
+    }
+
+    private func open(_ request: Request, _ timeout: Duration?, reportsWarnings: Bool) async throws -> HTTPAnswer {
+        let answer: HTTPAnswer = try await transport.perform(
+            httpRequest(request, timeout), trustsResponse: request.trustsResponse)
+        if reportsWarnings { warn(answer.headers) }
+        if (200..<300).contains(answer.status) { return answer }
+        var refusal: Bytes = []
+        while refusal.count < 1 << 20, let piece = try await answer.next() { refusal += piece }
+        throw Self.failure(answer.status, refusal)
     }
 
     /// Asks for a connection of its own on which something else than HTTP is spoken.
@@ -214,8 +156,8 @@ package final class ClusterClient {
             request.method, address, headers: headers, body: request.body, timeout: timeout)
     }
 
-    private func warn(_ head: HTTPHead) {
-        for header in head.headers where header.name == "warning" {
+    private func warn(_ headers: [HTTPHeader]) {
+        for header in headers where header.name == "warning" {
             // As in `299 - "text"`, with quotes and backslashes inside escaped.
             let parts = header.value.split(separator: " ", maxSplits: 2)
             guard parts.count == 3, parts[2].hasPrefix("\"") else { continue }

@@ -20,6 +20,8 @@ package struct ClusterEndpoint: Sendable {
     package var contextName = ""
     /// Whether a token or password is configured, but not sent because the server has no TLS.
     package var withholdsCredentials: Bool = false
+    /// Whether each response is logged, without headers or bodies, which may hold credentials.
+    package var isVerbose: Bool = false
 
     package var usesTLS: Bool { server.lowercased().hasPrefix("https://") }
 

@@ -1,5 +1,6 @@
 public import APIClient
-internal import HTTPClient
+package import HTTPClient
+internal import HostSystem
 internal import Primitives
 public import ResourceModel
 internal import Synchronization
@@ -49,7 +50,10 @@ public final class ClusterTransport: APITransport {
 
     public func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         do {
-            return Response(answer: try await perform(request), transport: self)
+            let answer: HTTPAnswer = try await perform(
+                httpRequest(request), trustsResponse: request.trustsResponse)
+            if let warning = answer.header("warning") { onWarning(warning) }
+            return response(answer)
         } catch {
             throw failure(error)
         }
@@ -61,12 +65,20 @@ public final class ClusterTransport: APITransport {
         return .serviceUnavailable(error.description)
     }
 
-    private func perform(_ request: APIRequest) async throws(HTTPFailure) -> HTTPAnswer {
-        var attempts: RequestAttempts = RequestAttempts(httpRequest(request), to: endpoint)
+    package func response(_ answer: HTTPAnswer) -> any APIAnswer {
+        Response(answer: answer, transport: self)
+    }
+
+    /// Sends a request with the endpoint's credentials, and repeats it as `RequestAttempts` decides.
+    package func perform(_ request: HTTPRequest, trustsResponse: Bool) async throws(HTTPFailure)
+        -> HTTPAnswer
+    {
+        var attempts = RequestAttempts(request, to: endpoint)
         while !Task.isCancelled {
             let attempt: RequestAttempts.Attempt =
                 attempts.next(try await endpoint.credentials?.awaitCurrent())
             let answer: HTTPAnswer
+            let start: ContinuousClock.Instant = .now
             do {
                 answer = try await connections(for: attempt.identity).send(attempt.request)
             } catch {
@@ -74,16 +86,22 @@ public final class ClusterTransport: APITransport {
                 try? await Task.sleep(for: delay)
                 continue
             }
-            guard request.trustsResponse,
+            if endpoint.isVerbose { Self.log(attempt.request, answer.status, took: .now - start) }
+            guard trustsResponse,
                 let delay = try attempts.delay(afterStatus: answer.status, header: answer.header)
-            else {
-                if let warning = answer.header("warning") { onWarning(warning) }
-                return answer
-            }
+            else { return answer }
             answer.close()
             try? await Task.sleep(for: delay)
         }
         throw .stopped
+    }
+
+    private static func log(_ request: HTTPRequest, _ status: Int, took: Duration) {
+        let url = RedactedURL(request.address)
+        let target: String =
+            url.scheme + url.authority + url.path + (url.query.map { "?" + $0 } ?? "")
+        Standard.complain(
+            "\(request.method) \(target) \(status) in \(Int(took / .milliseconds(1))) ms")
     }
 
     private func httpRequest(_ request: APIRequest) -> HTTPRequest {

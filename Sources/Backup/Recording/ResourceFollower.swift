@@ -14,6 +14,8 @@ struct ResourceFollower {
     private static let watchSeconds: ClosedRange<Int> = 35...45
 
     private static let firstDelay: Duration = .milliseconds(200)
+    /// A server that ends each watch at once must not be flooded.
+    private static let shortestDelay: Duration = .milliseconds(100)
 
     private let watch: ClusterWatch
     private var position: Position
@@ -42,56 +44,43 @@ struct ResourceFollower {
     /// Runs until the resource is gone or the task is cancelled; with `--once`, until it is listed.
     /// - Throws: if the scratch file fails.
     mutating func run() async throws {
-        var retry = WatchRetry(firstDelay: Self.firstDelay)
         defer { watch.didTry(name) }
-        while !Task.isCancelled {
-            let began: Int64 = BackupService.now
-            if watch.audit.isOutdated(name) { position.resourceVersion = "" }
-            do {
-                if position.resourceVersion.isEmpty {
-                    try await list()
-                } else {
-                    try await checkVersion()
-                }
-                watch.didTry(name)
-                guard watch.isContinuous else {
-                    return watch.cover { $0.regain(name, at: BackupService.now) }
-                }
-                try await follow()
-                retry = WatchRetry(firstDelay: Self.firstDelay)
-            } catch let failure as APIFailure {
-                guard !Task.isCancelled else { return }
-                // The audit has closed the watch.
-                if watch.audit.isOutdated(name), !position.resourceVersion.isEmpty { continue }
-                needsCheck = true
-                let step: WatchRetry.Step = retry.next(
-                    after: failure, openFor: .milliseconds(max(0, closed - began)),
-                    hasAdvanced: false)
-                guard try await recover(from: failure, failures: retry.attempts, delay: step.delay)
-                else { return }
-            }
-            // A server that ends each watch at once must not be flooded.
-            if BackupService.now - began < 100 { try? await Task.sleep(for: .milliseconds(100)) }
+        var isOpen: Bool = false
+        try await WatchLoop(retry: WatchRetry(firstDelay: Self.firstDelay)).run {
+            let events: ObjectWatch? = try await open()
+            isOpen = true
+            return events
+        } handle: { event in
+            try record(event)
+            return true
+        } pause: { error, step in
+            if exchange(&isOpen, with: false) { closed = BackupService.now }
+            guard let error else { return Self.shortestDelay }
+            guard let failure = error as? APIFailure else { throw error }
+            // The audit has closed the watch.
+            if watch.audit.isOutdated(name), !position.resourceVersion.isEmpty { return .zero }
+            needsCheck = true
+            return try await recover(from: failure, failures: step.attempts, delay: step.delay)
         }
     }
 
-    /// - Returns: whether to try again.
+    /// - Returns: the time until the next attempt; nil for none.
     private mutating func recover(from failure: APIFailure, failures: Int, delay: Duration)
-        async throws -> Bool
+        async throws -> Duration?
     {
         if failure.code == 404 {
             guard let served = await watch.rediscover(position.resource) else {
                 try watch.mirror.forget(name)
                 watch.cover { $0.heard[name] = nil }
                 watch.cover { $0.regain(name, at: BackupService.now) }
-                return false
+                return nil
             }
             if served != position.resource { position = Position(served, at: "") }
         }
         if wasListed || failure.code != 403 { watch.cover { $0.lose(name, since: current) } }
         if failure.needsRelist {
             position.resourceVersion = ""
-            if failures < 3 { return true }
+            if failures < 3 { return Self.shortestDelay }
         }
         // A Role never covers all that a cluster serves.
         let isExpected: Bool =
@@ -102,13 +91,11 @@ struct ResourceFollower {
         watch.cover { $0.unreadable[name] = reason }
         if failure.code == 403 || failures >= 3 {
             watch.didTry(name)
-            guard watch.isContinuous else { return false }
+            guard watch.isContinuous else { return nil }
         }
-        let pause: Duration =
-            failure.code == 403 || (failure.code == 401 && failures >= 3)
+        return failure.code == 403 || (failure.code == 401 && failures >= 3)
             ? .seconds(15)
             : delay
-        return (try? await Task.sleep(for: pause)) != nil
     }
 
     private mutating func list() async throws {
@@ -137,13 +124,16 @@ struct ResourceFollower {
         throw APIFailure(410, .expired, "its resourceVersion went back from \(own) to \(served)")
     }
 
-    private mutating func follow() async throws {
+    private mutating func open() async throws -> ObjectWatch? {
+        if watch.audit.isOutdated(name) { position.resourceVersion = "" }
+        if position.resourceVersion.isEmpty { try await list() } else { try await checkVersion() }
+        watch.didTry(name)
+        guard watch.isContinuous else {
+            watch.cover { $0.regain(name, at: BackupService.now) }
+            return nil
+        }
         let events: ObjectWatch = try await reader.watch(
             from: position.resourceVersion, seconds: Int.random(in: Self.watchSeconds))
-        defer {
-            events.close()
-            closed = BackupService.now
-        }
         watch.cover { coverage in
             if BackupService.now - closed > 1_000 { coverage.lose(name, since: closed) }
             coverage.regain(name, at: BackupService.now)
@@ -152,20 +142,22 @@ struct ResourceFollower {
         }
         watch.audit.didOpen(events, of: name, doubtfulSince: needsCheck ? current : nil)
         needsCheck = false
-        while let event = try await events.next() {
-            current = BackupService.now
-            defer { watch.cover { $0.hear(position, at: current) } }
-            switch event {
-            case .added(let object), .modified(let object): try record(object, isDeleted: false)
-            case .deleted(let object): try record(object, isDeleted: true)
-            case .bookmark(let version) where version > 0:
-                position.resourceVersion = "\(version)"
-                // Each costs a segment. An old position costs one more list after a restart, at worst.
-                guard current - saved > 600_000 else { continue }
-                try watch.mirror.apply([], of: name, reaching: position)
-                saved = current
-            case .bookmark: break
-            }
+        return events
+    }
+
+    private mutating func record(_ event: ObjectEvent) throws {
+        current = BackupService.now
+        defer { watch.cover { $0.hear(position, at: current) } }
+        switch event {
+        case .added(let object), .modified(let object): try record(object, isDeleted: false)
+        case .deleted(let object): try record(object, isDeleted: true)
+        case .bookmark(let version) where version > 0:
+            position.resourceVersion = "\(version)"
+            // Each costs a segment. An old position costs one more list after a restart, at worst.
+            guard current - saved > 600_000 else { return }
+            try watch.mirror.apply([], of: name, reaching: position)
+            saved = current
+        case .bookmark: break
         }
     }
 

@@ -69,6 +69,9 @@ package final class HTTPAnswer: Sendable {
     /// The HTTP status.
     package var status: Int { head.withLock { $0.status } }
 
+    /// All headers, with their names in lower case.
+    package var headers: [HTTPHeader] { head.withLock { $0.headers } }
+
     /// The first value of a header, whose name is in small letters.
     package func header(_ name: String) -> String? { head.withLock { $0[name] } }
 

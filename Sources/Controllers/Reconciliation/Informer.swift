@@ -57,17 +57,6 @@ package struct Informer: Sendable {
     }
 }
 
-extension ObjectEvent {
-    /// Up to where things are known with this event.
-    package var resourceVersion: Int64 {
-        switch self {
-        case .added(let object), .modified(let object), .deleted(let object):
-            Resource(object).version
-        case .bookmark(let version): version
-        }
-    }
-}
-
 extension ObjectCache {
     /// Takes in what an informer tells.
     /// - Returns: what is different now.

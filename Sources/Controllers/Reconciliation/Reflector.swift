@@ -1,5 +1,4 @@
 package import APIClient
-internal import Environment
 package import Logging
 package import ResourceModel
 
@@ -30,38 +29,24 @@ package struct Reflector: Sendable {
         tell: (ObjectEvent) async -> Void
     ) async {
         var version: Int64?
-        var retry = WatchRetry()
-        while !Task.isCancelled, await isServed() {
-            let before: Int64? = version
-            var failure: APIFailure?
-            var open: Duration = .zero
-            do throws(APIFailure) {
-                if version == nil { version = try await list() }
-                let events: ObjectWatch = try await watch(version ?? 0)
-                let opened: Int64 = clockwork.monotonic().nanoseconds
-                defer {
-                    events.close()
-                    open = .nanoseconds(clockwork.monotonic().nanoseconds - opened)
-                }
-                while let event = try await events.next() {
-                    version = max(version ?? 0, event.resourceVersion)
-                    await tell(event)
-                }
-            } catch {
-                failure = error
-                if !Task.isCancelled {
-                    log.log(
-                        level: error.needsRelist ? .info : .warning,
-                        error.needsRelist ? "watch expired, listing again" : "watch failed",
-                        metadata: ["kind": "\(kind)", "reason": "\(error.message)"])
-                }
+        // Only `pause` could make it throw.
+        try? await WatchLoop(clockwork: clockwork).run {
+            guard await isServed() else { return nil }
+            if version == nil { version = try await list() }
+            return try await watch(version ?? 0)
+        } handle: { event in
+            version = max(version ?? 0, event.resourceVersion)
+            await tell(event)
+            return true
+        } pause: { error, step in
+            if let failure = error as? APIFailure {
+                log.log(
+                    level: failure.needsRelist ? .info : .warning,
+                    failure.needsRelist ? "watch expired, listing again" : "watch failed",
+                    metadata: ["kind": "\(kind)", "reason": "\(failure.message)"])
             }
-            guard !Task.isCancelled else { return }
-            let step: WatchRetry.Step = retry.next(
-                after: failure, openFor: open, hasAdvanced: before != nil && version != before)
             if step.needsList { version = nil }
-            // The loop's condition notices a cancellation.
-            try? await clockwork.sleep(for: step.delay)
+            return step.delay
         }
     }
 }

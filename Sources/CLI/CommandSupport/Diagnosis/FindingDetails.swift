@@ -22,7 +22,6 @@ package final class FindingDetails {
             given.client.endpoint,
             requestTimeout: given.client.requestTimeout ?? Self.requestTimeout
         ) { _ in }
-        client.onResponse = given.client.onResponse
         session = Session(client, namespaceIsGiven: false)
         search = ChangeSearch(
             session, history: recording ?? session, restoreFlags: recordingFlags,

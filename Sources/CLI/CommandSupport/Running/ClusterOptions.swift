@@ -65,7 +65,8 @@ package struct ClusterOptions: ParsableArguments {
         overrides.trustsAnyone = insecureSkipTlsVerify
         overrides.impersonatedUser = impersonated
         overrides.impersonatedGroups = impersonatedGroups
-        let endpoint = try configuration().access(overrides, readFile: Standard.read)
+        var endpoint = try configuration().access(overrides, readFile: Standard.read)
+        endpoint.isVerbose = verbosity ?? 0 >= 6
         try ObjectPlace.check(endpoint.namespace, as: "namespace")
         if warns, endpoint.withholdsCredentials {
             Standard.complain("Warning: credentials are not sent to \(endpoint.server): no TLS")
@@ -76,7 +77,6 @@ package struct ClusterOptions: ParsableArguments {
         let client = ClusterClient(endpoint, requestTimeout: timeout) {
             Standard.complain("Warning: \($0)")
         }
-        if verbosity ?? 0 >= 6 { client.onResponse = { Standard.complain($0) } }
         let session = Session(client, namespaceIsGiven: overrides.namespace?.isEmpty == false)
         let choices: [(String, String?)] = [
             ("kubeconfig", kubeconfig), ("context", context), ("cluster", cluster), ("server", server),

@@ -1,7 +1,6 @@
 internal import APIClient
 package import ClusterAccess
 internal import HTTPClient
-internal import HostSystem
 package import ResourceModel
 
 /// Follows a collection through ends of its connection and restarts of its server: it goes on
@@ -47,43 +46,45 @@ package final class CollectionWatch {
     ) throws -> Bool {
         var isDone = false
         var isExpired = false
-        var retry = WatchRetry(longestDelay: .milliseconds(300))
         var awaySince: ContinuousClock.Instant?
-        while deadline.map({ clock.now < $0 }) ?? true {
-            let before: String = version
-            var expiry: APIFailure?
-            do {
+        try CallerThread.run { [self] in
+            try await WatchLoop(retry: WatchRetry(longestDelay: .milliseconds(300))).run {
+                guard deadline.map({ clock.now < $0 }) ?? true else { return nil }
                 if isExpired { isDone = try readAnew(onEvent) }
                 isExpired = false
-                guard !isDone else { return true }
+                guard !isDone else { return nil }
                 request.query = selectors + [
                     ("watch", "true"), ("allowWatchBookmarks", "true"),
                     ("resourceVersion", version),
                 ]
                 // No time at all would mean for ever.
                 let rest = deadline.map { max($0 - clock.now, .milliseconds(1)) }
-                try session.client.watch(request, timeout: rest) {
-                    awaySince = nil
-                } onEvent: { type, object in
-                    self.note(type, object)
-                    guard type != "BOOKMARK" else { return true }
+                let events: ObjectWatch = try await session.client.watch(request, timeout: rest)
+                awaySince = nil
+                return events
+            } handle: { event in
+                func pass(_ type: String, _ object: JSON) throws {
+                    note(type, object)
                     isDone = try !onEvent(type, object)
-                    return !isDone
                 }
-            } catch let failure as APIFailure where failure.needsRelist {
-                expiry = failure
-            } catch where Self.mayPass(error) {
+                switch event {
+                case .added(let object): try pass("ADDED", object)
+                case .modified(let object): try pass("MODIFIED", object)
+                case .deleted(let object): try pass("DELETED", object)
+                case .bookmark(let reached): if reached > 0 { version = String(reached) }
+                }
+                return !isDone
+            } pause: { error, step in
+                isExpired = isExpired || step.needsList
+                guard let error, (error as? APIFailure)?.needsRelist != true else { return step.delay }
                 let patience = session.client.requestTimeout ?? Self.patience
                 let since = awaySince ?? clock.now
                 awaySince = since
-                guard isPatient || clock.now - since < patience else { throw error }
+                guard Self.mayPass(error), isPatient || clock.now - since < patience else { throw error }
+                return step.delay
             }
-            guard !isDone else { return true }
-            let step: WatchRetry.Step = retry.next(after: expiry, openFor: .zero, hasAdvanced: version != before)
-            isExpired = isExpired || step.needsList
-            Standard.pause(step.delay)
         }
-        return false
+        return isDone
     }
 
     /// Whether a failure may be over soon: a server that starts again.
@@ -103,7 +104,6 @@ package final class CollectionWatch {
         if let version = metadata["resourceVersion"].stringValue, !version.isEmpty {
             self.version = version
         }
-        guard type != "BOOKMARK" else { return }
         known[Self.name(element)] = type == "DELETED" ? nil : element
     }
 

@@ -48,6 +48,8 @@ let safetyRules: [Rule] = [
         inFile: { file in
             // A simulated process is a root of tasks, as a real one is.
             if file.path.hasSuffix("/ClusterSimulator/Environment/Scheduler.swift") { return [] }
+            // So is a thread that blocks until its task has ended.
+            if file.path.hasSuffix("/ClusterAccess/CallerThread.swift") { return [] }
             return file.tokens.indices.compactMap { index in
                 guard file.text(index) == "Task", startsTask(file, index + 1) else { return nil }
                 return Finding(file.tokens[index].line, "a bare task")
