@@ -20,7 +20,7 @@ extension ObjectEvent {
     package var resourceVersion: Int64 {
         switch self {
         case .added(let object), .modified(let object), .deleted(let object):
-            Resource(object).version
+            Int64(Resource(object).resourceVersion) ?? 0
         case .bookmark(let version): version
         }
     }

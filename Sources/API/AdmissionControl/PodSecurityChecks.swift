@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// The controls of the baseline and restricted levels, with Kubernetes' wording.
@@ -20,14 +21,14 @@ struct PodSecurityChecks {
     }
 
     mutating func run(isRestricted: Bool) {
-        let isLinux: Bool = minor < 25 || spec["os"]["name"] != "windows"
+        let isLinux: Bool = minor < 25 || PodSpec(spec ?? .null).os?.name != "windows"
         let limitsCapabilities: Bool = isRestricted && minor >= 22
         let needsSeccomp: Bool = isRestricted && minor >= 19
         appArmor()
         if !limitsCapabilities { addedCapabilities() }
         host(checksVolumes: !isRestricted)
         // Root of a user namespace has no rights on the node.
-        let isUserNamespaced: Bool = minor >= 35 && spec["hostUsers"] == false
+        let isUserNamespaced: Bool = minor >= 35 && PodSpec(spec ?? .null).hostUsers == false
         privileges(allowsUnmaskedProc: isUserNamespaced && !isRestricted)
         seLinux()
         if !needsSeccomp { seccomp(isRequired: false) }
@@ -142,10 +143,10 @@ struct PodSecurityChecks {
     private mutating func host(checksVolumes: Bool) {
         let shared: [String] = ["hostNetwork", "hostPID", "hostIPC"].filter { spec[$0] == true }
         add("host namespaces", shared.map { "\($0)=true" }, separator: ", ")
-        let paths: [JSON] = spec["volumes"].items.filter { $0["hostPath"] != nil }
+        let paths: [JSON] = PodSpec(spec ?? .null).volumes.filter { $0.hostPath != nil }.map(\.json)
         if checksVolumes, !paths.isEmpty { add("hostPath volumes", [named(paths, "volume")]) }
         func ports(_ container: JSON) -> [String] {
-            container["ports"].items.compactMap { $0["hostPort"].integerValue }.filter { $0 != 0 }
+            Container(container).ports.map(\.hostPort).filter { $0 != 0 }
                 .map { String($0) }
         }
         let listening: [JSON] = containers.filter { !ports($0).isEmpty }
@@ -185,7 +186,8 @@ struct PodSecurityChecks {
             ["", "container_t", "container_init_t", "container_kvm_t"]
             + (minor >= 31 ? ["container_engine_t"] : [])
         let culprits: [String] = setters("seLinuxOptions") {
-            !allowed.contains($0["type"].text) || !($0["user"].text + $0["role"].text).isEmpty
+            let options = CoreV1.SELinuxOptions($0)
+            return !allowed.contains(options.type) || !(options.user + options.role).isEmpty
         }
         guard !culprits.isEmpty else { return }
         let types: [String] = settings("seLinuxOptions.type").filter { !allowed.contains($0) }
@@ -229,7 +231,7 @@ struct PodSecurityChecks {
             "net.ipv4.tcp_fin_timeout": 29, "net.ipv4.tcp_keepalive_intvl": 29,
             "net.ipv4.tcp_keepalive_probes": 29, "net.ipv4.tcp_rmem": 32, "net.ipv4.tcp_wmem": 32,
         ]
-        let names: [String] = setting(spec, "sysctls").items.map { $0["name"].text }
+        let names: [String] = PodSpec(spec ?? .null).securityContext?.sysctls.map(\.name) ?? []
         add(
             "forbidden sysctls", names.filter { safeSince[$0].map { $0 > minor } ?? true },
             separator: ", ")
@@ -243,7 +245,7 @@ struct PodSecurityChecks {
         func types(_ volume: JSON?) -> [String] {
             volume.members.map(\.name).filter { !allowed.contains($0) }
         }
-        let bad: [JSON] = spec["volumes"].items.filter { !types($0).isEmpty }
+        let bad: [JSON] = PodSpec(spec ?? .null).volumes.map(\.json).filter { !types($0).isEmpty }
         guard !bad.isEmpty else { return }
         let names: [String] = distinct(bad.flatMap { types($0) })
         add(

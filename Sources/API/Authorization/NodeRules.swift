@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -80,7 +81,7 @@ package enum NodeRules {
     package static func objection(
         toWriting object: JSON, old: JSON?, resource: String, namespace: String, node: String
     ) -> String? {
-        let name: String = object["metadata"]["name"].stringValue ?? ""
+        let name: String = Resource(object).name
         let changesOwners: Bool =
             object["metadata"]["ownerReferences"] ?? [] != old["metadata"]["ownerReferences"] ?? []
         switch resource {
@@ -103,13 +104,14 @@ package enum NodeRules {
             let holders: [JSON] = namespace == "kube-node-lease" ? [] : [object, old ?? object]
             let isOwn: Bool =
                 isOwnLease(namespace, name, node)
-                && holders.allSatisfy { $0["spec"]["holderIdentity"].stringValue == node }
+                && holders.allSatisfy { CoordinationV1.Lease($0).spec.holderIdentity == node }
             return isOwn ? nil : "a node may only write its own leases"
         case "/persistentvolumes":
+            let before: PersistentVolumeSpec = PersistentVolume(old ?? .null).spec
             let isLocal: Bool =
-                old["spec"]["local"] != nil
-                && strings(in: old["spec"]["nodeAffinity"] ?? .null).contains(node)
-            return isLocal && object["spec"] == old["spec"]
+                before.local != nil
+                && strings(in: before.nodeAffinity?.json ?? .null).contains(node)
+            return isLocal && PersistentVolume(object).spec.json == before.json
                 ? nil : "a node may only release its own volumes"
         case "/persistentvolumeclaims":
             let fixed: [JSON?] = [object, old].map { claim in
@@ -130,16 +132,14 @@ package enum NodeRules {
 
     /// The objects in its namespace that a pod needs, as `RESOURCE/NAME`.
     package static func references(of pod: JSON) -> Set<String> {
-        let spec: JSON = pod["spec"] ?? .null
-        let account: String = spec["serviceAccountName"].stringValue ?? ""
+        let spec: JSON = Pod(pod).spec.json
+        let account: String = Pod(pod).spec.serviceAccountName
         var found: Set<String> = [
             "serviceaccounts/" + (account.isEmpty ? "default" : account),
             "configmaps/kube-root-ca.crt",
         ]
-        for volume in spec["volumes"].arrayValue ?? [] where volume["ephemeral"] != nil {
-            let names: [String] = [pod["metadata"]["name"], volume["name"]].map {
-                $0.stringValue ?? ""
-            }
+        for volume in Pod(pod).spec.volumes where volume.ephemeral != nil {
+            let names: [String] = [Pod(pod).name, volume.name]
             found.insert("persistentvolumeclaims/" + names.joined(separator: "-"))
         }
         collect(spec, under: "", into: &found)
@@ -151,11 +151,11 @@ package enum NodeRules {
     package static func volume(_ volume: JSON?, needsSecret name: String, in namespace: String)
         -> Bool
     {
-        ["nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"].contains {
-            let reference: JSON? = volume["spec"]["csi"][$0]
-            return reference["name"].stringValue == name
-                && reference["namespace"].stringValue == namespace
-        }
+        let csi: CoreV1.CSIPersistentVolumeSource? = PersistentVolume(volume ?? .null).spec.csi
+        return [csi?.nodeStageSecretRef, csi?.nodePublishSecretRef, csi?.nodeExpandSecretRef]
+            .contains {
+                $0?.name == name && $0?.namespace == namespace
+            }
     }
 
     private static func collect(_ value: JSON, under field: String, into found: inout Set<String>) {

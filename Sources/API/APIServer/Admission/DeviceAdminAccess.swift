@@ -1,4 +1,5 @@
 internal import AdmissionControl
+internal import Objects
 internal import ResourceModel
 
 /// `adminAccess` reaches devices that other tenants use, so a namespace must be labelled for it.
@@ -9,10 +10,11 @@ enum DeviceAdminAccess {
     static func errors(of request: AdmissionRequest) -> [FieldError] {
         let spec: JSON? = request.object["spec"]["spec"] ?? request.object["spec"]
         guard request.oldObject == nil,
-            request.namespaceObject["metadata"]["labels"][label] != "true",
-            let index = spec["devices"]["requests"].arrayValue?.firstIndex(where: {
-                $0["exactly"]["adminAccess"] == true
-            })
+            Resource(request.namespaceObject ?? .null).metadata.labels[label] != "true",
+            let index = ResourceV1.ResourceClaimSpec(spec ?? .null).devices.requests.firstIndex(
+                where: {
+                    $0.exactly?.adminAccess == true
+                })
         else { return [] }
         return [
             .forbidden(

@@ -51,25 +51,26 @@ struct MutatingAdmission: Sendable {
     private func withDefaultClass(_ ingress: JSON, _ call: ResourceCall) async throws(APIFailure)
         -> JSON
     {
-        guard ingress["spec"].objectValue != nil, ingress["spec"]["ingressClassName"] == nil,
-            ingress["metadata"]["annotations"]["kubernetes.io/ingress.class"] == nil
+        var result = NetworkingV1.Ingress(ingress)
+        guard result.spec.json.objectValue != nil, result.spec.ingressClassName == nil,
+            result.metadata.annotations["kubernetes.io/ingress.class"] == nil
         else { return ingress }
-        var newest: (created: String, name: JSON?) = ("", nil)
+        var newest: (created: Int64, name: String?) = (.min, nil)
         try await call.store.forEachObject(
             RegistryKeys(
                 group: "networking.k8s.io", resource: "ingressclasses", isNamespaced: false)
         ) { found in
-            let metadata: JSON? = StoredObject(found.value)?.value(at: "metadata")
-            let created: String = metadata["creationTimestamp"].stringValue ?? ""
-            if metadata["annotations"]["ingressclass.kubernetes.io/is-default-class"] == "true",
+            let metadata = MetaV1.ObjectMeta(
+                StoredObject(found.value)?.value(at: "metadata") ?? .null)
+            let created: Int64 = metadata.creationTimestamp?.seconds ?? .min
+            if metadata.annotations["ingressclass.kubernetes.io/is-default-class"] == "true",
                 created > newest.created
             {
-                newest = (created, metadata["name"])
+                newest = (created, metadata.name)
             }
         }
-        var result: JSON = ingress
-        result["spec"]["ingressClassName"] = newest.name
-        return result
+        result.spec.ingressClassName = newest.name
+        return result.json
     }
 
     private func mutatePod(
@@ -129,7 +130,7 @@ struct MutatingAdmission: Sendable {
         throws(APIFailure)
     {
         let problem: String = "serviceaccount \(GoText.quoted(name)) not found"
-        guard request.object["spec"]["automountServiceAccountToken"] == nil else { return }
+        guard Pod(request.object ?? .null).spec.automountServiceAccountToken == nil else { return }
         if Resource(request.object ?? .null).controller != nil {
             throw request.forbidden(
                 "error looking up service account \(request.namespace)/\(name): \(problem)")

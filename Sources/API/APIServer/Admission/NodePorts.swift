@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -8,30 +9,32 @@ enum NodePorts {
         Int64(ClusterNetwork.nodePorts.lowerBound)...Int64(ClusterNetwork.nodePorts.upperBound)
 
     /// The node ports that a Service's spec names.
-    static func named(in spec: JSON?) -> Set<Int64> {
-        let ports: [JSON?] = (spec["ports"].arrayValue ?? []).map { $0["nodePort"] }
-        return Set((ports + [spec["healthCheckNodePort"]]).compactMap(number))
+    static func named(in json: JSON?) -> Set<Int64> {
+        let spec = CoreV1.ServiceSpec(json ?? .null)
+        return Set((spec.ports.map(\.nodePort) + [spec.healthCheckNodePort]).compactMap(number))
     }
 
     /// Whether `spec` lacks a node port, or names one that `old` did not have.
-    static func needAllocation(_ spec: JSON?, old: JSON?) -> Bool {
-        !named(in: spec).isSubset(of: named(in: old)) || lacksHealthCheckPort(spec)
-            || allocatesPorts(spec)
-                && (spec["ports"].arrayValue ?? []).contains { number($0["nodePort"]) == nil }
+    static func needAllocation(_ json: JSON?, old: JSON?) -> Bool {
+        let spec = CoreV1.ServiceSpec(json ?? .null)
+        return !named(in: json).isSubset(of: named(in: old)) || lacksHealthCheckPort(spec)
+            || allocatesPorts(spec) && spec.ports.contains { $0.nodePort == 0 }
     }
 
     /// Checks the node ports that a Service asks for, and fills in the others.
     /// - Parameter taken: those of other Services.
     /// - Returns: what is wrong with the ports it asks for.
     static func allocate(
-        in service: inout JSON, old: JSON?, taken: Set<Int64>
+        in object: inout JSON, old: JSON?, taken: Set<Int64>
     ) throws(APIFailure) -> [FieldError] {
-        let spec: JSON? = service["spec"]
-        var ports: [JSON] = spec["ports"].arrayValue ?? []
-        let kept: Set<Int64> = named(in: old["spec"])
-        let asked: [(path: String, value: JSON?)] =
-            ports.indices.map { ("spec.ports[\($0)].nodePort", ports[$0]["nodePort"]) }
-            + [("spec.healthCheckNodePort", spec["healthCheckNodePort"])]
+        var service = CoreV1.Service(object)
+        let spec: CoreV1.ServiceSpec = service.spec
+        let before: CoreV1.ServiceSpec = CoreV1.Service(old ?? .null).spec
+        var ports: [CoreV1.ServicePort] = spec.ports
+        let kept: Set<Int64> = named(in: before.json)
+        let asked: [(path: String, value: Int)] =
+            ports.indices.map { ("spec.ports[\($0)].nodePort", ports[$0].nodePort) }
+            + [("spec.healthCheckNodePort", spec.healthCheckNodePort)]
         let errors: [FieldError] = asked.compactMap { path, value in
             guard let port = number(value), !kept.contains(port) else { return nil }
             if taken.contains(port) {
@@ -44,34 +47,25 @@ enum NodePorts {
                     + "\(range.lowerBound)-\(range.upperBound)")
         }
         guard errors.isEmpty else { return errors }
-        var used: Set<Int64> = taken.union(named(in: spec))
+        var used: Set<Int64> = taken.union(named(in: spec.json))
         // A Service that is deleted and applied again gets the same ports if they are still free.
         var hasher: StableHasher = StableHasher()
-        for field in ["namespace", "name"] {
-            hasher.combine(Bytes((service["metadata"][field].stringValue ?? "").utf8))
-        }
-        for index in ports.indices
-        where allocatesPorts(spec) && number(ports[index]["nodePort"]) == nil {
+        for part in [service.namespace, service.name] { hasher.combine(Bytes(part.utf8)) }
+        for index in ports.indices where allocatesPorts(spec) && ports[index].nodePort == 0 {
             // TCP and UDP on one port share their node port, as in Kubernetes.
-            let twin: JSON? = ports.first {
-                $0["port"] == ports[index]["port"] && number($0["nodePort"]) != nil
-            }
-            if let shared = twin["nodePort"] {
-                ports[index]["nodePort"] = shared
+            if let twin = ports.first(where: { $0.port == ports[index].port && $0.nodePort != 0 }) {
+                ports[index].nodePort = twin.nodePort
             } else {
-                ports[index]["nodePort"] = .integer(try take(from: hasher.value, &used))
+                ports[index].nodePort = Int(try take(from: hasher.value, &used))
             }
         }
-        if !ports.isEmpty { service["spec"]["ports"] = .array(ports) }
+        if !ports.isEmpty { service.spec.ports = ports }
         if lacksHealthCheckPort(spec) {
-            let before: Int64? = number(old["spec"]["healthCheckNodePort"])
-            if let before {
-                service["spec"]["healthCheckNodePort"] = .integer(before)
-            } else {
-                service["spec"]["healthCheckNodePort"] = .integer(
-                    try take(from: hasher.value, &used))
-            }
+            service.spec.healthCheckNodePort =
+                before.healthCheckNodePort != 0
+                ? before.healthCheckNodePort : Int(try take(from: hasher.value, &used))
         }
+        object = service.json
         return []
     }
 
@@ -89,18 +83,16 @@ enum NodePorts {
         throw .internalError("failed to allocate a nodePort: range is full")
     }
 
-    private static func allocatesPorts(_ spec: JSON?) -> Bool {
-        spec["type"] == "NodePort"
-            || spec["type"] == "LoadBalancer" && spec["allocateLoadBalancerNodePorts"] != false
+    private static func allocatesPorts(_ spec: CoreV1.ServiceSpec) -> Bool {
+        spec.type == "NodePort"
+            || spec.type == "LoadBalancer" && spec.allocateLoadBalancerNodePorts != false
     }
 
-    private static func lacksHealthCheckPort(_ spec: JSON?) -> Bool {
-        spec["type"] == "LoadBalancer" && spec["externalTrafficPolicy"] == "Local"
-            && number(spec["healthCheckNodePort"]) == nil
+    private static func lacksHealthCheckPort(_ spec: CoreV1.ServiceSpec) -> Bool {
+        spec.type == "LoadBalancer" && spec.externalTrafficPolicy == "Local"
+            && spec.healthCheckNodePort == 0
     }
 
     /// Zero stands for no port.
-    private static func number(_ value: JSON?) -> Int64? {
-        value.integerValue == 0 ? nil : value.integerValue
-    }
+    private static func number(_ value: Int) -> Int64? { value == 0 ? nil : Int64(value) }
 }

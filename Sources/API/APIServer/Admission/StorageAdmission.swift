@@ -1,5 +1,6 @@
 internal import AdmissionControl
 internal import Kinds
+internal import Objects
 internal import ResourceModel
 internal import StoreModel
 
@@ -11,14 +12,13 @@ enum StorageAdmission {
     static func check(claim request: AdmissionRequest, _ call: ResourceCall)
         async throws(APIFailure)
     {
-        let spec: JSON? = request.object["spec"]
+        let spec: PersistentVolumeClaimSpec = PersistentVolumeClaim(request.object ?? .null).spec
         guard let old = request.oldObject else {
             let feature: String? =
-                spec["volumeMode"] == "Block"
-                ? "spec.volumeMode" : spec["dataSource"] != nil ? "spec.dataSource" : nil
-            if let feature, spec["volumeName"] == nil,
-                try await storageClass(of: spec, call)["provisioner"]
-                    == .string(LocalStorage.provisioner)
+                spec.volumeMode == "Block"
+                ? "spec.volumeMode" : spec.dataSource != nil ? "spec.dataSource" : nil
+            if let feature, spec.volumeName.isEmpty,
+                try await storageClass(of: spec, call)?.provisioner == LocalStorage.provisioner
             {
                 call.warnings.add([
                     "\(feature): this claim's StorageClass provisions only empty directories, so "
@@ -28,12 +28,12 @@ enum StorageAdmission {
             return
         }
         // The schema has refused what is no quantity.
-        let sizes: [Quantity] = [old["spec"], spec].compactMap {
-            $0["resources"]["requests"]["storage"].flatMap { try? Quantity($0) }
+        let sizes: [Quantity] = [PersistentVolumeClaim(old).spec, spec].compactMap {
+            $0.resources.requests.amounts["storage"]
         }
         guard sizes.count == 2, sizes[0] < sizes[1] else { return }
-        if spec["storageClassName"] != nil,
-            try await storageClass(of: spec, call)["allowVolumeExpansion"] == true
+        if spec.storageClassName != nil,
+            try await storageClass(of: spec, call)?.allowVolumeExpansion == true
         {
             return
         }
@@ -53,23 +53,22 @@ enum StorageAdmission {
     }
 
     /// The class that a claim names, or else the newest default.
-    private static func storageClass(of spec: JSON?, _ call: ResourceCall) async throws(APIFailure)
-        -> JSON?
+    private static func storageClass(of spec: PersistentVolumeClaimSpec, _ call: ResourceCall)
+        async throws(APIFailure) -> StorageClass?
     {
-        var found: [JSON] = []
+        var found: [StorageClass] = []
         try await call.store.forEachObject(classKeys, in: nil) {
             // A damaged class allows as little as a missing one.
-            guard let object = try? JSON(parsing: $0.value) else { return }
-            let metadata: JSON? = object["metadata"]
+            guard let object = try? StorageClass(JSON(parsing: $0.value)) else { return }
             let isDefault: Bool =
-                metadata["annotations"]["storageclass.kubernetes.io/is-default-class"] == "true"
-            if spec["storageClassName"].map({ $0 == metadata["name"] }) ?? isDefault {
+                object.metadata.annotations["storageclass.kubernetes.io/is-default-class"] == "true"
+            if spec.storageClassName.map({ $0 == object.name }) ?? isDefault {
                 found.append(object)
             }
         }
         return found.max {
-            $0["metadata"]["creationTimestamp"].stringValue ?? ""
-                < $1["metadata"]["creationTimestamp"].stringValue ?? ""
+            $0.metadata.creationTimestamp?.seconds ?? 0 < $1.metadata.creationTimestamp?.seconds
+                ?? 0
         }
     }
 }

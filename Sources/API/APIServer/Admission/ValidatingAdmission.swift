@@ -1,6 +1,7 @@
 internal import AdmissionControl
 internal import Authorization
 internal import HostSystem
+internal import Objects
 internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
@@ -122,8 +123,8 @@ struct ValidatingAdmission: Sendable {
                 ])
             }
         default:
-            if let zone = object["spec"]["timeZone"].stringValue,
-                request.oldObject["spec"]["timeZone"] != .string(zone),
+            if let zone = CronJob(object).spec.timeZone,
+                CronJob(request.oldObject ?? .null).spec.timeZone != zone,
                 ZoneDatabase.zone(named: zone) == nil
             {
                 errors = [.invalid("spec.timeZone", .string(zone), "unknown time zone \(zone)")]
@@ -178,7 +179,7 @@ struct ValidatingAdmission: Sendable {
             let controls: String = level.violations(of: pod, added).map(\.control).joined(
                 separator: ", ")
             if !controls.isEmpty {
-                pods[controls, default: []].append(pod["metadata"]["name"].stringValue ?? "")
+                pods[controls, default: []].append(Pod(pod).name)
             }
         }
         guard !pods.isEmpty else { return }

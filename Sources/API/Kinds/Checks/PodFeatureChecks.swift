@@ -3,62 +3,62 @@ import ResourceModel
 
 /// The `typeChecks` of a pod's parts.
 extension Findings {
-    mutating func podFeatures(_ path: String, _ spec: JSON) {
-        if spec["hostPID"] == true, spec["shareProcessNamespace"] == true {
+    mutating func podFeatures(_ path: String, _ spec: PodSpec) {
+        if spec.hostPID, spec.shareProcessNamespace == true {
             invalid(
                 path + ".shareProcessNamespace", true,
                 "ShareProcessNamespace and HostPID cannot both be enabled")
         }
         for name in ["hostNetwork", "hostPID", "hostIPC"]
-        where spec["hostUsers"] == false && spec[name] == true {
+        where spec.hostUsers == false && spec.json[name] == true {
             forbidden(path.child(name), "when `hostUsers` is false")
         }
         for name in ["hostNetwork", "setHostnameAsFQDN"]
-        where spec["hostnameOverride"] != nil && spec[name] == true {
+        where spec.hostnameOverride != nil && spec.json[name] == true {
             forbidden(path + ".hostnameOverride", "may not be specified when \(name) is true")
         }
-        if spec["resources"]["claims"] != nil {
+        if spec.resources?.claims.isEmpty == false {
             forbidden(
                 path + ".resources.claims", "claims may not be set for Resources at pod-level")
         }
-        podLevelResources(path + ".resources", PodSpec(spec))
-        let claims: [JSON?] = spec["resourceClaims"].list.map { $0["name"] }
-        let grace: Int64 = spec["terminationGracePeriodSeconds"].integerValue ?? 30
-        for list in ["containers", "initContainers"] {
-            for (index, container) in spec[list].list.enumerated() {
+        podLevelResources(path + ".resources", spec)
+        let grace = Int64(spec.terminationGracePeriodSeconds?.count ?? 30)
+        for (list, containers) in [
+            ("containers", spec.containers), ("initContainers", spec.initContainers),
+        ] {
+            for (index, container) in containers.enumerated() {
                 let place: String = "\(path).\(list)[\(index)]"
                 restartRules(place, container, isInit: list == "initContainers")
-                environmentFiles(place, container, volumes: spec["volumes"].list)
-                if spec["hostUsers"] == false, container["volumeDevices"] != nil {
+                environmentFiles(place, container, in: spec)
+                if spec.hostUsers == false, !container.volumeDevices.isEmpty {
                     forbidden(place + ".volumeDevices", "when `hostUsers` is false")
                 }
-                for claim in container["resources"]["claims"].list
-                where !claims.contains(claim["name"]) {
-                    notFound(place + ".resources.claims", claim["name"])
+                for claim in container.resources.claims
+                where !spec.resourceClaims.contains(where: { $0.name == claim.name }) {
+                    notFound(place + ".resources.claims", .string(claim.name))
                 }
-                if container["securityContext"]["procMount"] == "Unmasked",
-                    spec["hostUsers"] != false
-                {
+                if container.securityContext?.procMount == "Unmasked", spec.hostUsers != false {
                     invalid(
                         place + ".securityContext.procMount", "Unmasked",
                         "`hostUsers` must be false to use `Unmasked`")
                 }
-                if container["readinessProbe"]["terminationGracePeriodSeconds"] != nil {
+                if container.readinessProbe?.terminationGracePeriodSeconds != nil {
                     forbidden(
                         place + ".readinessProbe.terminationGracePeriodSeconds",
                         "must not be set for readinessProbes")
                 }
-                for hook in container["lifecycle"].entries {
+                for hook in (container.lifecycle?.json).entries {
+                    guard let sleep = CoreV1.LifecycleHandler(hook.value).sleep else { continue }
                     range(
-                        "\(place).lifecycle.\(hook.name).sleep", hook.value["sleep"]["seconds"],
+                        "\(place).lifecycle.\(hook.name).sleep", .integer(Int64(sleep.seconds)),
                         0...max(0, grace))
                 }
             }
         }
         var seen: Set<[UInt8]> = []
-        for (index, constraint) in spec["topologySpreadConstraints"].list.enumerated() {
+        for (index, constraint) in spec.topologySpreadConstraints.enumerated() {
             let key: JSON = [
-                constraint["topologyKey"] ?? "", constraint["whenUnsatisfiable"] ?? "",
+                .string(constraint.topologyKey), .string(constraint.whenUnsatisfiable),
             ]
             if !seen.insert(key.encoded).inserted {
                 duplicate("\(path).topologySpreadConstraints[\(index)]", key)
@@ -66,14 +66,14 @@ extension Findings {
         }
     }
 
-    private mutating func restartRules(_ path: String, _ container: JSON, isInit: Bool) {
-        for (index, rule) in container["restartPolicyRules"].list.enumerated() {
-            guard container["restartPolicy"] != nil else {
+    private mutating func restartRules(_ path: String, _ container: Container, isInit: Bool) {
+        for (index, rule) in container.restartPolicyRules.enumerated() {
+            guard container.restartPolicy != nil else {
                 return required(
                     path + ".restartPolicy",
                     "must specify restartPolicy when restart rules are used")
             }
-            if isInit, Container(container).isSidecar, rule["action"] == "Restart" {
+            if isInit, container.isSidecar, rule.action == "Restart" {
                 unsupported(
                     "\(path).restartPolicyRules[\(index)].action", "Restart",
                     ["RestartAllContainers"])
@@ -81,54 +81,57 @@ extension Findings {
         }
     }
 
-    private mutating func environmentFiles(_ path: String, _ container: JSON, volumes: [JSON]) {
-        for (index, variable) in container["env"].list.enumerated() {
-            guard let name = variable["valueFrom"]["fileKeyRef"]["volumeName"] else { continue }
-            let place: String = "\(path).env[\(index)].valueFrom.fileKeyRef.volumeName"
-            guard let volume = volumes.first(where: { $0["name"] == name }) else {
-                return notFound(place, name)
+    private mutating func environmentFiles(_ path: String, _ container: Container, in spec: PodSpec)
+    {
+        for (index, variable) in (container.env as [CoreV1.EnvVar]).enumerated() {
+            guard let name = variable.valueFrom?.fileKeyRef?[optional: \.volumeName] else {
+                continue
             }
-            if volume["emptyDir"] == nil {
-                invalid(place, name, "referenced volume must be of type emptyDir")
+            let place: String = "\(path).env[\(index)].valueFrom.fileKeyRef.volumeName"
+            guard let volume = spec.volumes.first(where: { $0.name == name }) else {
+                return notFound(place, .string(name))
+            }
+            if volume.emptyDir == nil {
+                invalid(place, .string(name), "referenced volume must be of type emptyDir")
             }
         }
     }
 
-    mutating func searchDomains(_ path: String, _ config: JSON) {
-        for (index, domain) in config["searches"].list.enumerated() where domain != "." {
-            var text: String = String((domain.stringValue ?? "").map { $0 == "_" ? "a" : $0 })
+    mutating func searchDomains(_ path: String, _ config: CoreV1.PodDNSConfig) {
+        for (index, domain) in config.searches.enumerated() where domain != "." {
+            var text = String(domain.map { $0 == "_" ? "a" : $0 })
             if text.hasSuffix(".") { text.removeLast() }
             for problem in TextFormat.subdomain.problems(text) {
-                invalid("\(path).searches[\(index)]", domain, problem)
+                invalid("\(path).searches[\(index)]", .string(domain), problem)
             }
         }
     }
 
-    mutating func mountOptions(_ path: String, _ container: JSON) {
-        for (index, mount) in container["volumeMounts"].list.enumerated() {
+    mutating func mountOptions(_ path: String, _ container: Container) {
+        for (index, mount) in container.volumeMounts.enumerated() {
             let place: String = "\(path).volumeMounts[\(index)]"
-            if mount["mountPropagation"] == "Bidirectional",
-                container["securityContext"]["privileged"] != true
+            if mount.mountPropagation == "Bidirectional",
+                container.securityContext?.privileged != true
             {
                 forbidden(
                     place + ".mountPropagation",
                     "Bidirectional mount propagation is available only to privileged containers")
             }
-            if mount["recursiveReadOnly"] ?? "Disabled" != "Disabled", mount["readOnly"] != true {
+            if mount.recursiveReadOnly ?? "Disabled" != "Disabled", !mount.readOnly {
                 forbidden(
                     place + ".recursiveReadOnly", "may only be specified when readOnly is true")
             }
         }
     }
 
-    mutating func privilegeEscalation(_ path: String, _ context: JSON) {
-        guard context["allowPrivilegeEscalation"] == false else { return }
+    mutating func privilegeEscalation(_ path: String, _ context: CoreV1.SecurityContext) {
+        guard context.allowPrivilegeEscalation == false else { return }
         let problem: String = "cannot set `allowPrivilegeEscalation` to false and "
-        if context["privileged"] == true {
-            invalid(path, context, problem + "`privileged` to true")
+        if context.privileged == true {
+            invalid(path, context.json, problem + "`privileged` to true")
         }
-        if context["capabilities"]["add"].list.contains("CAP_SYS_ADMIN") {
-            invalid(path, context, problem + "`capabilities.Add` CAP_SYS_ADMIN")
+        if context.capabilities?.add.contains("CAP_SYS_ADMIN") == true {
+            invalid(path, context.json, problem + "`capabilities.Add` CAP_SYS_ADMIN")
         }
     }
 
@@ -136,12 +139,12 @@ extension Findings {
         presence(path, profile, "localhostProfile", when: "type", is: "Localhost")
     }
 
-    mutating func downwardField(_ path: String, _ source: JSON, isFile: Bool) {
-        if isFile, let reference = source["resourceFieldRef"], reference["containerName"] == nil {
+    mutating func downwardField(_ path: String, _ source: CoreV1.EnvVarSource, isFile: Bool) {
+        if isFile, source.resourceFieldRef?.containerName == "" {
             required(path + ".resourceFieldRef.containerName")
         }
-        let value: JSON? = source["fieldRef"]["fieldPath"]
-        let (text, place): (String, String) = (value.string, path + ".fieldRef.fieldPath")
+        let text: String = source.fieldRef?.fieldPath ?? ""
+        let place: String = path + ".fieldRef.fieldPath"
         guard !text.isEmpty else { return }
         for map in ["metadata.labels", "metadata.annotations"]
         where text.hasPrefix(map + "['") && text.hasSuffix("']") {
@@ -157,27 +160,27 @@ extension Findings {
                 "status.podIP", "status.podIPs",
             ]
         let supported: [String] = ["metadata.name", "metadata.namespace", "metadata.uid"] + others
-        if !supported.contains(text) { unsupported(place, value, supported.sorted()) }
+        if !supported.contains(text) { unsupported(place, .string(text), supported.sorted()) }
     }
 
-    mutating func resourceField(_ path: String, _ selector: JSON) {
-        let name: String = selector["resource"].string
+    mutating func resourceField(_ path: String, _ selector: CoreV1.ResourceFieldSelector) {
+        let name: String = selector.resource
         let supported: [String] = ["limits.", "requests."].flatMap { list in
             ["cpu", "ephemeral-storage", "memory"].map { list + $0 }
         }
         let isHugePages: Bool =
             name.hasPrefix("limits.hugepages-") || name.hasPrefix("requests.hugepages-")
         if !name.isEmpty, !isHugePages, !supported.contains(name) {
-            unsupported(path + ".resource", selector["resource"], supported)
+            unsupported(path + ".resource", .string(name), supported)
         }
         let divisors: [String] =
             name.hasSuffix(".cpu")
             ? ["1m", "1"]
             : ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"]
-        if let divisor = selector["divisor"].stringValue, divisor != "0",
+        if let divisor = selector.divisor?.description, divisor != "0",
             !divisors.contains(divisor)
         {
-            unsupported(path + ".divisor", selector["divisor"], divisors)
+            unsupported(path + ".divisor", .string(divisor), divisors)
         }
     }
 
@@ -205,63 +208,65 @@ extension Findings {
         }
     }
 
-    mutating func projectedPaths(_ path: String, _ volume: JSON) {
+    mutating func projectedPaths(_ path: String, _ volume: CoreV1.ProjectedVolumeSource) {
         var seen: Set<ExactText> = []
-        for source in volume["sources"].list.flatMap({ JSON?($0).entries }) {
-            for item in source.value["items"].list
-            where !seen.insert(item["path"].string.exact).inserted {
-                invalid(path, item["path"], "conflicting duplicate paths")
+        for source in volume.sources {
+            let keys: [CoreV1.KeyToPath] =
+                (source.secret?.items ?? []) + (source.configMap?.items ?? [])
+            let files: [String] = keys.map(\.path) + (source.downwardAPI?.items ?? []).map(\.path)
+            for file in files where !seen.insert(file.exact).inserted {
+                invalid(path, .string(file), "conflicting duplicate paths")
             }
         }
     }
 
-    mutating func nodeSelector(_ path: String, _ selector: JSON) {
-        for (index, term) in selector["nodeSelectorTerms"].list.enumerated() {
-            for (place, requirement) in term["matchExpressions"].list.enumerated() {
-                for (position, value) in requirement["values"].list.enumerated() {
+    mutating func nodeSelector(_ path: String, _ selector: CoreV1.NodeSelector) {
+        for (index, term) in selector.nodeSelectorTerms.enumerated() {
+            for (place, requirement) in term.matchExpressions.enumerated() {
+                for (position, value) in requirement.values.enumerated() {
                     format(
                         "\(path).nodeSelectorTerms[\(index)].matchExpressions[\(place)].values[\(position)]",
-                        value, .labelValue)
+                        .string(value), .labelValue)
                 }
             }
         }
     }
 
-    mutating func nodeSelectorTerm(_ path: String, _ term: JSON) {
-        for (index, requirement) in term["matchExpressions"].list.enumerated() {
+    mutating func nodeSelectorTerm(_ path: String, _ term: CoreV1.NodeSelectorTerm) {
+        for (index, requirement) in term.matchExpressions.enumerated() {
             selectorValues("\(path).matchExpressions[\(index)]", requirement)
         }
-        for (index, requirement) in term["matchFields"].list.enumerated() {
+        for (index, requirement) in term.matchFields.enumerated() {
             let place: String = "\(path).matchFields[\(index)]"
-            if requirement["key"] != "metadata.name" {
-                invalid(place + ".key", requirement["key"], "not a valid field selector key")
+            if requirement.key != "metadata.name" {
+                invalid(place + ".key", .string(requirement.key), "not a valid field selector key")
             }
-            if requirement["operator"] != "In", requirement["operator"] != "NotIn" {
+            if requirement.operator != "In", requirement.operator != "NotIn" {
                 invalid(
-                    place + ".operator", requirement["operator"], "not a valid selector operator")
-            } else if requirement["values"].list.count != 1 {
+                    place + ".operator", .string(requirement.operator),
+                    "not a valid selector operator")
+            } else if requirement.values.count != 1 {
                 required(
                     place + ".values",
                     "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"
                 )
             }
-            format(place + ".values[0]", requirement["values"][0], .subdomain)
+            format(place + ".values[0]", requirement.values.first.map(JSON.string), .subdomain)
         }
     }
 
-    mutating func labelKeys(_ path: String, _ term: JSON) {
+    mutating func labelKeys(_ path: String, _ term: CoreV1.PodAffinityTerm) {
         for name in ["matchLabelKeys", "mismatchLabelKeys"]
-        where term[name] != nil && term["labelSelector"] == nil {
+        where term.json[name] != nil && term.labelSelector == nil {
             forbidden(path.child(name), "must not be specified when labelSelector is not set")
         }
     }
 
-    mutating func spreadConstraint(_ path: String, _ constraint: JSON) {
-        labelKeys(path, constraint)
-        if let count = constraint["minDomains"], constraint["whenUnsatisfiable"] != "DoNotSchedule"
-        {
+    mutating func spreadConstraint(_ path: String, _ constraint: CoreV1.TopologySpreadConstraint) {
+        labelKeys(path, .init(constraint.json))
+        if let count = constraint.minDomains, constraint.whenUnsatisfiable != "DoNotSchedule" {
             invalid(
-                path + ".minDomains", count,
+                path + ".minDomains", .integer(Int64(count)),
                 "can only use minDomains if whenUnsatisfiable=DoNotSchedule")
         }
     }
@@ -274,53 +279,53 @@ extension Findings {
         }
     }
 
-    mutating func jobPolicies(_ path: String, _ spec: JSON) {
-        if spec["maxFailedIndexes"] != nil, spec["backoffLimitPerIndex"] == nil {
+    mutating func jobPolicies(_ path: String, _ spec: JobSpec) {
+        if spec.maxFailedIndexes != nil, spec.backoffLimitPerIndex == nil {
             required(path + ".backoffLimitPerIndex", "when maxFailedIndexes is specified")
         }
-        if let count = spec["maxFailedIndexes"].integerValue,
-            count > spec["completions"].integerValue ?? .max
-        {
+        if let count = spec.maxFailedIndexes, count > spec.completions ?? .max {
             invalid(
-                path + ".maxFailedIndexes", .integer(count),
+                path + ".maxFailedIndexes", .integer(Int64(count)),
                 "must be less than or equal to completions")
         }
-        if spec["podFailurePolicy"] != nil, spec["podReplacementPolicy"] == "TerminatingOrFailed" {
+        if spec.podFailurePolicy != nil, spec.podReplacementPolicy == "TerminatingOrFailed" {
             unsupported(path + ".podReplacementPolicy", "TerminatingOrFailed", ["Failed"])
         }
-        let pod: JSON? = spec["template"]["spec"]
-        let names: [JSON?] = (pod["containers"].list + pod["initContainers"].list).map {
-            $0["name"]
-        }
-        for (index, rule) in spec["podFailurePolicy"]["rules"].list.enumerated() {
+        let pod: PodSpec = spec.template.spec
+        let names: [String] = (pod.containers + pod.initContainers).map(\.name)
+        for (index, rule) in (spec.podFailurePolicy?.rules ?? []).enumerated() {
             let place: String = "\(path).podFailurePolicy.rules[\(index)]"
-            if rule["action"] == "FailIndex", spec["backoffLimitPerIndex"] == nil {
+            if rule.action == "FailIndex", spec.backoffLimitPerIndex == nil {
                 invalid(
                     place + ".action", "FailIndex", "requires the backoffLimitPerIndex to be set")
             }
-            let codes: JSON? = rule["onExitCodes"]
-            if let name = codes["containerName"], !names.contains(name) {
+            guard let codes = rule.onExitCodes else { continue }
+            if let name = codes.containerName, !names.contains(name) {
                 invalid(
-                    place + ".onExitCodes.containerName", name,
+                    place + ".onExitCodes.containerName", .string(name),
                     "must be one of the container or initContainer names in the pod template")
             }
-            let values: [Int64] = codes["values"].list.compactMap(\.integerValue)
+            let values: [Int64] = codes.values.map { Int64($0) }
             if values != values.sorted() {
-                invalid(place + ".onExitCodes.values", codes["values"], "must be ordered")
+                invalid(
+                    place + ".onExitCodes.values", .array(values.map(JSON.integer)),
+                    "must be ordered")
             }
-            if codes["operator"] == "In", values.contains(0) {
+            if codes.operator == "In", values.contains(0) {
                 invalid(place + ".onExitCodes.values", 0, "must not be 0 for the In operator")
             }
         }
-        for (index, rule) in spec["successPolicy"]["rules"].list.enumerated() {
+        for (index, rule) in (spec.successPolicy?.rules ?? []).enumerated() {
             let place: String = "\(path).successPolicy.rules[\(index)]"
-            let completions: Int64 = spec["completions"].integerValue ?? 0
-            if rule == [:] {
+            let completions = Int64(spec.completions ?? 0)
+            if rule.succeededCount == nil, rule.succeededIndexes == nil {
                 required(
                     place, "at least one of succeededCount or succeededIndexes must be specified")
             }
-            range(place + ".succeededCount", rule["succeededCount"], 0...max(0, completions))
-            guard let text = rule["succeededIndexes"].stringValue, !text.isEmpty else { continue }
+            range(
+                place + ".succeededCount", .integer(Int64(rule.succeededCount ?? 0)),
+                0...max(0, completions))
+            guard let text = rule.succeededIndexes, !text.isEmpty else { continue }
             let numbers: [Int64] = text.split(omittingEmptySubsequences: false) {
                 ",-".contains($0)
             }.map { Int64($0) ?? -1 }
@@ -334,34 +339,37 @@ extension Findings {
 }
 
 /// What Kubernetes accepts in a PodSpec and warns about.
-func podSpecWarnings(_ spec: JSON?, at path: String) -> [String] {
+func podSpecWarnings(_ json: JSON?, at path: String) -> [String] {
+    let spec = PodSpec(json ?? .null)
     var warnings: [String] =
-        PodWarnings.deprecatedLabels(in: spec, at: path)
+        PodWarnings.deprecatedLabels(in: json, at: path)
         + PodWarnings.repeatedPorts(in: spec, at: path)
-    func repeats(_ list: JSON?, _ key: String, _ text: (_ index: Int, _ quoted: String) -> String) {
+    func repeats(_ keys: [String], _ text: (_ index: Int, _ quoted: String) -> String) {
         var seen: Set<ExactText> = []
-        for (index, item) in list.list.enumerated()
-        where !seen.insert(item[key].string.exact).inserted {
-            warnings.append(text(index, GoText.quoted(item[key].string)))
+        for (index, key) in keys.enumerated() where !seen.insert(key.exact).inserted {
+            warnings.append(text(index, GoText.quoted(key)))
         }
     }
-    repeats(spec["hostAliases"], "ip") { "\(path).hostAliases[\($0)].ip: duplicate ip \($1)" }
-    repeats(spec["imagePullSecrets"], "name") {
+    repeats(spec.hostAliases.map(\.ip)) { "\(path).hostAliases[\($0)].ip: duplicate ip \($1)" }
+    repeats(spec.imagePullSecrets.map(\.name)) {
         "\(path).imagePullSecrets[\($0)].name: duplicate name \($1)"
     }
-    for volume in spec["volumes"].list where volume["projected"]["sources"].list.contains([:]) {
+    for volume in spec.volumes
+    where volume.projected?.sources.contains(where: { $0.json == [:] }) == true {
         warnings.append(
-            "volume \(GoText.quoted(volume["name"].string)) (Projected) has no sources provided")
+            "volume \(GoText.quoted(volume.name)) (Projected) has no sources provided")
     }
-    for (index, secret) in spec["imagePullSecrets"].list.enumerated() where secret["name"].isUnset {
+    for (index, secret) in spec.imagePullSecrets.enumerated() where secret.name.isEmpty {
         warnings.append("\(path).imagePullSecrets[\(index)].name: invalid empty name \"\"")
     }
-    for list in ["initContainers", "containers"] {
-        for (index, container) in spec[list].list.enumerated() {
+    for (list, containers) in [
+        ("initContainers", spec.initContainers), ("containers", spec.containers),
+    ] {
+        for (index, container) in containers.enumerated() {
             let place: String = "\(path).\(list)[\(index)]"
             for kind in ["limits", "requests"] {
                 for name in ["memory", "ephemeral-storage"] {
-                    guard let amount = container["resources"][kind][name].quantity,
+                    guard let amount = container.resources.json[kind][name].quantity,
                         amount.billionths % 1_000_000_000 != 0
                     else { continue }
                     warnings.append(
@@ -369,19 +377,19 @@ func podSpecWarnings(_ spec: JSON?, at path: String) -> [String] {
                     )
                 }
             }
-            for (position, port) in container["ports"].list.enumerated()
-            where port["hostIP"] != nil && port["hostPort"] == nil && spec["hostNetwork"] != true {
+            for (position, port) in container.ports.enumerated()
+            where !port.hostIP.isEmpty && port.hostPort == 0 && !spec.hostNetwork {
                 warnings.append(
-                    "\(place).ports[\(position)]: hostIP set without hostPort: {Name:\(port["name"].string) "
-                        + "HostPort:0 ContainerPort:\(port["containerPort"].integerValue ?? 0) "
-                        + "Protocol:\(port["protocol"].string) HostIP:\(port["hostIP"].string)}")
+                    "\(place).ports[\(position)]: hostIP set without hostPort: {Name:\(port.name) "
+                        + "HostPort:0 ContainerPort:\(port.containerPort) "
+                        + "Protocol:\(port.protocol) HostIP:\(port.hostIP)}")
             }
-            repeats(container["env"], "name") {
+            repeats((container.env as [CoreV1.EnvVar]).map(\.name)) {
                 "\(place).env[\($0)]: hides previous definition of \($1), which may be dropped when using apply"
             }
         }
     }
-    if spec["terminationGracePeriodSeconds"].integerValue ?? 0 < 0 {
+    if spec.terminationGracePeriodSeconds?.count ?? 0 < 0 {
         warnings.append(
             "\(path).terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1"
         )

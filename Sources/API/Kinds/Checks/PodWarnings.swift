@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// Kubernetes' warnings of deprecations and of repeated ports in a PodSpec.
@@ -46,19 +47,18 @@ enum PodWarnings {
         }
     }
 
-    static func repeatedPorts(in spec: JSON?, at path: String) -> [String] {
+    static func repeatedPorts(in spec: PodSpec, at path: String) -> [String] {
         var warnings: [String] = []
-        var first: [[Int64?]: [(place: String, port: JSON)]] = [:]
+        var first: [[Int]: [(place: String, port: ContainerPort)]] = [:]
         for list in ["initContainers", "containers"] {
-            for (index, container) in spec[list].list.enumerated() {
-                for (position, port) in container["ports"].list.enumerated() {
-                    let (key, place): ([Int64?], String) = (
-                        [port["containerPort"].integerValue, port["hostPort"].integerValue],
+            for (index, container) in spec.json[list].list.enumerated() {
+                for (position, port) in Container(container).ports.enumerated() {
+                    let (key, place): ([Int], String) = (
+                        [port.containerPort, port.hostPort],
                         "\(path).\(list)[\(index)].ports[\(position)]"
                     )
                     if let other = first[key]?.first(where: {
-                        $0.port["protocol"] == port["protocol"]
-                            && $0.port["hostIP"] == port["hostIP"]
+                        $0.port.protocol == port.protocol && $0.port.hostIP == port.hostIP
                     }) {
                         warnings.append("\(place): duplicate port definition with \(other.place)")
                     } else {

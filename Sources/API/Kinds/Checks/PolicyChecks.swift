@@ -1,33 +1,34 @@
+internal import Objects
 internal import Primitives
 import ResourceModel
 
 /// The `typeChecks` of networking, autoscaling, limits and admission.
 extension Findings {
-    mutating func endpointSubset(_ path: String, _ subset: JSON) {
-        if subset["addresses"] == nil, subset["notReadyAddresses"] == nil {
+    mutating func endpointSubset(_ path: String, _ subset: CoreV1.EndpointSubset) {
+        if subset.addresses.isEmpty, subset.notReadyAddresses.isEmpty {
             required(path, "must specify `addresses` or `notReadyAddresses`")
         }
-        let ports: [JSON] = subset["ports"].list
-        for (index, port) in ports.enumerated() where ports.count > 1 && port["name"] == nil {
+        let ports: [CoreV1.EndpointPort] = subset.ports
+        for (index, port) in ports.enumerated() where ports.count > 1 && port.name.isEmpty {
             required("\(path).ports[\(index)].name")
         }
     }
 
-    mutating func ingressSpec(_ path: String, _ spec: JSON) {
-        if spec["rules"] == nil, spec["defaultBackend"] == nil {
-            invalid(path, spec["rules"], "either `defaultBackend` or `rules` must be specified")
+    mutating func ingressSpec(_ path: String, _ spec: NetworkingV1.IngressSpec) {
+        let rules: [NetworkingV1.IngressRule] = spec.rules
+        if rules.isEmpty, spec.defaultBackend == nil {
+            invalid(path, nil, "either `defaultBackend` or `rules` must be specified")
         }
-        for (index, rule) in spec["rules"].list.enumerated()
-        where IPAddress.isV4(rule["host"].string) {
+        for (index, rule) in rules.enumerated() where IPAddress.isV4(rule.host) {
             invalid(
-                "\(path).rules[\(index)].host", rule["host"],
+                "\(path).rules[\(index)].host", .string(rule.host),
                 "must be a DNS name, not an IP address")
         }
     }
 
-    mutating func ingressPath(_ path: String, _ rule: JSON) {
-        let text: String = rule["path"].string
-        let isStrict: Bool = rule["pathType"] != "ImplementationSpecific"
+    mutating func ingressPath(_ path: String, _ rule: NetworkingV1.HTTPIngressPath) {
+        let text: String = rule.path
+        let isStrict: Bool = rule.pathType != "ImplementationSpecific"
         if isStrict || !text.isEmpty { format(path + ".path", .string(text), .absolutePath) }
         guard isStrict else { return }
         for part in ["//", "/./", "/../", "%2f", "%2F"]
@@ -39,9 +40,9 @@ extension Findings {
         }
     }
 
-    mutating func policyPort(_ path: String, _ port: JSON) {
-        guard let end = port["endPort"].integerValue else { return }
-        guard let start = port["port"].integerValue else {
+    mutating func policyPort(_ path: String, _ port: NetworkingV1.NetworkPolicyPort) {
+        guard let end = port.endPort.map({ Int64($0) }) else { return }
+        guard let start = port.port.integerValue else {
             return invalid(
                 path + ".endPort", .integer(end), "may not be specified when `port` is not a number"
             )
@@ -54,14 +55,15 @@ extension Findings {
     mutating func policyPeer(_ path: String, _ peer: JSON) {
         let count: Int = peer.objectValue?.count ?? 0
         if count == 0 { required(path, "must specify a peer") }
-        guard let block = peer["ipBlock"] else { return }
+        guard let block = NetworkingV1.NetworkPolicyPeer(peer).ipBlock else { return }
         if count > 1 { forbidden(path, "may not specify both ipBlock and another peer") }
-        guard let whole = AddressRange(block["cidr"].string) else { return }
-        for (index, value) in block["except"].list.enumerated() {
-            guard let part = AddressRange(value.stringValue ?? "") else { continue }
+        guard let whole = AddressRange(block.cidr) else { return }
+        for (index, value) in block.except.enumerated() {
+            guard let part = AddressRange(value) else { continue }
             if !whole.contains(part) || part.prefixLength == whole.prefixLength {
                 invalid(
-                    "\(path).ipBlock.except[\(index)]", value, "must be a strict subset of `cidr`")
+                    "\(path).ipBlock.except[\(index)]", .string(value),
+                    "must be a strict subset of `cidr`")
             }
         }
     }
@@ -116,29 +118,24 @@ extension Findings {
         }
     }
 
-    mutating func replicaBounds(_ path: String, _ spec: JSON) {
-        let target: JSON? = spec["scaleTargetRef"]
-        let version: String = target["apiVersion"].stringValue ?? ""
-        if !version.contains("/"),
-            target["kind"] != "ReplicationController"
-        {
+    mutating func replicaBounds(_ path: String, _ spec: AutoscalingV2.HorizontalPodAutoscalerSpec) {
+        let version: String = spec.scaleTargetRef.apiVersion
+        if !version.contains("/"), spec.scaleTargetRef.kind != "ReplicationController" {
             invalid(
                 path + ".scaleTargetRef.apiVersion", .string(version),
                 "apiVersion must specify API group")
         }
-        if spec["minReplicas"] == 0,
-            !spec["metrics"].list.contains(where: {
-                $0["type"] == "Object" || $0["type"] == "External"
-            })
+        if spec.minReplicas == 0,
+            !spec.metrics.contains(where: { $0.type == "Object" || $0.type == "External" })
         {
             forbidden(
                 path + ".metrics",
                 "must specify at least one Object or External metric to support scaling to zero replicas"
             )
         }
-        if spec["maxReplicas"].integerValue ?? 0 < spec["minReplicas"].integerValue ?? 1 {
+        if spec.maxReplicas < spec.minReplicas ?? 1 {
             invalid(
-                path + ".maxReplicas", spec["maxReplicas"],
+                path + ".maxReplicas", .integer(Int64(spec.maxReplicas)),
                 "must be greater than or equal to `minReplicas`")
         }
     }
@@ -167,20 +164,19 @@ extension Findings {
         }
     }
 
-    mutating func webhook(_ path: String, _ webhook: JSON) {
-        if webhook["name"].string.split(separator: ".").count < 3 {
+    mutating func webhook(_ path: String, _ webhook: AdmissionregistrationV1.ValidatingWebhook) {
+        if webhook.name.split(separator: ".").count < 3 {
             invalid(
-                path + ".name", webhook["name"],
+                path + ".name", .string(webhook.name),
                 "should be a domain with at least three segments separated by dots")
         }
-        let versions: [JSON] = webhook["admissionReviewVersions"].list
+        let versions: [JSON] = webhook.admissionReviewVersions.map(JSON.string)
         if !versions.isEmpty, !versions.contains("v1"), !versions.contains("v1beta1") {
             invalid(
                 path + ".admissionReviewVersions", .array(versions),
                 "must include at least one of v1, v1beta1")
         }
-        let config: JSON? = webhook["clientConfig"]
-        if let text = config["service"]["path"].stringValue, !text.isEmpty, text != "/" {
+        if let text = webhook.clientConfig.service?.path, !text.isEmpty, text != "/" {
             let place: String = path + ".clientConfig.service.path"
             format(place, .string(text), .absolutePath)
             let route: BytePath = BytePath(text)
@@ -188,7 +184,7 @@ extension Findings {
                 format(place, .string(segment), .subdomain)
             }
         }
-        guard let url = config["url"].stringValue else { return }
+        guard let url = webhook.clientConfig.url else { return }
         let host: Substring = url.dropFirst("https://".count).prefix { $0 != "/" }
         if !url.hasPrefix("https://") || host.isEmpty || host.contains("@")
             || url.contains(where: { "?#".contains($0) })
@@ -210,22 +206,26 @@ extension Findings {
         }
     }
 
-    mutating func mutableOperations(_ path: String, _ match: JSON?) {
-        for (index, rule) in match["resourceRules"].list.enumerated() {
-            guard let position = rule["operations"].list.firstIndex(of: "DELETE") else { continue }
+    mutating func mutableOperations(
+        _ path: String, _ match: AdmissionregistrationV1.MatchResources?
+    ) {
+        for (index, rule) in (match?.resourceRules ?? []).enumerated() {
+            guard let position = rule.operations.firstIndex(of: "DELETE") else { continue }
             unsupported(
                 "\(path).resourceRules[\(index)].operations[\(position)]", "DELETE",
                 ["*", "CONNECT", "CREATE", "UPDATE"])
         }
     }
 
-    mutating func admissionPolicy(_ path: String, _ spec: JSON) {
-        if spec["validations"] == nil, spec["auditAnnotations"] == nil {
+    mutating func admissionPolicy(
+        _ path: String, _ spec: AdmissionregistrationV1.ValidatingAdmissionPolicySpec
+    ) {
+        if spec.validations.isEmpty, spec.auditAnnotations.isEmpty {
             required(
                 path + ".validations",
                 "validations or auditAnnotations must contain at least one item")
         }
-        if let constraints = spec["matchConstraints"], constraints["resourceRules"] == nil {
+        if spec.matchConstraints?.resourceRules.isEmpty == true {
             required(path + ".matchConstraints.resourceRules")
         }
     }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 extension Findings {
@@ -14,14 +15,15 @@ extension Findings {
 
     /// A quota whose scopes can match nothing limits nothing.
     mutating func quotaScopes(_ spec: JSON?) {
-        let expressions: [JSON] = spec["scopeSelector"]["matchExpressions"].list
+        let expressions: [CoreV1.ScopedResourceSelectorRequirement] =
+            CoreV1.ResourceQuotaSpec(spec ?? .null).scopeSelector?.matchExpressions ?? []
         let resources: [String] = (spec["hard"].objectValue?.members ?? []).map(\.name).filter {
             !$0.contains("/")
         }
         let selectorPath: String = "spec.scopeSelector.matchExpressions"
         for (path, value, scopes) in [
             ("spec.scopes", spec["scopes"], spec["scopes"].list.compactMap(\.stringValue)),
-            (selectorPath, spec["scopeSelector"], expressions.map { $0["scopeName"].string }),
+            (selectorPath, spec["scopeSelector"], expressions.map(\.scopeName)),
         ] {
             for scope in scopes
             where !resources.allSatisfy((Self.scopedResources[scope] ?? Self.podResources).contains)
@@ -33,12 +35,12 @@ extension Findings {
             }
         }
         for expression in expressions
-        where !["PriorityClass", "VolumeAttributesClass"].contains(expression["scopeName"].string)
-            && expression["operator"] != "Exists"
+        where !["PriorityClass", "VolumeAttributesClass"].contains(expression.scopeName)
+            && expression.operator != "Exists"
         {
             invalid(
-                selectorPath + ".operator", expression["operator"],
-                "must be 'Exists' for the scope \(expression["scopeName"].string)")
+                selectorPath + ".operator", .string(expression.operator),
+                "must be 'Exists' for the scope \(expression.scopeName)")
         }
     }
 }

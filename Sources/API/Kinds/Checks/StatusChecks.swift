@@ -22,8 +22,8 @@ extension Findings {
         switch kind {
         case "Deployment", "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet":
             replicaCounts(status, old)
-        case "Job": jobStatus(Job(object), old)
-        case "Pod": podStatus(status, old, spec: object["spec"])
+        case "Job": jobStatus(Job(object), JobStatus(old ?? .null))
+        case "Pod": podStatus(Pod(object), old)
         case "HorizontalPodAutoscaler": counts(status, except: "observedGeneration")
         case "PodDisruptionBudget":
             counts(status, except: "observedGeneration")
@@ -32,14 +32,14 @@ extension Findings {
             "PodCertificateRequest":
             conditions(status)
         case "Service", "Ingress":
-            if kind == "Service", object["spec"]["type"] != "LoadBalancer",
-                status["loadBalancer"]["ingress"] != nil
-            {
+            let service = CoreV1.Service(object)
+            let entries: [CoreV1.LoadBalancerIngress] = service.status.loadBalancer.ingress
+            if kind == "Service", service.spec.type != "LoadBalancer", !entries.isEmpty {
                 return forbidden(
                     "status.loadBalancer.ingress",
                     "may only be used when `spec.type` is 'LoadBalancer'")
             }
-            loadBalancer(status["loadBalancer"]["ingress"].list)
+            loadBalancer(entries)
         case "Namespace":
             let phase: String = Resource(object).isTerminating ? "Terminating" : "Active"
             if status["phase"] ?? "Active" != .string(phase) {
@@ -49,22 +49,25 @@ extension Findings {
         case "ResourceQuota": amounts(status, ["hard", "used"])
         case "PersistentVolumeClaim": claimStatus(status)
         case "ResourceClaim":
-            if let allocation = status["allocation"] {
-                self.allocation(allocation, requests: object["spec"]["devices"]["requests"].list)
+            let claim = ResourceV1.ResourceClaim(object)
+            let before = ResourceV1.ResourceClaimStatus(old ?? .null)
+            if let allocation = claim.status.allocation {
+                self.allocation(allocation, requests: claim.spec.devices.requests.map(\.name))
             }
-            deviceStatuses(status)
-            if old["allocation"] != nil, status["allocation"] != nil {
-                immutable("status.allocation", status["allocation"], was: old["allocation"])
+            deviceStatuses(claim.status)
+            if let was = before.allocation, let allocation = claim.status.allocation {
+                immutable("status.allocation", allocation.json, was: was.json)
             }
             if Resource(object).isTerminating,
-                !status["reservedFor"].list.allSatisfy(old["reservedFor"].list.contains)
+                !claim.status.reservedFor.map(\.json).allSatisfy(
+                    before.reservedFor.map(\.json).contains)
             {
                 forbidden(
                     "status.reservedFor",
                     "new entries may not be added while `deletionTimestamp` is set")
             }
             for name in ["reservedFor", "devices"]
-            where status[name] != nil && status["allocation"] == nil {
+            where status[name] != nil && claim.status.allocation == nil {
                 forbidden("status." + name, "may not be specified when `allocated` is not set")
             }
         default: break
@@ -111,68 +114,69 @@ extension Findings {
     }
 
     private mutating func conditions(_ status: JSON?) {
-        let all: [JSON] = status["conditions"].list
-        distinct(all.enumerated().map { ("status.conditions[\($0)].type", $1["type"]) })
+        let all: [MetaV1.Condition] = status["conditions"].list.map { MetaV1.Condition($0) }
+        distinct(all.enumerated().map { ("status.conditions[\($0)].type", .string($1.type)) })
         for (index, condition) in all.enumerated() {
             let path: String = "status.conditions[\(index)]"
-            requiredForm(path + ".type", condition["type"], .qualifiedName)
+            requiredForm(path + ".type", .string(condition.type), .qualifiedName)
             let states: [String] = ["False", "True", "Unknown"]
-            if !states.contains(condition["status"].string) {
-                unsupported(path + ".status", condition["status"], states)
+            if !states.contains(condition.status) {
+                unsupported(path + ".status", .string(condition.status), states)
             }
-            notNegative(path + ".observedGeneration", condition["observedGeneration"])
-            for name in ["lastTransitionTime", "reason"] where condition[name].isUnset {
+            notNegative(path + ".observedGeneration", .integer(Int64(condition.observedGeneration)))
+            for name in ["lastTransitionTime", "reason"] where condition.json[name].isUnset {
                 required(path.child(name))
             }
-            let reason: String = condition["reason"].string
+            let reason: String = condition.reason
             if reason.first?.isLetter == false
                 || !reason.allSatisfy({
                     $0.isASCII && ($0.isLetter || $0.isNumber || "_,:".contains($0))
                 })
             {
                 invalid(
-                    path + ".reason", condition["reason"],
+                    path + ".reason", .string(reason),
                     "must start with a letter, followed by letters, digits or '_,:'")
             }
         }
     }
 
-    private mutating func loadBalancer(_ entries: [JSON]) {
+    private mutating func loadBalancer(_ entries: [CoreV1.LoadBalancerIngress]) {
         for (index, entry) in entries.enumerated() {
             let path: String = "status.loadBalancer.ingress[\(index)]"
-            if let address = entry["ip"] { format(path + ".ip", address, .ip) }
-            form(path + ".hostname", entry["hostname"], .dns1123Subdomain)
-            if IPAddress.isV4(entry["hostname"].string) {
+            if !entry.ip.isEmpty { format(path + ".ip", .string(entry.ip), .ip) }
+            form(path + ".hostname", .string(entry.hostname), .dns1123Subdomain)
+            if IPAddress.isV4(entry.hostname) {
                 invalid(
-                    path + ".hostname", entry["hostname"], "must be a DNS name, not an IP address")
+                    path + ".hostname", .string(entry.hostname),
+                    "must be a DNS name, not an IP address")
             }
-            if let mode = entry["ipMode"], mode != "VIP", mode != "Proxy" {
-                unsupported(path + ".ipMode", mode, ["Proxy", "VIP"])
+            if let mode = entry.ipMode, mode != "VIP", mode != "Proxy" {
+                unsupported(path + ".ipMode", .string(mode), ["Proxy", "VIP"])
             }
         }
     }
 
-    private mutating func allocation(_ allocation: JSON, requests: [JSON]) {
+    private mutating func allocation(_ allocation: ResourceV1.AllocationResult, requests: [String])
+    {
         SchemaCatalog.type("resource.v1.AllocationResult").validate(
-            allocation, old: nil, at: "status.allocation", &self)
-        for (index, result) in allocation["devices"]["results"].list.enumerated() {
-            let name: Substring = result["request"].string.prefix { $0 != "/" }
-            guard !requests.contains(where: { $0["name"].string == name }) else { continue }
+            allocation.json, old: nil, at: "status.allocation", &self)
+        for (index, result) in allocation.devices.results.enumerated() {
+            guard !requests.contains(String(result.request.prefix { $0 != "/" })) else { continue }
             invalid(
-                "status.allocation.devices.results[\(index)].request", result["request"],
+                "status.allocation.devices.results[\(index)].request", .string(result.request),
                 "must be the name of a request in the claim")
         }
     }
 
-    private mutating func deviceStatuses(_ status: JSON?) {
+    private mutating func deviceStatuses(_ status: ResourceV1.ResourceClaimStatus) {
         func identity(_ device: JSON) -> JSON {
             .string(
                 ["driver", "pool", "device", "shareID"].compactMap { device[$0]?.stringValue }
                     .joined(separator: "/"))
         }
-        let allocated: [JSON] = status["allocation"]["devices"]["results"].list.map(identity)
-        let devices: [(String, JSON)] = status["devices"].list.enumerated().map {
-            ("status.devices[\($0)]", identity($1))
+        let allocated: [JSON] = (status.allocation?.devices.results ?? []).map { identity($0.json) }
+        let devices: [(String, JSON)] = status.devices.enumerated().map {
+            ("status.devices[\($0)]", identity($1.json))
         }
         distinct(devices)
         for (path, device) in devices where !allocated.contains(device) {
@@ -190,26 +194,29 @@ extension Findings {
         }
     }
 
-    private mutating func podStatus(_ status: JSON?, _ old: JSON?, spec: JSON?) {
+    private mutating func podStatus(_ pod: Pod, _ old: JSON?) {
+        let status: JSON? = pod.status.json
         counts(status)
         if old["qosClass"] != nil {
             immutable("status.qosClass", status["qosClass"], was: old["qosClass"])
         }
-        form("status.nominatedNodeName", status["nominatedNodeName"], .dns1123Subdomain)
-        for (index, condition) in status["conditions"].list.enumerated() {
-            requiredForm("status.conditions[\(index)].type", condition["type"], .qualifiedName)
+        form("status.nominatedNodeName", .string(pod.status.nominatedNodeName), .dns1123Subdomain)
+        for (index, condition) in pod.status.conditions.enumerated() {
+            requiredForm(
+                "status.conditions[\(index)].type", .string(condition.type), .qualifiedName)
             notNegative(
-                "status.conditions[\(index)].observedGeneration", condition["observedGeneration"])
+                "status.conditions[\(index)].observedGeneration",
+                .integer(Int64(condition.observedGeneration)))
         }
         for list in ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] {
             for (index, container) in status[list].list.enumerated() {
-                guard let user = container["user"] else { continue }
+                guard let user = ContainerStatus(container).user?.json else { continue }
                 SchemaCatalog.type("core.v1.ContainerUser").validate(
                     user, old: nil, at: "status.\(list)[\(index)].user", &self)
             }
         }
         for list in ["podIPs", "hostIPs"] where status[list] != old[list] {
-            let addresses: [String] = status[list].list.map { $0["ip"].string }
+            let addresses: [String] = status[list].list.map { CoreV1.PodIP($0).ip }
             for (index, address) in addresses.enumerated() {
                 format("status.\(list)[\(index)]", .string(address), .ip)
             }
@@ -219,32 +226,30 @@ extension Findings {
                     "may specify no more than one IP for each IP family")
             }
         }
-        if let first = status["hostIPs"][0]["ip"], first != status["hostIP"] ?? "" {
-            invalid("status.hostIPs[0].ip", first, "must be equal to `hostIP`")
+        if let first = pod.status.hostIPs.first?.ip, first != pod.status.hostIP {
+            invalid("status.hostIPs[0].ip", .string(first), "must be equal to `hostIP`")
         }
-        for (index, claim) in status["resourceClaimStatuses"].list.enumerated()
-        where !spec["resourceClaims"].list.contains(where: { $0["name"] == claim["name"] }) {
+        for (index, claim) in pod.status.resourceClaimStatuses.enumerated()
+        where !pod.spec.resourceClaims.contains(where: { $0.name == claim.name }) {
             invalid(
-                "status.resourceClaimStatuses[\(index)].name", claim["name"],
+                "status.resourceClaimStatuses[\(index)].name", .string(claim.name),
                 "must match the name of an entry in `spec.resourceClaims`")
         }
     }
 
-    private mutating func jobStatus(_ job: Job, _ old: JSON?) {
-        let status: JSON? = job.json["status"]
-        let (conditions, before): (Conditions, Conditions) = (
-            Conditions(job), Conditions(old["conditions"].list)
-        )
+    private mutating func jobStatus(_ job: Job, _ old: JobStatus) {
+        let status: JSON? = job.status.json
+        let conditions = Conditions(job)
+        let before = Conditions(old.conditions.map(\.json))
         counts(status)
         atMost(status, "ready", "active")
-        notDecremented("failed", status, old)
+        notDecremented("failed", status, old.json)
         if job.spec.completionMode != "Indexed" || job.spec.completions != job.spec.parallelism {
-            notDecremented("succeeded", status, old)
+            notDecremented("succeeded", status, old.json)
         }
-        let uncounted: [JSON] = status["uncountedTerminatedPods"].entries.flatMap {
-            $0.value.arrayValue ?? []
-        }
-        distinct(uncounted.map { ("status.uncountedTerminatedPods", $0) })
+        let uncounted: [String] =
+            job.status.uncountedTerminatedPods.map { $0.succeeded + $0.failed } ?? []
+        distinct(uncounted.map { ("status.uncountedTerminatedPods", .string($0)) })
         func refuse(_ name: String, if isWrong: Bool, _ problem: String) {
             if isWrong {
                 invalid("status." + name, name == "conditions" ? nil : status[name], problem)
@@ -252,24 +257,24 @@ extension Findings {
         }
         refuse(
             "completedIndexes",
-            if: status["completedIndexes"] != nil && job.spec.completionMode != "Indexed",
+            if: !job.status.completedIndexes.isEmpty && job.spec.completionMode != "Indexed",
             "cannot be set for a non-indexed Job")
         refuse(
             "failedIndexes",
-            if: status["failedIndexes"] != nil && job.json["spec"]["backoffLimitPerIndex"] == nil,
+            if: job.status.failedIndexes != nil && job.spec.backoffLimitPerIndex == nil,
             "requires backoffLimitPerIndex")
         refuse(
             "completionTime",
-            if: (status["completionTime"] != nil) != conditions.isTrue("Complete"),
+            if: (job.status.completionTime != nil) != conditions.isTrue("Complete"),
             "must be set exactly when Complete is True")
         refuse(
             "completionTime",
-            if: old["completionTime"] != nil && status["completionTime"] != old["completionTime"],
+            if: old.completionTime != nil && job.status.completionTime != old.completionTime,
             "field is immutable")
         let isResumed: Bool = before.isTrue("Suspended") && !conditions.isTrue("Suspended")
         refuse(
             "startTime",
-            if: old["startTime"] != nil && status["startTime"] != old["startTime"]
+            if: old.startTime != nil && job.status.startTime != old.startTime
                 && job.spec.suspend != true && !isResumed,
             "field is immutable for an unsuspended Job")
         for (verdict, end) in [("FailureTarget", "Failed"), ("SuccessCriteriaMet", "Complete")] {
@@ -282,7 +287,7 @@ extension Findings {
                     "cannot disable the terminal \(type)=True condition")
             }
             refuse(
-                "active", if: conditions.isTrue(end) && status["active"] != nil,
+                "active", if: conditions.isTrue(end) && job.status.active != 0,
                 "must be 0 for a finished Job")
         }
         refuse(

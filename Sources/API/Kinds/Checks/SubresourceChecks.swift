@@ -5,20 +5,22 @@ package import ResourceModel
 package enum SubresourceChecks {
     package static func approval(_ request: JSON, old: JSON) -> [FieldError] {
         let path: String = "status.conditions"
-        let conditions: [JSON] = request["status"]["conditions"].list
-        let types: [String] = conditions.map { $0["type"].string }
+        let conditions: [CertificatesV1.CertificateSigningRequestCondition] =
+            CertificatesV1.CertificateSigningRequest(request).status.conditions
+        let types: [String] = conditions.map(\.type)
         let lasting: [String] = ["Approved", "Denied", "Failed"]
         return Findings.collect { findings in
             for (index, condition) in conditions.enumerated()
-            where lasting.contains(types[index]) && condition["status"] != "True" {
-                findings.unsupported("\(path)[\(index)].status", condition["status"], ["True"])
+            where lasting.contains(condition.type) && condition.status != "True" {
+                findings.unsupported(
+                    "\(path)[\(index)].status", .string(condition.status), ["True"])
             }
             if types.contains("Approved"), types.contains("Denied") {
                 findings.invalid(
-                    path, .array(conditions),
+                    path, .array(conditions.map(\.json)),
                     "Approved and Denied conditions are mutually exclusive")
             }
-            for type in old["status"]["conditions"].list.map({ $0["type"].string })
+            for type in CertificatesV1.CertificateSigningRequest(old).status.conditions.map(\.type)
             where lasting.contains(type) && !types.contains(type) {
                 findings.forbidden(path, "updates may not remove a condition of type \"\(type)\"")
             }
@@ -27,26 +29,28 @@ package enum SubresourceChecks {
 
     package static func ephemeralContainers(_ pod: JSON, old: JSON) -> [FieldError] {
         let path: String = "spec.ephemeralContainers"
-        let containers: [JSON] = pod["spec"]["ephemeralContainers"].list
-        let targets: [JSON?] = (pod["spec"]["containers"].list + pod["spec"]["initContainers"].list)
-            .map { $0["name"] }
+        let spec: PodSpec = Pod(pod).spec
+        let containers: [CoreV1.EphemeralContainer] = spec.ephemeralContainers
+        let targets: [String] = (spec.containers + spec.initContainers).map(\.name)
         let refused: [String] = [
             "ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules",
             "lifecycle", "livenessProbe",
             "readinessProbe", "startupProbe",
         ]
         return Findings.collect { findings in
-            for before in old["spec"]["ephemeralContainers"].list where !containers.contains(before)
-            {
-                let name: String = GoText.quoted(before["name"].string)
+            for before in Pod(old).spec.ephemeralContainers
+            where !containers.contains(where: { $0.json == before.json }) {
+                let name: String = GoText.quoted(before.name)
                 findings.forbidden(
                     path, "existing ephemeral containers \(name) may not be changed or removed")
             }
             for (index, container) in containers.enumerated() {
-                if let target = container["targetContainerName"], !targets.contains(target) {
-                    findings.notFound("\(path)[\(index)].targetContainerName", target)
+                if let target = container[optional: \.targetContainerName],
+                    !targets.contains(target)
+                {
+                    findings.notFound("\(path)[\(index)].targetContainerName", .string(target))
                 }
-                for field in refused where container[field] ?? .emptyObject != .emptyObject {
+                for field in refused where container.json[field] ?? .emptyObject != .emptyObject {
                     findings.forbidden(
                         "\(path)[\(index)].\(field)", "cannot be set for an Ephemeral Container")
                 }
@@ -77,8 +81,8 @@ package enum SubresourceChecks {
                     .enumerated()
                 {
                     let path: String = "spec.\(list)[\(index)]"
-                    let restarts: Bool = new["resizePolicy"].list.contains {
-                        $0["restartPolicy"] == "RestartContainer"
+                    let restarts: Bool = Container(new).resizePolicy.contains {
+                        $0.restartPolicy == "RestartContainer"
                     }
                     if list == "initContainers", !Container(new).isSidecar, restarts, new != before
                     {

@@ -1,44 +1,52 @@
+internal import Objects
 import ResourceModel
 
 /// Of a ServiceSpec. The server allocates addresses and node ports afterwards.
 extension JSON {
-    var hasNodePorts: Bool { self["type"] == "NodePort" || self["type"] == "LoadBalancer" }
+    private var service: CoreV1.ServiceSpec {
+        get { CoreV1.ServiceSpec(self) }
+        set { self = newValue.json }
+    }
+
+    var hasNodePorts: Bool { service.type == "NodePort" || service.type == "LoadBalancer" }
 
     var isExternallyAccessible: Bool {
-        hasNodePorts || self["type"] == "ClusterIP" && self["externalIPs"] != nil
+        hasNodePorts || service.type == "ClusterIP" && !service.externalIPs.isEmpty
     }
 
     var hasHealthCheckPort: Bool {
-        self["type"] == "LoadBalancer" && self["externalTrafficPolicy"] == "Local"
+        service.type == "LoadBalancer" && service.externalTrafficPolicy == "Local"
     }
 
     /// Such a Service needs no address of any family.
-    var isHeadlessWithoutSelector: Bool { self["clusterIP"] == "None" && self["selector"] == nil }
+    var isHeadlessWithoutSelector: Bool {
+        service.clusterIP == "None" && (service.selector as StringMap).isAbsent
+    }
 
     mutating func setServiceDefaults() {
-        self["ports"]?.withItems { ports in
-            for index in ports.indices where ports[index]["targetPort"].isUnset {
-                ports[index]["targetPort"] = ports[index]["port"]
-            }
+        var ports: [CoreV1.ServicePort] = service.ports
+        for (index, port) in ports.enumerated() where port.targetPort.isUnset {
+            ports[index].targetPort = .integer(Int64(port.port))
         }
-        if self["sessionAffinity"] == "None" { self["sessionAffinityConfig"] = nil }
-        if self["sessionAffinity"] == "ClientIP" {
+        if !ports.isEmpty { service.ports = ports }
+        if service.sessionAffinity == "None" { service.sessionAffinityConfig = nil }
+        if service.sessionAffinity == "ClientIP" {
             setDefault(10_800, at: "sessionAffinityConfig.clientIP.timeoutSeconds")
         }
-        if self["type"] != "ExternalName" { setDefault("Cluster", at: "internalTrafficPolicy") }
+        if service.type != "ExternalName" { setDefault("Cluster", at: "internalTrafficPolicy") }
         if isExternallyAccessible { setDefault("Cluster", at: "externalTrafficPolicy") }
-        if self["type"] == "LoadBalancer" { setDefault(true, at: "allocateLoadBalancerNodePorts") }
+        if service.type == "LoadBalancer" { setDefault(true, at: "allocateLoadBalancerNodePorts") }
     }
 
     mutating func setIPFamilies() {
-        guard self["type"] != "ExternalName" else { return }
-        if self["clusterIP"] == "None" { setDefault(["None"], at: "clusterIPs") }
+        guard service.type != "ExternalName" else { return }
+        if service.clusterIP == "None" { setDefault(["None"], at: "clusterIPs") }
         setDefault(
             isHeadlessWithoutSelector ? "RequireDualStack" : "SingleStack", at: "ipFamilyPolicy")
         setDefault(["IPv4"], at: "ipFamilies")
-        let families: [JSON] = self["ipFamilies"].list
-        if isHeadlessWithoutSelector, self["ipFamilyPolicy"] != "SingleStack", families.count == 1 {
-            self["ipFamilies"] = [families[0], families[0] == "IPv4" ? "IPv6" : "IPv4"]
+        let families: [String] = service.ipFamilies
+        if isHeadlessWithoutSelector, service.ipFamilyPolicy != "SingleStack", families.count == 1 {
+            service.ipFamilies = [families[0], families[0] == "IPv4" ? "IPv6" : "IPv4"]
         }
     }
 
@@ -51,11 +59,11 @@ extension JSON {
                     "clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy",
                     "internalTrafficPolicy",
                 ],
-                { $0["type"] != "ExternalName" }
+                { $0.service.type != "ExternalName" }
             ),
             (["healthCheckNodePort"], { $0.hasHealthCheckPort }),
             (["externalTrafficPolicy"], { $0.isExternallyAccessible }),
-            (["allocateLoadBalancerNodePorts"], { $0["type"] == "LoadBalancer" }),
+            (["allocateLoadBalancerNodePorts"], { $0.service.type == "LoadBalancer" }),
         ]
         for (fields, applies) in groups where applies(old) {
             let stillApplies: Bool = applies(self)
@@ -63,28 +71,28 @@ extension JSON {
                 self[field] = stillApplies ? old[field] : nil
             }
         }
-        if self["type"] != "LoadBalancer", self["loadBalancerClass"] == old["loadBalancerClass"] {
-            self["loadBalancerClass"] = nil
+        if service.type != "LoadBalancer",
+            service.loadBalancerClass == old.service.loadBalancerClass
+        {
+            service.loadBalancerClass = nil
         }
-        if old.hasNodePorts { carryOverNodePorts(from: old["ports"].list) }
+        if old.hasNodePorts { carryOverNodePorts(from: old.service.ports) }
     }
 
-    private mutating func carryOverNodePorts(from old: [JSON]) {
-        let keeps: Bool = hasNodePorts
-        let given: [JSON] = self["ports"].list.compactMap { $0["nodePort"] }
-        guard keeps || given.allSatisfy({ number in old.contains { $0["nodePort"] == number } })
-        else {
+    private mutating func carryOverNodePorts(from old: [CoreV1.ServicePort]) {
+        var ports: [CoreV1.ServicePort] = service.ports
+        let given = Set(ports.map(\.nodePort)).subtracting([0])
+        guard !ports.isEmpty, hasNodePorts || given.isSubset(of: old.map(\.nodePort)) else {
             return
         }
-        self["ports"]?.withItems { ports in
-            for index in ports.indices {
-                let number: JSON? = old.first { $0["name"] == ports[index]["name"] }?["nodePort"]
-                if !keeps {
-                    ports[index]["nodePort"] = nil
-                } else if ports[index]["nodePort"] == nil, let number, !given.contains(number) {
-                    ports[index]["nodePort"] = number
-                }
+        for (index, port) in ports.enumerated() {
+            let number: Int = old.first { $0.name == port.name }?.nodePort ?? 0
+            if !hasNodePorts {
+                ports[index][optional: \.nodePort] = nil
+            } else if port.nodePort == 0, number != 0, !given.contains(number) {
+                ports[index].nodePort = number
             }
         }
+        service.ports = ports
     }
 }

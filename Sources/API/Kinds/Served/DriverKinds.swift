@@ -1,3 +1,4 @@
+internal import Objects
 import ResourceModel
 
 /// Kinds of CSI and of dynamic resource allocation.
@@ -12,7 +13,7 @@ extension KindDefinition {
                 "Whether mount calls include pod information."),
             .flag("StorageCapacity", at: "spec.storageCapacity", "Whether it reports capacity."),
             .shown("TokenRequests", "Audiences of its tokens.") { object in
-                object["spec"]["tokenRequests"].list.map { $0["audience"].string }.shortList
+                StorageV1.CSIDriver(object).spec.tokenRequests.map(\.audience).shortList
             },
             .flag(
                 "RequiresRepublish", at: "spec.requiresRepublish", "Whether mounts are refreshed."),
@@ -68,8 +69,9 @@ extension KindDefinition {
         "resource.v1.ResourceClaim",
         columns: [
             .shown("State", "Whether devices are allocated.") { object in
-                guard object["status"]["allocation"] != nil else { return "pending" }
-                return object["status"]["reservedFor"] == nil ? "allocated" : "allocated,reserved"
+                let status: ResourceV1.ResourceClaimStatus = ResourceV1.ResourceClaim(object).status
+                guard status.allocation != nil else { return "pending" }
+                return status.reservedFor.isEmpty ? "allocated" : "allocated,reserved"
             },
             .age,
         ])

@@ -18,8 +18,8 @@ extension KindDefinition {
         columns: [
             .count("Validations", at: "spec.validations", "The number of validations."),
             .shown("ParamKind", "The kind of its parameters.") { object in
-                object["spec"]["paramKind"].map {
-                    $0["apiVersion"].string + "/" + $0["kind"].string
+                AdmissionregistrationV1.ValidatingAdmissionPolicy(object).spec.paramKind.map {
+                    $0.apiVersion + "/" + $0.kind
                 } ?? "<unset>"
             },
             .age,
@@ -31,17 +31,20 @@ extension KindDefinition {
         columns: [
             .text("PolicyName", at: "spec.policyName", "The policy that it binds."),
             .shown("ParamRef", "The policy's parameters.") { object in
-                guard let found = object["spec"]["paramRef"] else { return "<unset>" }
-                guard let name = found["name"].stringValue else {
-                    return found["selector"].selectorText
-                }
-                return (found["namespace"].stringValue ?? "*") + "/" + name
+                guard
+                    let found = AdmissionregistrationV1.ValidatingAdmissionPolicyBinding(object)
+                        .spec.paramRef
+                else { return "<unset>" }
+                guard !found.name.isEmpty else { return (found.selector?.json).selectorText }
+                return (found.namespace.isEmpty ? "*" : found.namespace) + "/" + found.name
             },
             .age,
         ],
         strategy: Strategy(
             validate: { object, _ in
-                let actions: [JSON] = object["spec"]["validationActions"].list
+                let actions: [JSON] = AdmissionregistrationV1.ValidatingAdmissionPolicyBinding(
+                    object
+                ).spec.validationActions.map(JSON.string)
                 guard actions.contains("Deny"), actions.contains("Warn") else { return [] }
                 return [
                     .invalid(
@@ -81,7 +84,7 @@ extension KindDefinition {
         strategy: Strategy(
             validate: { object, _ in
                 let (name, signer): (String, String) = (
-                    object["metadata"]["name"].string, object["spec"]["signerName"].string
+                    Resource(object).name, CertificatesV1.ClusterTrustBundle(object).spec.signerName
                 )
                 let prefix: String = signer.isEmpty ? "" : signer.replacing("/", with: ":") + ":"
                 let problems: [String] =
@@ -92,7 +95,9 @@ extension KindDefinition {
                     ]
                 return problems.map { .invalid("metadata.name", .string(name), $0) }
             },
-            selectableFields: { [("spec.signerName", $0["spec"]["signerName"].string)] },
+            selectableFields: {
+                [("spec.signerName", CertificatesV1.ClusterTrustBundle($0).spec.signerName)]
+            },
             allowsUnconditionalUpdate: false, nameIsPathSegment: true))
 
     static let podCertificateRequest = KindDefinition(
@@ -118,7 +123,9 @@ extension KindDefinition {
         "apiregistration.v1.APIService",
         columns: [
             .shown("Service", "The Service that serves the API, or Local.") { object in
-                object["spec"]["service"].map { $0["namespace"].string + "/" + $0["name"].string }
+                ApiregistrationV1.APIService(object).spec.service.map {
+                    $0.namespace + "/" + $0.name
+                }
                     ?? "Local"
             },
             .shown("Available", "Whether the API responds.") { object in
@@ -128,9 +135,9 @@ extension KindDefinition {
         ],
         strategy: Strategy(
             validate: { object, _ in
-                let name: String =
-                    object["spec"]["version"].string + "." + object["spec"]["group"].string
-                let given: String = object["metadata"]["name"].string
+                let service = ApiregistrationV1.APIService(object)
+                let name: String = service.spec.version + "." + service.spec.group
+                let given: String = service.name
                 guard given != name else { return [] }
                 return [
                     .invalid(
@@ -145,22 +152,25 @@ extension KindDefinition {
             .age, .text("SignerName", at: "spec.signerName", "The requested signer."),
             .text("Requestor", at: "spec.username", "The requesting user."),
             .shown("RequestedDuration", "The requested lifetime.") { object in
-                object["spec"]["expirationSeconds"].integerValue.map {
-                    HumanDuration.text(seconds: $0)
+                CertificatesV1.CertificateSigningRequest(object).spec.expirationSeconds.map {
+                    HumanDuration.text(seconds: Int64($0.count))
                 }
                     ?? "<none>"
             },
             .shown("Condition", "Whether it is approved and issued.") { object in
-                let types: [String] = object["status"]["conditions"].list.map { $0["type"].string }
+                let request = CertificatesV1.CertificateSigningRequest(object)
+                let types: [String] = request.status.conditions.map(\.type)
                 let decision: String =
                     ["Denied", "Approved"].first(where: types.contains) ?? "Pending"
                 return decision + (types.contains("Failed") ? ",Failed" : "")
-                    + (object["status"]["certificate"].isUnset ? "" : ",Issued")
+                    + (request.status.certificate.isEmpty ? "" : ",Issued")
             },
         ],
         strategy: Strategy(
             prepareForUpdate: { $0["spec"] = $1["spec"] },
-            selectableFields: { [("spec.signerName", $0["spec"]["signerName"].string)] },
+            selectableFields: {
+                [("spec.signerName", CertificatesV1.CertificateSigningRequest($0).spec.signerName)]
+            },
             nameIsPathSegment: true))
 
     static let flowSchema: KindDefinition = KindDefinition(

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 extension KindDefinition {
@@ -11,17 +12,16 @@ extension KindDefinition {
         columns: [
             .text("Class", at: "spec.ingressClassName", absent: "<none>", "The IngressClass."),
             .shown("Hosts", "Hosts that its rules match.") { object in
-                let hosts: [String] = object["spec"]["rules"].list.compactMap {
-                    $0["host"].stringValue
-                }
+                let rules: [NetworkingV1.IngressRule] = NetworkingV1.Ingress(object).spec.rules
+                let hosts: [String] = rules.map(\.host).filter { !$0.isEmpty }
                 return hosts.isEmpty ? "*" : hosts.shortList
             },
             .shown("Address", "Addresses of its load balancer.") { object in
-                object.value(at: "status.loadBalancer.ingress").list
-                    .map { ($0["ip"] ?? $0["hostname"]).string }.sorted().joined(separator: ",")
+                NetworkingV1.Ingress(object).status.loadBalancer.ingress
+                    .map { $0.ip.isEmpty ? $0.hostname : $0.ip }.sorted().joined(separator: ",")
             },
             .shown("Ports", "Ports that it serves.") {
-                $0["spec"]["tls"] == nil ? "80" : "80, 443"
+                NetworkingV1.Ingress($0).spec.tls.isEmpty ? "80" : "80, 443"
             },
             .age,
         ],
@@ -32,9 +32,10 @@ extension KindDefinition {
         columns: [
             .text("Controller", at: "spec.controller", "The controller that implements it."),
             .shown("Parameters", "The object with the controller's settings.") { object in
-                guard let found = object["spec"]["parameters"] else { return "<none>" }
-                return "\(GroupName(found["kind"].string, group: found["apiGroup"].string))/"
-                    + found["name"].string
+                guard let found = NetworkingV1.IngressClass(object).spec.parameters else {
+                    return "<none>"
+                }
+                return "\(GroupName(found.kind, group: found.apiGroup ?? ""))/" + found.name
             },
             .age,
         ])
@@ -52,11 +53,13 @@ extension KindDefinition {
         "networking.v1.IPAddress",
         columns: [
             .shown("ParentRef", "The object that has the address.") { object in
-                let parent: JSON? = object["spec"]["parentRef"]
-                let resource: GroupName = GroupName(
-                    parent["resource"].string, group: parent["group"].string)
-                return ["\(resource)", parent["namespace"].string, parent["name"].string]
-                    .filter { !$0.isEmpty }.joined(separator: "/")
+                let parent: NetworkingV1.ParentReference =
+                    NetworkingV1.IPAddress(object).spec.parentRef ?? .absent
+                return [
+                    "\(GroupName(parent.resource, group: parent.group))", parent.namespace,
+                    parent.name,
+                ]
+                .filter { !$0.isEmpty }.joined(separator: "/")
             }
         ],
         strategy: Strategy(
@@ -71,15 +74,16 @@ extension KindDefinition {
 
 extension JSON {
     fileprivate var endpointsText: String {
-        let texts: [String] = self["subsets"].list.flatMap { subset -> [String] in
-            let addresses: [String] = subset["addresses"].list.map { $0["ip"].string }
-            guard let ports = subset["ports"].arrayValue else { return addresses }
-            return ports.flatMap { port in
+        let subsets: [CoreV1.EndpointSubset] = CoreV1.Endpoints(self).subsets
+        let texts: [String] = subsets.flatMap { subset -> [String] in
+            let addresses: [String] = subset.addresses.map(\.ip)
+            guard !subset.ports.isEmpty else { return addresses }
+            return subset.ports.flatMap { port in
                 addresses.map {
-                    ($0.contains(":") ? "[\($0)]" : $0) + ":\(port["port"].integerValue ?? 0)"
+                    ($0.contains(":") ? "[\($0)]" : $0) + ":\(port.port)"
                 }
             }
         }
-        return self["subsets"] == nil ? "<none>" : texts.isEmpty ? "" : texts.shortList
+        return subsets.isEmpty ? "<none>" : texts.isEmpty ? "" : texts.shortList
     }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// Kinds that limit, rank or scale workloads.
@@ -56,8 +57,9 @@ extension KindDefinition {
         "autoscaling.v2.HorizontalPodAutoscaler",
         columns: [
             .shown("Reference", "The workload that it scales.") { object in
-                let target: JSON? = object["spec"]["scaleTargetRef"]
-                return target["kind"].string + "/" + target["name"].string
+                let target: AutoscalingV2.CrossVersionObjectReference =
+                    AutoscalingV2.HorizontalPodAutoscaler(object).spec.scaleTargetRef
+                return target.kind + "/" + target.name
             },
             .shown("Targets", "Current and target values of its metrics.") { $0.metricsText },
             .scalar("MinPods", at: "spec.minReplicas", absent: "<unset>", "The lower bound."),
@@ -79,7 +81,7 @@ extension Findings {
             "system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000,
         ]
         let (name, value): (String, Int64) = (
-            object["metadata"]["name"].string, object["value"].integerValue ?? 0
+            Resource(object).name, Int64(SchedulingV1.PriorityClass(object).value)
         )
         if name.hasPrefix("system-") {
             guard system[name] != value else { return }

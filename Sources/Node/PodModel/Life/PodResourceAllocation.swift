@@ -67,7 +67,7 @@ struct PodResourceAllocation: Sendable {
         for list in Self.statusLists {
             status[list]?.withItems { items in
                 for index in items.indices {
-                    let name: String = items[index]["name"].stringValue ?? ""
+                    let name: String = ContainerStatus(items[index]).name
                     guard let own = allocated[name] else { continue }
                     items[index]["allocatedResources"] = own["requests"]
                     items[index]["resources"] =
