@@ -91,7 +91,8 @@ package final class ProcessLink: APITransport {
             else {
                 return
             }
-            let isWatch: Bool = request.target.firstRange(of: "watch=true") != nil
+            let isWatch: Bool =
+                request.method == "GET" && request.target.firstRange(of: "watch=true") != nil
             var pending: LinkFrame = LinkFrame(.piece, frame.id, status: answer.status)
             if isWatch { write(pending) }
             var unread: Int = 0

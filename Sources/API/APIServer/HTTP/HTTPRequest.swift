@@ -70,7 +70,7 @@ package struct HTTPRequest: Sendable {
     /// The media type of the body, without parameters, in lower case; empty if none is given.
     var contentType: String {
         let text = header("content-type") ?? ""
-        if text == "application/json" { return text }
+        if text == "application/json" || text == "application/apply-patch+yaml" { return text }
         return text.prefix { $0 != ";" }.lowercased().filter { $0 != " " }
     }
 }

@@ -163,7 +163,9 @@ struct ObjectWriter: Sendable {
         var conditions = given + (try await committer.checkDefinition(of: call.resource))
         var object = try completed(admitted, old: nil, call.resource)
         object = try await access.authorized(object, old: nil, call)
-        let ticket: WriteQueues.Ticket? = await allocator.queueForAllocation(object, old: nil, call, .main)
+        // A dry run takes no address, so it need not wait for the writes that do.
+        let ticket: WriteQueues.Ticket? =
+            options.isDryRun ? nil : await allocator.queueForAllocation(object, old: nil, call, .main)
         defer { allocator.writeQueues.release(ticket) }
         conditions += try await allocator.giveAddress(to: &object, old: nil, call, .main)
         try await validation.validate(object, old: nil, call, isDryRun: options.isDryRun)

@@ -47,7 +47,10 @@ extension SetWorker {
             if isBlocked {
                 enforced.dirty.formUnion(stage.map(\.id))
             } else {
-                _ = await stage.concurrentMap(width: ObjectChecker.width) {
+                // A server allocates the addresses of Services one at a time. Mixed with other kinds,
+                // they share their flushes to disk.
+                let mixed: [DeclaredObject] = stage.sorted { $0.id.name < $1.id.name }
+                _ = await mixed.concurrentMap(width: ObjectChecker.width) {
                     await self.reconcile($0)
                 }
             }
