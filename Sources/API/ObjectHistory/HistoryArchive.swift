@@ -17,6 +17,8 @@ package protocol HistoryArchive: Sendable {
     /// The newest changes within `revisions`. A page ends early if reading takes long.
     func changes(_ selection: KeySelection, in revisions: ClosedRange<Revision>, limit: Int)
         async throws(APIFailure) -> ChangePage
+    /// Answers a `KeelsonV1.SnapshotRequest`, or lists the backups without one.
+    func backups(_ request: JSON?) async throws(APIFailure) -> JSON
 }
 
 /// The keys that a request may read.

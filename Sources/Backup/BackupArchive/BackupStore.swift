@@ -61,7 +61,7 @@ package func openBackupStore(
     let place: S3Location = try S3Location(parsing: location)
     var configuration: S3Configuration = try s3()
     if isPersistent {
-        configuration.attemptsMax = min(3, configuration.attemptsMax)
+        configuration.silentAttemptsMax = 3
         configuration.stallTimeout = .seconds(15)
     }
     return BucketStore(place, configuration, isStopped: isStopped)

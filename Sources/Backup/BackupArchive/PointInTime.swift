@@ -171,6 +171,6 @@ package struct PointInTime {
     private func failure(_ problem: String, restorable: Revision) -> ArchiveError {
         .failed(
             "\(problem); the last revision that can be restored is \(restorable) "
-                + "(--to-revision \(restorable))")
+                + "(--to r\(restorable))")
     }
 }

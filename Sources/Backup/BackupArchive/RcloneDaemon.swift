@@ -14,7 +14,7 @@ final class RcloneDaemon: Sendable {
     private static let options: [String] = [
         "rcd", "--rc-addr=127.0.0.1:0", "--rc-serve", "--config=", "--log-level=NOTICE",
         "--contimeout=15s", "--timeout=60s",
-        "--low-level-retries=3", "--no-check-dest", "--fast-list", "--use-server-modtime",
+        "--low-level-retries=5", "--no-check-dest", "--fast-list", "--use-server-modtime",
         "--copy-links", "--buffer-size=0",
         "--multi-thread-streams=0", "--rc-job-expire-duration=1s", "--rc-job-expire-interval=1s",
     ]

@@ -55,7 +55,12 @@ package final class RcloneStore: BackupStore {
     )] {
         let options: JSON = ["recurse": .bool(isRecursive), "filesOnly": true, "noMimeType": true]
         let depth: Int = BytePath(key(directory)).components.count
-        return (try call("list", directory, ["opt": options])["list"].arrayValue ?? []).map {
+        let response: JSON? = try call("list", directory, ["opt": options])
+        // A bucket has no directories, so it lists any prefix as long as it exists.
+        if response == nil, directory.isEmpty, location.scheme != "sftp" {
+            throw ArchiveError.failed("\(path(of: "")) cannot be listed: the bucket was not found")
+        }
+        return (response["list"].arrayValue ?? []).map {
             (
                 name: BytePath($0["Path"].stringValue ?? "").components.dropFirst(depth).joined(
                     separator: "/"), facts: $0

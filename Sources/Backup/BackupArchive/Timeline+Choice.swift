@@ -44,7 +44,8 @@ extension Timeline {
         }
         guard !isAmbiguous else {
             throw .failed(
-                "\(location) has backups of several clusters: choose one with --cluster\(summary)")
+                "\(location) has backups of several clusters: choose one with --from-cluster\(summary)"
+            )
         }
         return latest
     }

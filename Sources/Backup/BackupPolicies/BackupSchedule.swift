@@ -40,3 +40,19 @@ package struct BackupSchedule: Sendable {
         ).milliseconds(retry: failures - 1)
     }
 }
+
+extension BackupSettings {
+    /// For how many days a new installation keeps a snapshot.
+    package static let defaultDays: Int = 30
+
+    package var retentionText: String {
+        let age: String =
+            ageNanosecondsMax.map {
+                " for at most " + HumanDuration.text(seconds: $0 / 1_000_000_000)
+            } ?? ""
+        return "Retention keeps the last \(count) snapshots\(age)"
+            + [("day", daily), ("week", weekly), ("month", monthly)].filter { $1 > 0 }.map {
+                ", and one a \($0) for \($1) \($0)\($1 == 1 ? "" : "s")"
+            }.joined() + "."
+    }
+}

@@ -138,6 +138,11 @@ package struct PolicySeed: Sendable {
             policy.spec.retention.maxLocalArchiveSize = "1Gi"
             notes["isContinuousByDefault"] = true
         }
+        if stored == nil, isNewCluster || defaultLocation != nil,
+            !fields.keys.contains(where: { $0.hasPrefix("retention.") })
+        {
+            policy.spec.retention.daily = BackupSettings.defaultDays
+        }
         for path in news where !Self.secretFields.contains(path) {
             policy.json.setValue(own[path], at: "spec." + path)
             if path == "interval" { policy.spec[optional: \.schedule] = nil }

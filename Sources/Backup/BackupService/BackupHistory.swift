@@ -52,6 +52,7 @@ package final class BackupHistory: HistoryArchive {
     private static let idleSeconds: Int = 120
 
     private let currentAccess: @Sendable () async -> ArchiveAccess?
+    private let service: @Sendable () async -> BackupService?
     private let decrypt: Decryption
     private let log: Logger
     private let queue: DispatchQueue = DispatchQueue(label: "keelson.history")
@@ -62,13 +63,15 @@ package final class BackupHistory: HistoryArchive {
     package init(_ supervisor: BackupSupervisor, log: Logger, decrypt: @escaping Decryption) {
         (self.log, self.decrypt) = (log, decrypt)
         currentAccess = { await supervisor.archiveAccess() }
+        service = { await supervisor.service }
     }
 
     /// For a command that reads a location itself.
     package init(
         location: String, cluster: String, keys: BackupKeys, log: Logger,
-        decrypt: @escaping Decryption
+        decrypt: @escaping Decryption, service: @escaping @Sendable () -> BackupService? = { nil }
     ) throws {
+        self.service = service
         let policy = BackupPolicy(location: location, isContinuous: true)
         var resolved: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
         resolved.keys = keys
@@ -132,6 +135,18 @@ package final class BackupHistory: HistoryArchive {
                     (try? decrypt(previous.value, previous.key)) ?? []
             }
             return page
+        }
+    }
+
+    package func backups(_ request: JSON?) async throws(APIFailure) -> JSON {
+        guard let service = await service() else {
+            throw APIFailure(
+                424, .unknown, "the cluster takes no backups: see keelson backup status")
+        }
+        do {
+            return try await runBlocking { try service.respond(to: request) }
+        } catch {
+            throw error as? APIFailure ?? APIFailure(424, .unknown, "\(error)")
         }
     }
 

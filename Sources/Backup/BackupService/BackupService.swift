@@ -5,7 +5,9 @@ internal import Environment
 package import EtcdServer
 internal import HostSystem
 package import Logging
+internal import Messages
 internal import Primitives
+internal import ResourceModel
 internal import Synchronization
 
 /// The backups of a running member: scheduled snapshots with retention, the continuous archive, and
@@ -27,6 +29,9 @@ package final class BackupService: Sendable {
     let report: Mutex<BackupReport> = Mutex(BackupReport())
     /// Set by the archiver when its segments have no snapshot to build on: the least revision.
     let wantedRevision: Mutex<Revision?> = Mutex(nil)
+    /// Held while a snapshot is taken or retention runs.
+    let snapshotting = Mutex(())
+    private let source = Mutex<(any ChangeSource)?>(nil)
     private let stopping: DispatchGroup = DispatchGroup()
     private let running: DispatchGroup = DispatchGroup()
     private let phase: Atomic<Int> = Atomic(0)
@@ -106,6 +111,7 @@ package final class BackupService: Sendable {
     }
 
     package func start(_ source: any ChangeSource) {
+        self.source.withLock { $0 = source }
         spawn("snapshots") { Snapshotter(self, source).run() }
         if settings.isContinuous { spawn("archive") { Archiver(self, source).run() } }
     }
@@ -118,6 +124,17 @@ package final class BackupService: Sendable {
         for _ in 0..<2 where wantedRevision.withLock({ $0 }) != nil {
             try Snapshotter(self, source).step()
         }
+    }
+
+    /// Blocks.
+    func respond(to request: JSON?) throws -> JSON {
+        guard let source = source.withLock({ $0 }) else {
+            throw APIFailure.serviceUnavailable("backups are starting")
+        }
+        var list: KeelsonV1.SnapshotList = try Snapshotter(self, source).respond(
+            to: request.map { .init($0) })
+        list.retention = settings.retentionText
+        return list.json
     }
 
     package var metrics: String { report.withLock { $0.metrics(now: Self.now) } }

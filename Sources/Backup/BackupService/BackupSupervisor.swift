@@ -85,6 +85,8 @@ package actor BackupSupervisor {
         await stopService()
     }
 
+    var service: BackupService? { running?.service }
+
     /// Nil without a backup.
     func archiveAccess() async -> ArchiveAccess? {
         guard let running, let state = try? await state(), let cluster = state.identity else {

@@ -4,7 +4,10 @@ internal import Backups
 internal import Environment
 internal import EtcdServer
 internal import Logging
+internal import Messages
+internal import Objects
 internal import Primitives
+internal import ResourceModel
 internal import Synchronization
 
 /// Takes snapshots on schedule and applies retention. Each member takes its own; in a shared
@@ -31,7 +34,7 @@ final class Snapshotter {
     func run() {
         repeat {
             do {
-                try step()
+                try service.snapshotting.withLock { _ in try step() }
             } catch {
                 failures += 1
                 // Opening it again picks up rotated credentials.
@@ -85,6 +88,38 @@ final class Snapshotter {
         service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
         failures = 0
         service.succeeded(.snapshot)
+    }
+
+    /// Answers `keelson backup now`, `list` and `prune`. Any member may, also one that takes no scheduled snapshots.
+    func respond(to request: KeelsonV1.SnapshotRequest?) throws -> KeelsonV1.SnapshotList {
+        let store: any BackupStore = try service.openStore { [service] in service.isStopping }
+        let cluster: String = try service.identity(source)
+        guard let request else { return try BackupCatalog(store, cluster: cluster).list }
+        return try service.snapshotting.withLock { _ in
+            let catalog = try BackupCatalog(store, cluster: cluster)
+            guard request.prune.isAbsent else {
+                return try catalog.prune(request.prune, otherwise: service.settings)
+            }
+            guard let name = request.name, NamedBackup.isValid(name),
+                let seconds = request.keepSeconds, (1...1 << 32).contains(seconds)
+            else {
+                throw APIFailure.badRequest("a backup needs a valid name, and a time to keep it")
+            }
+            guard !catalog.list.items.contains(where: { $0.name == name }) else {
+                throw BackupError(description: "a backup named \(name) exists already")
+            }
+            try source.catchUp()
+            let snapshot: SnapshotName = try take(cluster, store)
+            try store.save(
+                NamedBackup(
+                    name, of: snapshot, expirySeconds: snapshot.milliseconds / 1_000 + seconds))
+            // Another member's retention may have come in between.
+            guard try store.size(of: snapshot.text) != nil else {
+                throw BackupError(
+                    description: "retention removed the snapshot before it had its name: try again")
+            }
+            return try BackupCatalog(store, cluster: cluster).list(of: [snapshot])
+        }
     }
 
     private func review(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
@@ -174,16 +209,8 @@ final class Snapshotter {
 
     private func prune(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
         let settings: BackupSettings = service.settings
-        var retention: BackupFolder.Retention = BackupFolder.Retention(
-            count: settings.count,
-            ageSecondsMax: settings.ageNanosecondsMax.map { $0 / 1_000_000_000 })
-        (retention.daily, retention.weekly, retention.monthly) =
-            (settings.daily, settings.weekly, settings.monthly)
         // The one just taken comes first, whatever the clock said for the others.
-        let entries: [BackupFolder.Entry] = own.reversed().map {
-            BackupFolder.Entry(
-                name: $0.text, state: .success(0), writtenSeconds: $0.milliseconds / 1_000)
-        }
+        let entries: [BackupFolder.Entry] = own.reversed().map(BackupFolder.Entry.init)
         do {
             // In a shared directory, the snapshots of other members need their segments too.
             let needed: Revision? =
@@ -195,7 +222,7 @@ final class Snapshotter {
             try RetentionPlan(
                 entries,
                 segments: try store.segments(of: cluster).filter { $0.last <= needed ?? $0.last },
-                retention,
+                settings.retention, names: try store.namedBackups(),
                 nowSeconds: BackupService.now / 1_000
             ).perform(in: store)
             service.succeeded(.retention)

@@ -21,6 +21,8 @@ package struct StockHistory: HistoryArchive {
 
     package func oldest() async throws(APIFailure) -> DatedRevision? { try await archive.oldest() }
 
+    package func backups(_ request: JSON?) throws(APIFailure) -> JSON { throw .pageNotFound }
+
     package func revision(at milliseconds: Int64) async throws(APIFailure) -> Revision {
         try await archive.revision(at: milliseconds)
     }

@@ -6,22 +6,27 @@ internal import Primitives
 package struct RetentionPlan {
     package let snapshots: [BackupFolder.Entry]
     package let segments: [SegmentName]
+    package let expiredNames: [NamedBackup]
 
     /// Segments are kept back to the oldest snapshot that count and age keep. What only the
-    /// calendar keeps is a snapshot without segments.
+    /// calendar or a name keeps is a snapshot without segments.
     /// - Parameters:
     ///   - entries: newest first.
     ///   - segments: ordered by their last revision.
     package init(
         _ entries: [BackupFolder.Entry], segments: [SegmentName],
-        _ retention: BackupFolder.Retention, nowSeconds: Int64
+        _ retention: BackupFolder.Retention, names: [NamedBackup] = [], nowSeconds: Int64
     ) {
         let surplus: [BackupFolder.Entry] = BackupFolder.surplus(
             entries, retention, nowSeconds: nowSeconds)
         let old: Set<String> = Set(surplus.map(\.name))
         let dated: Set<String> = Self.keptByCalendar(
             entries.filter { $0.isGood && $0.writtenSeconds <= nowSeconds }, retention)
-        snapshots = surplus.filter { !dated.contains($0.name) }
+        let named = Set(names.filter { $0.expirySeconds > nowSeconds }.map(\.snapshot.text))
+        snapshots = surplus.filter { !dated.contains($0.name) && !named.contains($0.name) }
+        expiredNames = names.filter { name in
+            name.expirySeconds <= nowSeconds && entries.contains { $0.name == name.snapshot.text }
+        }
         let base: Revision =
             entries.filter { $0.isGood && !old.contains($0.name) }
             .compactMap { SnapshotName($0.name)?.revision }.min() ?? .zero
@@ -30,7 +35,7 @@ package struct RetentionPlan {
 
     package func perform(in store: any BackupStore) throws {
         try store.remove(segments.map(\.text))
-        try store.remove(snapshots.map(\.name))
+        try store.remove(expiredNames.map(\.path) + snapshots.map(\.name))
     }
 
     /// The newest of each of the last days, weeks and months that have any, in UTC.

@@ -25,7 +25,7 @@ final class HistoryReader: Sendable {
     private static let scanSecondsMax: Int = 50
 
     private let client: any KeyValueClient
-    private let archive: (any HistoryArchive)?
+    let archive: (any HistoryArchive)?
     private let clock: Mutex<RevisionClock> = Mutex(RevisionClock())
 
     init(client: any KeyValueClient, archive: (any HistoryArchive)?) {

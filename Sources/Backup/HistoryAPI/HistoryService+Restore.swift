@@ -8,7 +8,7 @@ internal import ResourceModel
 internal import StoreModel
 internal import Synchronization
 
-/// The routes of `keelson restore`.
+/// The routes of `keelson restore` and `keelson backup`.
 extension HistoryService {
     /// `moment`: the state that a restore to a moment would use.
     func moment(_ query: QueryParameters, _ reach: HistoryReader.Reach) async throws(APIFailure)
@@ -23,14 +23,47 @@ extension HistoryService {
             revision: state.revision.rawValue, time: state.time, isExact: isExact)
     }
 
+    /// `backups`. Every user may see their names and times, in order to restore to one.
+    func backups(_ request: HTTPRequest, _ user: UserInfo) async throws(APIFailure)
+        -> KeelsonV1.SnapshotList
+    {
+        guard let archive = past.archive else { throw .pageNotFound }
+        let isAdministrator: Bool = try await isAdministrator(user)
+        if request.method == "POST" {
+            guard isAdministrator else {
+                throw .forbidden(
+                    GroupName("backups", group: ""), "",
+                    "only a cluster administrator takes or prunes backups")
+            }
+            guard let body = try? JSON(parsing: request.body) else {
+                throw .badRequest("the body is not JSON")
+            }
+            return KeelsonV1.SnapshotList(try await archive.backups(body))
+        }
+        do {
+            var list = KeelsonV1.SnapshotList(try await archive.backups(nil))
+            if !isAdministrator { list.location = nil }
+            return list
+        } catch {
+            throw isAdministrator
+                ? error
+                : APIFailure(424, .unknown, "the backups cannot be listed: tell an administrator")
+        }
+    }
+
+    private func isAdministrator(_ user: UserInfo) async throws(APIFailure) -> Bool {
+        try await authorizer.decide(
+            AccessAttributes(verb: "*", group: "*", resource: "*"), by: user
+        ).isAllowed
+    }
+
     /// `restore`. It writes to the store, so it takes the permission to do everything, except for
     /// the claims of a namespace.
     func restore(_ options: RestoreOptions, _ user: UserInfo, _ reach: HistoryReader.Reach)
         async throws(APIFailure) -> JSON
     {
         guard let perform = performRestore else { throw .pageNotFound }
-        let everything: AccessAttributes = AccessAttributes(verb: "*", group: "*", resource: "*")
-        let isAdministrator: Bool = try await authorizer.decide(everything, by: user).isAllowed
+        let isAdministrator: Bool = try await isAdministrator(user)
         let authorize: @Sendable (String, String, String) async throws(APIFailure) -> Void = {
             [authorizer] verb, resource, name throws(APIFailure) in
             try await authorizer.require(

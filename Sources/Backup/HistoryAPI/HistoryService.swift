@@ -49,7 +49,10 @@ package final class HistoryService: APIRoutes {
     func answer(to request: HTTPRequest, from user: UserInfo) async throws(APIFailure) -> Answer? {
         guard request.segments.starts(with: Self.root) else { return nil }
         guard user.groups.contains(UserInfo.authenticatedGroup) else { throw .unauthorized }
-        guard request.method == (request.segments == Self.root + ["restore"] ? "POST" : "GET")
+        let isBackups: Bool = request.segments == Self.root + ["backups"]
+        guard
+            request.method == (request.segments == Self.root + ["restore"] ? "POST" : "GET")
+                || isBackups && request.method == "POST"
         else {
             throw .methodNotAllowed(GroupName("history", group: ""), request.method)
         }
@@ -65,6 +68,7 @@ package final class HistoryService: APIRoutes {
         }
         defer { users.withLock { _ = $0.remove(at: $0.firstIndex(of: user.name) ?? 0) } }
 
+        if isBackups { return Answer(body: try await backups(request, user).json.encoded) }
         let path: [String] = Array(request.segments.dropFirst(Self.root.count))
         let reach: HistoryReader.Reach = try await past.reach()
         var answer: Answer

@@ -32,7 +32,8 @@ package struct RecordedHistory: Sendable {
 
     /// - Parameter newest: the archive's.
     package func respond(
-        to head: RequestHead, from user: JSON, newest: DatedRevision, review: @escaping Review
+        to head: RequestHead, body: Bytes, from user: JSON, newest: DatedRevision,
+        review: @escaping Review
     ) async throws -> Bytes {
         let store = ObjectStore(client: ArchiveStore(archive: archive, revision: newest.revision))
         try await ReadOnlyServer.serveDefinitions(service, in: store)
@@ -41,9 +42,11 @@ package struct RecordedHistory: Sendable {
         let history = HistoryService(
             service, archive: archive, store: store, authorizer: authorizer)
         history.past.note(newest)
+        var request = try HTTPRequest(head, peerCertificate: nil)
+        request.body = body
         guard
             let answer = try await history.answer(
-                to: HTTPRequest(head, peerCertificate: nil),
+                to: request,
                 from: UserInfo(
                     name: AuthorizationV1.SubjectAccessReviewSpec(user).user,
                     groups: [UserInfo.authenticatedGroup]))

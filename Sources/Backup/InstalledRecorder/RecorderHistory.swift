@@ -31,7 +31,11 @@ actor RecorderHistory {
         } else {
             archive = try BackupHistory(
                 location: location, cluster: status.cluster, keys: recorder.keys, log: log
-            ) { value, _ in value }
+            ) { value, _ in
+                value
+            } service: { [recorder] in
+                recorder.backups
+            }
             open = (status.cluster, archive, nil)
         }
         let deadline: ContinuousClock.Instant = .now + .seconds(5)

@@ -61,7 +61,7 @@ struct RecorderRoutes: Sendable {
         case ("history", let route):
             let (history, newest): (RecordedHistory, DatedRevision) = try await past.api()
             let response: Bytes = try await history.respond(
-                to: head, from: user.json, newest: newest, review: review)
+                to: head, body: body, from: user.json, newest: newest, review: review)
             guard route == "changes", let gap = status.gaps.last else { return response }
             var page = try KeelsonV1.History(JSON(parsing: response))
             page.warning =
@@ -93,7 +93,7 @@ struct RecorderRoutes: Sendable {
         policy.lastSnapshotTime = status.snapshotMilliseconds.map {
             Timestamp.text(seconds: $0 / 1_000)
         }
-        policy.remarks = status.omissionLines + status.gaps.suffix(5).map { "Gap: " + $0.text }
+        policy.remarks = status.omissionLines + status.gaps.lines
         let namespaces: [String] =
             call.path.count > 1
             ? [call.path[1]]

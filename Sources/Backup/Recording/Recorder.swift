@@ -1,6 +1,6 @@
 internal import APIClient
 package import BackupArchive
-internal import BackupService
+package import BackupService
 internal import Backups
 internal import Environment
 internal import EtcdAPI
@@ -61,6 +61,8 @@ package final class Recorder: Sendable {
         else { return nil }
         return (status, mirror.state().revision)
     }
+
+    package var backups: BackupService? { running.withLock { $0?.service } }
 
     package var metrics: String {
         guard let (service, status) = running.withLock({ $0 }) else {

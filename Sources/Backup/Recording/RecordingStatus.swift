@@ -27,6 +27,23 @@ package struct RecordingGap: Sendable, Equatable {
     }
 }
 
+extension [RecordingGap] {
+    /// The last five gaps that have lasted a minute or still last, and one line for all others.
+    package var lines: [String] {
+        let shown: [RecordingGap] = filter { gap in gap.to.map { $0 - gap.from >= 60_000 } ?? true }
+            .suffix(5)
+        let others: [RecordingGap] = filter { !shown.contains($0) }
+        let total: Int64 = others.reduce(0) { $0 + ($1.to ?? $1.from) - $1.from }
+        return shown.map { "Gap: " + $0.text }
+            + others.suffix(1).map {
+                "Gap: \($0.text)"
+                    + (others.count == 1
+                        ? ""
+                        : ", and \(others.count - 1) earlier; together \(HumanDuration.text(seconds: total / 1_000))")
+            }
+    }
+}
+
 /// What a recorder says of itself in its location (docs/internals/formats/recording.md).
 package struct RecordingStatus: Sendable, Equatable {
     package static let directory: String = "recordings"

@@ -219,7 +219,11 @@ package final class S3Client {
         {
             return role.forget()
         }
-        guard error.isTransient, failures < configuration.attemptsMax else { throw error }
+        var attemptsMax: Int = configuration.attemptsMax
+        if case .transport = error {
+            attemptsMax = min(attemptsMax, configuration.silentAttemptsMax)
+        }
+        guard error.isTransient, failures < attemptsMax else { throw error }
         let backoff = Backoff(first: configuration.backoff, longest: .seconds(20))
         let end: ContinuousClock.Instant =
             .now + backoff.delay(retry: failures - 1, jitter: .random(in: 0...1))

@@ -29,6 +29,8 @@ package struct S3Configuration: Sendable {
     package var usesPathStyle: Bool?
     package var identity: HTTPIdentity = HTTPIdentity()
     package var attemptsMax: Int = 5
+    /// A lower limit for a server that does not respond, since each such attempt may take a whole timeout.
+    package var silentAttemptsMax: Int = .max
     /// The first retry waits about this long; each further one doubles it, up to 20 seconds.
     package var backoff: Duration = .milliseconds(250)
     /// A request fails when no byte moves for this long.

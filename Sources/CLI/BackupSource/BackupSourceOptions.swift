@@ -26,7 +26,7 @@ package struct BackupSourceOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             "ID of the cluster, if the location has backups of several.", valueName: "id"))
-    var fromCluster: String?
+    package var fromCluster: String?
     @Option(help: ArgumentHelp("File with the backup's encryption key.", valueName: "file"))
     package var encryptionKeyFile: String?
     @OptionGroup var providers: ProviderOptions

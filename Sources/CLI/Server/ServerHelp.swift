@@ -97,9 +97,8 @@ enum ServerHelp {
         Restoring:
           --restore-from LOCATION      Replace the store with a backup, as the only member, and
                                        print the command for the other servers; done once
-          --to-time TIME               The state at this time: RFC 3339, or an age such as 10m
-          --to-revision N              The state at this revision
-          --cluster ID                 The cluster, if the location has several
+          --to MOMENT                  An RFC 3339 time, an age such as 10m, or a revision: r4711
+          --from-cluster ID            The cluster, if the location has several
           --rehearsal                  Restore a copy on this machine that has its own credentials,
                                        only reads the location, and does not reach the original
           --rehearsal-egress           Let the pods of a rehearsal reach other machines

@@ -1,6 +1,8 @@
 internal import ArgumentParser
+internal import BackupPolicies
 internal import ClusterHost
 internal import Containerd
+internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork
@@ -54,6 +56,7 @@ struct UpCommand: ParsableCommand {
             }
             return print("keelson is already running as process \(running.process)")
         }
+        let isNew: Bool = HostFiles.status(directory.path + "/kubeconfig") == nil
         try FileManager.default.createDirectory(
             atPath: directory.path, withIntermediateDirectories: true,
             attributes: [.posixPermissions: 0o700])
@@ -106,6 +109,16 @@ struct UpCommand: ParsableCommand {
             print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
             print("kubeconfig: \(directory.path)/kubeconfig")
             print("log:        \(directory.log)")
+            if isNew,
+                !given.contains(where: { flag in
+                    ["backup-", "store-endpoints", "restore-from", "join"].contains(
+                        where: flag.hasPrefix)
+                })
+            {
+                print(
+                    "backups:    every change for a day, and a snapshot a day for \(BackupSettings.defaultDays) days"
+                )
+            }
             if given.contains("restore-from") {
                 print("If the cluster has other servers, they join again: keelson token create")
             }

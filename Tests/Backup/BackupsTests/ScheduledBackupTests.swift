@@ -44,7 +44,7 @@ import Testing
         let error = #expect(throws: ArchiveError.self) {
             try Timeline.choose(from: all, cluster: nil, target: .newest, location: location)
         }
-        #expect(error?.description.contains("choose one with --cluster") == true)
+        #expect(error?.description.contains("choose one with --from-cluster") == true)
     }
 
     @Test func `a restart keeps the schedule, unless the key has changed`() async throws {

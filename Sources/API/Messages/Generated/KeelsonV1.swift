@@ -462,6 +462,89 @@ package enum KeelsonV1 {
         package var isExact: Bool { get { json[bool: "isExact"] } set { json[bool: "isExact"] = newValue } }
     }
 
+    /// The body of `POST history/backups`, which takes a backup unless it prunes.
+    package struct SnapshotRequest: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil) {
+            json = .emptyObject
+            if let name { self.name = name }
+            if let keepSeconds { self.keepSeconds = keepSeconds }
+            if let prune { self.prune = prune }
+        }
+        package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
+        package var keepSeconds: Int64? { get { json[int64OrNil: "keepSeconds"] } set { json[int64OrNil: "keepSeconds"] = newValue } }
+        package var prune: PruneRequest { get { json[view: "prune"] } set { json[view: "prune"] = newValue } }
+    }
+
+    /// Removes names, and then the backups that retention does not keep.
+    package struct PruneRequest: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(names: [String]? = nil, dryRun: Bool? = nil, retention: JSON? = nil) {
+            json = .emptyObject
+            if let names { self.names = names }
+            if let dryRun { self.dryRun = dryRun }
+            if let retention { self.retention = retention }
+        }
+        package var names: [String] { get { json[strings: "names"] } set { json[strings: "names"] = newValue } }
+        package var dryRun: Bool { get { json[bool: "dryRun"] } set { json[bool: "dryRun"] = newValue } }
+        package var retention: JSON? { get { json["retention"] } set { json["retention"] = newValue } }
+    }
+
+    /// The response of `history/backups`, newest first. A POST lists what it took or removed.
+    package struct SnapshotList: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil) {
+            json = .emptyObject
+            if let location { self.location = location }
+            if let retention { self.retention = retention }
+            if let items { self.items = items }
+            if let ranges { self.ranges = ranges }
+        }
+        package var location: String? { get { json[stringOrNil: "location"] } set { json[stringOrNil: "location"] = newValue } }
+        package var retention: String? { get { json[stringOrNil: "retention"] } set { json[stringOrNil: "retention"] = newValue } }
+        package var items: [Snapshot] { get { json[views: "items"] } set { json[views: "items"] = newValue } }
+        package var ranges: [TimeRange] { get { json[views: "ranges"] } set { json[views: "ranges"] = newValue } }
+    }
+
+    /// One backup. A name keeps it until it expires.
+    package struct Snapshot: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(time: String? = nil, revision: Int64? = nil, cluster: String? = nil, file: String? = nil, name: String? = nil, expires: String? = nil) {
+            json = .emptyObject
+            if let time { self.time = time }
+            if let revision { self.revision = revision }
+            if let cluster { self.cluster = cluster }
+            if let file { self.file = file }
+            if let name { self.name = name }
+            if let expires { self.expires = expires }
+        }
+        package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
+        package var revision: Int64 { get { json[int64: "revision"] } set { json[int64: "revision"] = newValue } }
+        package var cluster: String { get { json[string: "cluster"] } set { json[string: "cluster"] = newValue } }
+        package var file: String { get { json[string: "file"] } set { json[string: "file"] = newValue } }
+        package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
+        package var expires: String? { get { json[stringOrNil: "expires"] } set { json[stringOrNil: "expires"] = newValue } }
+    }
+
+    /// A period in which every moment can be restored.
+    package struct TimeRange: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(cluster: String? = nil, first: String? = nil, last: String? = nil) {
+            json = .emptyObject
+            if let cluster { self.cluster = cluster }
+            if let first { self.first = first }
+            if let last { self.last = last }
+        }
+        package var cluster: String { get { json[string: "cluster"] } set { json[string: "cluster"] = newValue } }
+        package var first: String { get { json[string: "first"] } set { json[string: "first"] = newValue } }
+        package var last: String { get { json[string: "last"] } set { json[string: "last"] = newValue } }
+    }
+
     /// The response to `GET history/objects`.
     package struct HistoryObjectList: JSONView, Equatable {
         package var json: JSON

@@ -6,6 +6,7 @@ internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis
 internal import FoundationEssentials
+internal import EtcdServer
 internal import HostSystem
 internal import InstalledRecorder
 internal import Manifests
@@ -122,6 +123,7 @@ struct BackupInstallCommand: ClusterCommand {
         guard change.dryRun == .none, let limit, limit > .zero else { return }
         try wait(for: limit, session)
         if change.output == nil {
+            Standard.say(try session.backups().retention ?? "")
             Standard.say(
                 "The cluster is recorded in \(installation.variables["LOCATION"] ?? ""). Try: keelson backup status"
             )
@@ -164,6 +166,9 @@ struct BackupInstallCommand: ClusterCommand {
         }
         if (options.backupInterval ?? options.backupSchedule) != nil {
             (result.flags["backup-interval"], result.flags["backup-schedule"]) = (nil, nil)
+        }
+        if installed.variables.isEmpty, options.retention.given.isEmpty {
+            result.flags["backup-keep-daily"] = "\(BackupSettings.defaultDays)"
         }
         result.flags = result.flags.merging(options.given) { $1 }.filter { !$1.isEmpty }
         guard let location = to ?? installed.variables["LOCATION"] ?? BackupEnvironment.location

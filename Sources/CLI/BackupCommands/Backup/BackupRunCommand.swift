@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupPolicies
 internal import CMalloc
 internal import ClusterAccess
 internal import CommandSupport
@@ -250,6 +251,9 @@ struct BackupRunCommand: ClusterCommand {
             adding: Self.flags([
                 "backup-dir": to, "backup-continuous": "\(!once)",
                 "encryption-key-file": encryptionKeyFile,
+                // `backup install` has chosen the retention of a recorder that serves.
+                "backup-keep-daily": serve == nil && options.retention.given.isEmpty
+                    ? "\(BackupSettings.defaultDays)" : nil,
             ]))
     }
 

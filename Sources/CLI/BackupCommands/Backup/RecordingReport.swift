@@ -65,7 +65,7 @@ enum RecordingReport {
             }.map { "Earlier timeline " + $0.summary }
             let details: [String] =
                 earlier + claims.map(line) + status.omissionLines
-                + status.gaps.map { "Gap: " + $0.text }
+                + status.gaps.lines
             Standard.say((lines + details.map { "  " + $0 }).map { PlainText.line($0) })
         }
         if asJSON {

@@ -16,7 +16,7 @@ internal import Restoring
 /// `keelson history`.
 package struct HistoryCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "history", abstract: "List past changes of objects, or restore objects.",
+        commandName: "history", abstract: "List past changes of objects.",
         discussion: """
             A moment is an RFC 3339 time, an age such as 10m, or a revision such as r4711. Without \
             a type, it covers every object of the namespace that you may read, except Events and \
@@ -24,8 +24,7 @@ package struct HistoryCommand: ClusterCommand {
 
             keelson history configmap/settings
             keelson get configmap/settings --at r4710 -o yaml
-            keelson history configmap/settings --restore r4710
-            keelson history -n shop --restore 10m --dry-run
+            keelson restore configmap/settings --to r4710
             """)
     @Argument(help: "TYPE, TYPE NAME or TYPE/NAME.", completion: Completion.resources(behind: 1))
     var resources: [String] = []
@@ -37,9 +36,9 @@ package struct HistoryCommand: ClusterCommand {
     @Flag(help: "Leave out the writes of controllers and nodes.") var noControllers: Bool = false
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
-    @Option(help: "Restore the objects as they were at this moment. Nothing is deleted.")
+    @Option(help: .hidden)
     var restore: String?
-    @Option(help: "With --restore: print the plan and change nothing.")
+    @Option(help: .hidden)
     var dryRun: DryRun = .none
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions

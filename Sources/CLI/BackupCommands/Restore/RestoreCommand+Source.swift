@@ -1,9 +1,12 @@
 internal import ArgumentParser
+internal import BackupArchive
+internal import BackupService
 internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import InstalledRecorder
+internal import Messages
 internal import ModelKinds
 internal import ObjectHistory
 internal import Primitives
@@ -24,6 +27,23 @@ extension RestoreCommand {
         /// What the plan ends with.
         var remarks: [String] = []
         var claims: SavedClaims?
+    }
+
+    /// Nil unless `--to` is a name.
+    func namedBackup(_ session: Session) throws -> KeelsonV1.Snapshot? {
+        guard let to, NamedBackup.isValid(to) else { return nil }
+        let list: KeelsonV1.SnapshotList =
+            try backup.from.map {
+                try BackupCatalog(openBackupStore($0), cluster: backup.fromCluster).list
+            } ?? session.backups()
+        let found: [KeelsonV1.Snapshot] = list.items.filter { $0.name == to }
+        guard Set(found.map(\.cluster)).count == 1 else {
+            throw CommandFailure(
+                found.isEmpty
+                    ? "invalid --to \(GoText.quoted(to)): expected an RFC 3339 time, an age such as 10m, a revision such as r4711, or a name from keelson backup list"
+                    : "several clusters have a backup named \(to): choose one with --from-cluster")
+        }
+        return found.first
     }
 
     func source(

@@ -5,6 +5,7 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import ObjectHistory
 internal import Primitives
 internal import Recording
@@ -21,7 +22,7 @@ package struct RestoreCommand: ClusterCommand {
             saves a restore point, prints the command that undoes the run, restores, waits until \
             the workloads are ready, and reads the result back. \
             An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
-            or a revision such as r4711. With --from, the objects come from a recording or an etcd \
+            a revision such as r4711, or the name of a backup. With --from, the objects come from a recording or an etcd \
             snapshot, and go through the API of any Kubernetes cluster, with the volumes that the location has.
 
             keelson restore -n shop --to 10m
@@ -84,7 +85,12 @@ package struct RestoreCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let waitTimeout: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let selection: RestoreSelection = try selection(session)
-        let moment: Moment? = try to.map { try HistoryRequests.moment($0, flag: "to") }
+        var backup: BackupSourceOptions = backup
+        let named: KeelsonV1.Snapshot? = try namedBackup(session)
+        if backup.from != nil, let named { backup.fromCluster = named.cluster }
+        let moment: Moment? = try (named.map { "r\($0.revision)" } ?? to).map {
+            try HistoryRequests.moment($0, flag: "to")
+        }
         let opened: OpenedBackup? = try backup.open(at: moment, file: undo)
         try session.perform {
             let source: Source = try await source(opened, at: moment, selection, session)

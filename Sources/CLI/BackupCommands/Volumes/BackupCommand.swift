@@ -12,16 +12,19 @@ internal import VolumeProtocol
 /// `keelson backup`.
 package struct BackupCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "backup", abstract: "Inspect the cluster's backups, or record any cluster.",
+        commandName: "backup", abstract: "Take, list, verify and prune the backups of a cluster.",
+        discussion: "To bring something back, see keelson restore.",
         subcommands: [
-            BackupStatusCommand.self, BackupInstallCommand.self, BackupUninstallCommand.self,
+            BackupNowCommand.self, BackupListCommand.self, BackupStatusCommand.self,
+            BackupVerifyCommand.self, BackupPruneCommand.self, BackupInstallCommand.self,
+            BackupUninstallCommand.self,
             BackupRunCommand.self,
         ])
 
     package init() {}
 }
 
-struct BackupStatusCommand: ClusterCommand {
+struct BackupStatusCommand: LocationCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "status",
         abstract: "Show what a restore would bring back, and what it would not.",
@@ -34,41 +37,23 @@ struct BackupStatusCommand: ClusterCommand {
             """)
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
-    @Option(
-        help: ArgumentHelp(
-            "Show a recording, with its gaps and unreadable resources.", valueName: "location"))
-    var from: String?
-    @Option(
-        help: ArgumentHelp(
-            "ID of the cluster, if the location has backups of several.", valueName: "id"))
-    var fromCluster: String?
+    @OptionGroup var location: LocationChoice
     @Option(help: ArgumentHelp("File with the recording's encryption key.", valueName: "file"))
     var encryptionKeyFile: String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
-
-    mutating func validate() {
-        from = from ?? BackupEnvironment.location
-        if from != nil { encryptionKeyFile = encryptionKeyFile ?? BackupEnvironment.keyFile }
-    }
-
-    /// A recording needs no kubeconfig.
-    func session() throws -> Session {
-        guard let from else { return try cluster.session() }
-        return Session(
-            ClusterClient(ClusterEndpoint(server: from)) { _ in }, namespaceIsGiven: false)
-    }
 
     func run(_ session: Session) throws {
         guard output == nil || output == "json" else {
             throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
         }
-        if let from {
+        if let from = location.from {
             return try RecordingReport.show(
-                from, cluster: fromCluster, keys: try BackupKeys(file: encryptionKeyFile),
+                from, cluster: location.fromCluster,
+                keys: try BackupKeys(file: encryptionKeyFile ?? BackupEnvironment.keyFile),
                 asJSON: output != nil)
         }
-        guard fromCluster == nil, encryptionKeyFile == nil else {
-            throw CommandFailure("--from-cluster and --encryption-key-file need --from")
+        guard encryptionKeyFile == nil else {
+            throw CommandFailure("--encryption-key-file needs --from")
         }
         let namespaces: [JSON]
         let report: KeelsonV1.ClaimList

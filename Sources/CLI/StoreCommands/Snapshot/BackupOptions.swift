@@ -35,13 +35,28 @@ package struct ProviderOptions: ParsableArguments, Sendable {
     }
 }
 
-/// The flags of every command that reads a backup location.
-struct LocationOptions: ParsableArguments, Sendable {
+struct ClusterChoice: ParsableArguments, Sendable {
     @Option(
         help: ArgumentHelp(
             "ID of the cluster, if the location has backups of several.", valueName: "id"))
-    var cluster: String?
+    var fromCluster: String?
+    @Option(help: .hidden) var cluster: String?
+
+    var id: String? { fromCluster ?? cluster }
+
+    func validate() throws {
+        guard fromCluster == nil || cluster == nil else {
+            throw ValidationError("give --from-cluster or --cluster, not both")
+        }
+    }
+}
+
+/// The flags of every command that reads a backup location.
+struct LocationOptions: ParsableArguments, Sendable {
+    @OptionGroup var choice: ClusterChoice
     @OptionGroup var key: KeyOptions
+
+    var cluster: String? { choice.id }
 
     /// The clusters that are meant; an error if one is named and not there.
     func timelines(in store: any BackupStore) throws -> [Timeline] {
@@ -71,34 +86,39 @@ struct LocationOptions: ParsableArguments, Sendable {
 
 /// Which moment of a backup location a command means.
 struct MomentOptions: ParsableArguments, Sendable {
-    @Option(help: ArgumentHelp("The state at this revision.", valueName: "revision"))
-    var toRevision: Int64?
     @Option(
         help: ArgumentHelp(
-            "The state at this time: RFC 3339, or an age such as 10m.", valueName: "time"))
-    var toTime: String?
-    @Option(
-        help: ArgumentHelp(
-            "ID of the cluster, if the location has backups of several.", valueName: "id"))
-    var cluster: String?
+            "An RFC 3339 time, an age such as 10m, or a revision such as r4711.",
+            valueName: "moment"))
+    var to: String?
+    @Option(name: .customLong("to-revision"), help: .hidden) var revision: Int64?
+    @Option(name: .customLong("to-time"), help: .hidden) var time: String?
+    @OptionGroup var choice: ClusterChoice
+
+    var cluster: String? { choice.id }
+    var toRevision: Int64? {
+        to.flatMap { $0.hasPrefix("r") ? Int64($0.dropFirst()) : nil } ?? revision
+    }
+    var toTime: String? { toRevision == nil ? to ?? time : nil }
 
     func target() throws -> RestoreTarget {
-        guard toRevision == nil || toTime == nil else {
-            throw CommandFailure.badArguments("give --to-revision or --to-time, not both")
+        guard [to != nil, revision != nil, time != nil].count(where: \.self) <= 1 else {
+            throw CommandFailure.badArguments("give a revision or a time, not both")
         }
         if let toTime {
-            let time: Int64 = try pastTime(toTime, flag: "--to-time")
+            let flag: String = to == nil ? "--to-time" : "--to"
+            let time: Int64 = try pastTime(toTime, flag: flag)
             // Most likely a local time written as UTC; it would restore the newest state.
             guard time <= nowMilliseconds + 60_000 else {
                 throw CommandFailure.badArguments(
-                    "--to-time \(toTime) is in the future: it is "
+                    "\(flag) \(toTime) is in the future: it is "
                         + "\(ArchiveTime.text(nowMilliseconds)) now")
             }
             return .time(milliseconds: time)
         }
         guard let toRevision else { return .newest }
         guard toRevision >= 1 else {
-            throw CommandFailure.badArguments("--to-revision must be 1 or more")
+            throw CommandFailure.badArguments("the revision must be 1 or more")
         }
         return .revision(Revision(toRevision))
     }
@@ -169,7 +189,7 @@ struct BackupOpener {
             let (store, name): (any BackupStore, String) = try openBackupFile(text)
             guard try (target == .newest && cluster == nil) || store.size(of: name) == nil else {
                 throw CommandFailure.badArguments(
-                    "\(text) is a single snapshot: --to-revision, --to-time and --cluster need a"
+                    "\(text) is a single snapshot: --to and --from-cluster need a"
                         + " backup directory or bucket prefix")
             }
             local = try fetch(name, store).gunzipped().convertedFromEtcd()

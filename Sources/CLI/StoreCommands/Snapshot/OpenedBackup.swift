@@ -39,8 +39,7 @@ package struct OpenedBackup: Sendable {
             try self.init(opening: text, moment, cluster, keys, providers)
         } catch {
             throw BackupError(
-                description: CommandFailure(any: error).message.replacing(
-                    "--cluster", with: "--from-cluster"))
+                description: CommandFailure(any: error).message)
         }
     }
 

@@ -11,11 +11,13 @@ package struct RestoreRequest: Sendable {
         package let description: String
     }
 
-    package static let momentFlags: [String] = ["to-time", "to-revision", "cluster"]
+    package static let momentFlags: [String] = [
+        "to", "from-cluster", "to-time", "to-revision", "cluster",
+    ]
 
     package let location: String
     package let isRehearsal: Bool
-    /// The flags as they were given, which tell one request from another.
+    /// Tells one request from another. It is stored, so it keeps the first spelling of each flag.
     package let text: String
     private let target: RestoreTarget
     private let cluster: String?
@@ -28,10 +30,15 @@ package struct RestoreRequest: Sendable {
         guard !location.isEmpty else { throw Failure(description: "--restore-from is empty") }
         self.location = location
         self.isRehearsal = isRehearsal
-        text = ([location] + given + (isRehearsal ? ["--rehearsal"] : [])).joined(separator: " ")
-        cluster = flags["cluster"]
         do {
-            target = try MomentOptions.parse(given).target()
+            let options = try MomentOptions.parse(given)
+            target = try options.target()
+            cluster = options.cluster
+            text = [
+                location, options.toTime.map { "--to-time=" + $0 },
+                options.toRevision.map { "--to-revision=" + (flags["to-revision"] ?? "\($0)") },
+                options.cluster.map { "--cluster=" + $0 }, isRehearsal ? "--rehearsal" : nil,
+            ].compactMap(\.self).joined(separator: " ")
         } catch {
             throw Failure(
                 description: (error as? CommandFailure)?.message

@@ -23,7 +23,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             does not get its data.
 
             keelson snapshot apply before.snapshot -n shop --dry-run
-            """)
+            """, shouldDisplay: false)
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var file: String
     @Argument(help: "Objects, as KIND/NAME.") var objects: [String] = []
     @Option(name: .shortAndLong, help: "Only objects of this namespace.") var namespace: String?

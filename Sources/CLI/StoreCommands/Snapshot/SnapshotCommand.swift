@@ -11,7 +11,7 @@ internal import Wire
 package struct SnapshotCommand: ParsableCommand {
     /// How the command is called.
     package static let configuration = CommandConfiguration(
-        commandName: "snapshot", abstract: "Save, verify, compare and restore backups of the store.",
+        commandName: "snapshot", abstract: "Save, inspect and restore the files of a store.",
         subcommands: [
             SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotVerifyCommand.self,
             SnapshotListCommand.self, SnapshotPruneCommand.self, SnapshotDiffCommand.self,

@@ -13,7 +13,7 @@ struct SnapshotListCommand: ParsableCommand {
             standard error. Needs no encryption key, and warns of a wrong one.
 
             keelson snapshot list /var/lib/keelson/backups
-            """)
+            """, shouldDisplay: false)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String
     @OptionGroup var output: BackupOutputOptions
@@ -61,7 +61,7 @@ struct SnapshotPruneCommand: ParsableCommand {
             that they build on.
 
             keelson snapshot prune s3://backups/prod --keep 24 --keep-daily 7
-            """)
+            """, shouldDisplay: false)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String
     @Option(help: "Number of good snapshots to keep.") var keep: Int?
@@ -109,7 +109,7 @@ struct SnapshotPruneCommand: ParsableCommand {
             let problem = cluster.map { "no backups of cluster \($0)" }
             throw CommandFailure(
                 message: "\(folder) has "
-                    + (problem ?? "backups of several clusters: choose one with --cluster")
+                    + (problem ?? "backups of several clusters: choose one with --from-cluster")
                     + all.map { "\n  \($0.summary)" }.joined())
         }
         try location.checkKey(chosen, in: store)
@@ -120,7 +120,8 @@ struct SnapshotPruneCommand: ParsableCommand {
         for group in groups {
             let plan = RetentionPlan(
                 try backups.entries { SnapshotName($0.name)?.cluster == group?.cluster },
-                segments: group?.segments ?? [], retention, nowSeconds: nowSeconds)
+                segments: group?.segments ?? [], retention, names: try store.namedBackups(),
+                nowSeconds: nowSeconds)
             if !dryRun { try plan.perform(in: store) }
             if let first = plan.segments.first, let last = plan.segments.last {
                 print(

@@ -77,7 +77,7 @@ struct SnapshotDiffCommand: ParsableCommand {
         commandName: "diff", abstract: "Show which objects differ between two backups.",
         discussion: """
             + created, - removed, ~ changed, with the fields that changed. A location stands for \
-            its newest state; --to-revision and --to-time apply to the first location given. With \
+            its newest state; --to applies to the first location given. With \
             one location alone, that moment is compared with its newest state. Exits with 1 if \
             there is a difference and with 2 on an error.
 

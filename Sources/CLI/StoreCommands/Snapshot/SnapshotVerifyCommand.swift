@@ -1,4 +1,4 @@
-internal import ArgumentParser
+package import ArgumentParser
 internal import BackupArchive
 internal import Backups
 internal import Primitives
@@ -6,20 +6,20 @@ internal import Recording
 internal import Storage
 internal import VolumeBackups
 
-struct SnapshotVerifyCommand: ParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "verify", abstract: "Verify snapshots, or everything in a backup location.",
+package struct SnapshotVerifyCommand: ParsableCommand {
+    package static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "verify", abstract: "Verify snapshot files.",
         discussion: """
-            In a location, every snapshot, segment and volume backup is read, and missing \
-            files are named. A damaged file of a volume is marked, so that its next backup \
-            is whole. Exits with 1 if anything is wrong.
+            Exits with 1 if a file is damaged. For a directory or a bucket, see keelson backup verify.
 
             keelson snapshot verify before.snapshot
             """)
-    @Argument(help: "Snapshots, backup directories or s3://BUCKET/PREFIX.") var files: [String]
+    @Argument(help: "Snapshot files.") var files: [String]
     @OptionGroup var location: LocationOptions
 
-    func run() throws {
+    package init() {}
+
+    package func run() throws {
         let command: SnapshotVerifyCommand = self
         try runOnBackups {
             var check: Check = Check(
@@ -68,6 +68,14 @@ private struct Check {
                 try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
             }
         guard !names.isEmpty else { return fail("no backups found in \(location)") }
+        for named in try store.namedBackups()
+        where named.expirySeconds > nowSeconds && options.wants(named.snapshot.text)
+            && !names.contains(named.snapshot.text)
+        {
+            fail(
+                "the backup \(named.name) is lost: \(store.path(of: named.snapshot.text)) is missing"
+            )
+        }
         var bad: Set<String> = []
         for name in names {
             do {

@@ -70,6 +70,16 @@ extension MessageSchema {
               time revision:Int64 source
             HistoryMoment: The response to `GET history/moment`.
               revision:Int64? time isExact:Bool
+            SnapshotRequest: The body of `POST history/backups`, which takes a backup unless it prunes.
+              name? keepSeconds:Int64? prune:PruneRequest
+            PruneRequest: Removes names, and then the backups that retention does not keep.
+              names:[String] dryRun:Bool retention:JSON?
+            SnapshotList: The response of `history/backups`, newest first. A POST lists what it took or removed.
+              location? retention? items:[Snapshot] ranges:[TimeRange]
+            Snapshot: One backup. A name keeps it until it expires.
+              time revision:Int64 cluster file name? expires?
+            TimeRange: A period in which every moment can be restored.
+              cluster first last
             HistoryObjectList: The response to `GET history/objects`.
               revision:Int64 items:[HistoryObject]
             HistoryObject: An object as it was at a revision.

@@ -1,0 +1,140 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import BackupPolicies
+internal import BackupService
+internal import CommandSupport
+internal import EtcdServer
+internal import HostSystem
+internal import Messages
+internal import Objects
+internal import Printing
+internal import ResourceModel
+internal import StoreCommands
+
+/// `keelson backup list`.
+struct BackupListCommand: LocationCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the backups, newest first.",
+        discussion: "keelson backup list\nkeelson backup list --from s3://bucket/prod")
+    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
+    var output: String?
+    @OptionGroup var location: LocationChoice
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard output == nil || output == "json" else {
+            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
+        }
+        let list: KeelsonV1.SnapshotList = try location.catalog()?.list ?? session.backups()
+        guard !list.items.isEmpty else {
+            throw CommandFailure("no backups found in \(list.location ?? "the cluster's location")")
+        }
+        guard output == nil else {
+            return Standard.write(try ObjectOutput("json").checkedText(of: list.json, nil))
+        }
+        let rows: [[String]] = list.items.map {
+            [
+                $0.name ?? "<scheduled>", $0.time, "r\($0.revision)", $0.expires ?? "<retention>",
+                $0.cluster,
+            ].map { PlainText.line($0) }
+        }
+        let remarks: [String?] =
+            [list.location.map { "The backups are in \($0)." }, list.retention]
+            + list.ranges.map {
+                "Every moment from \($0.first) to \($0.last) can be restored (cluster \($0.cluster))."
+            }
+        Standard.say(
+            PrintedTable(names: ["NAME", "TIME", "REVISION", "KEPT UNTIL", "CLUSTER"], rows: rows)
+                .lines)
+        Standard.say([""] + remarks.compactMap { $0.map { PlainText.line($0) } })
+    }
+}
+
+/// `keelson backup verify`.
+struct BackupVerifyCommand: LocationCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "verify",
+        abstract: "Read every snapshot, segment and volume backup, and name what is damaged.",
+        discussion: """
+            It uses this shell's credentials and your copy of the key, as a restore after the loss of the \
+            cluster would. A damaged file of a volume is marked, so that the next backup replaces it. \
+            Exits with 1 if anything is damaged or missing.
+
+            keelson backup verify
+            keelson backup verify --from s3://bucket/prod --encryption-key-file backup.key
+            """)
+    @OptionGroup var location: LocationChoice
+    @Option(help: ArgumentHelp("File with the backups' encryption key.", valueName: "file"))
+    var encryptionKeyFile: String?
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let own: KeelsonV1.SnapshotList? = location.from == nil ? try session.backups() : nil
+        guard let place = location.from ?? own?.location else {
+            throw CommandFailure(
+                "only a cluster administrator may see where the backups are: give --from")
+        }
+        guard own == nil || isBucketLocation(place) || HostFiles.status(place) != nil else {
+            throw CommandFailure(
+                "the backups are in \(place) on the server, which this user cannot read here: run the command on the server"
+            )
+        }
+        let flags: [String?] = [
+            (location.fromCluster ?? own?.items.first?.cluster).map { "--from-cluster=" + $0 },
+            encryptionKeyFile.map { "--encryption-key-file=" + $0 }, "--", place,
+        ]
+        do {
+            try SnapshotVerifyCommand.parse(flags.compactMap(\.self)).run()
+        } catch is ExitCode {
+            throw CommandFailure.told
+        }
+    }
+}
+
+/// `keelson backup prune`.
+struct BackupPruneCommand: LocationCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "prune", abstract: "Remove the backups that retention does not keep.",
+        discussion: """
+            Retention flags replace the cluster's retention for this run. The newest backup always stays. \
+            So does a named one, unless you give its name, which is then removed. The backups of volumes \
+            follow the cluster's retention at their next backup.
+
+            keelson backup prune before-upgrade
+            keelson backup prune --backup-keep 3 --dry-run
+            """)
+    @Argument(help: "Backups that lose their names, so that retention applies to them.") var names:
+        [String] = []
+    @OptionGroup var retention: RetentionOptions
+    @Option(help: "Print what would be removed, and change nothing.") var dryRun: DryRun = .none
+    @OptionGroup var location: LocationChoice
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard cluster.namespace == nil else {
+            throw CommandFailure("a backup covers all namespaces, so --namespace cannot be used")
+        }
+        var request = KeelsonV1.PruneRequest(names: names, dryRun: dryRun != .none)
+        if !retention.given.isEmpty {
+            var settings: BackupSettings = try RecordingOptions.parse(
+                retention.given.map { "--\($0)=\($1)" }
+            ).settings(adding: []).backups
+            // An age alone must not remove younger backups because there are many.
+            if retention.backupKeep == nil, retention.backupMaxAge != nil { settings.count = .max }
+            request.retention =
+                BackupPolicy(settings, backsUpVolumes: false).object.spec.retention.json
+        } else if location.from != nil, names.isEmpty {
+            throw CommandFailure(
+                "with --from, say what to keep, as in --backup-keep 24 --backup-keep-daily 30")
+        }
+        let removed: KeelsonV1.SnapshotList =
+            try location.catalog()?.prune(request, otherwise: nil)
+            ?? session.backups(.init(prune: request))
+        let lines: [String] =
+            names.map { "the name " + $0 }
+            + removed.items.map { "the backup of \($0.time) (r\($0.revision))" }
+        Standard.say(
+            lines.map { PlainText.line((request.dryRun ? "would remove " : "removed ") + $0) })
+        if removed.items.isEmpty { Standard.say("Retention keeps all backups.") }
+    }
+}

@@ -1,0 +1,94 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import BackupPolicies
+internal import ClusterAccess
+internal import CommandSupport
+internal import EtcdServer
+internal import HostSystem
+internal import Kinds
+internal import Messages
+internal import ResourceModel
+
+/// `keelson backup now`.
+struct BackupNowCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "now",
+        abstract: "Back up the cluster's volumes and objects now, under a name.",
+        discussion: """
+            Retention does not remove this backup before its time is over. Exits with 1 if a volume \
+            could not be backed up.
+
+            keelson backup now before-upgrade --keep-for 90d
+            keelson restore -n shop --to before-upgrade
+            """)
+    @Argument(help: "Name of the backup (default: manual- and the time).") var name: String?
+    @Option(help: ArgumentHelp("How long to keep it.", valueName: "duration"))
+    var keepFor: String = "\(BackupSettings.defaultDays)d"
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let name: String =
+            name ?? "manual-" + Timestamp.text(seconds: Standard.nowSeconds).filter(\.isNumber)
+        guard NamedBackup.isValid(name) else {
+            throw CommandFailure(
+                "invalid name \(GoText.quoted(name)): expected up to 63 lower-case letters, digits and hyphens that begin with a letter, and are not a moment such as r4711"
+            )
+        }
+        guard let milliseconds = PolicyDuration.milliseconds(keepFor), milliseconds >= 1_000 else {
+            throw CommandFailure(
+                "invalid --keep-for \(GoText.quoted(keepFor)): expected a duration such as 36h or 90d"
+            )
+        }
+        let before: KeelsonV1.SnapshotList = try session.backups()
+        // Only an administrator is told the location.
+        guard let location = before.location, !session.namespaceIsGiven else {
+            throw CommandFailure(
+                "a backup covers all namespaces, and only a cluster administrator takes one. For one claim, use keelson volume backup"
+            )
+        }
+        guard !before.items.contains(where: { $0.name == name }) else {
+            throw CommandFailure(
+                "a backup named \(name) exists already: choose another name, or run keelson backup prune \(name)"
+            )
+        }
+        // A restore takes the last backup of each volume before its moment, so the volumes go first.
+        try backUpVolumes(session)
+        let taken: KeelsonV1.Snapshot =
+            try session.backups(.init(name: name, keepSeconds: milliseconds / 1_000)).items.first
+            ?? .absent
+        Standard.say([
+            PlainText.line(
+                "Saved backup \(name) (r\(taken.revision)) in \(location). It is kept until \(taken.expires ?? "")."
+            ),
+            "To restore it, run: keelson restore --all --to \(name)",
+        ])
+        if session.failureCount > 0 {
+            throw CommandFailure("backup \(name) is incomplete, because of the errors above")
+        }
+    }
+
+    private func backUpVolumes(_ session: Session) throws {
+        let report: KeelsonV1.ClaimList = try ClaimVolume.list(session.client, in: nil)
+        // A recorder's snapshot lacks what the recorder cannot read.
+        for problem in report.policy.problems where report.policy[optional: \.remarks] != nil {
+            session.tell(PlainText.line("error: " + problem))
+        }
+        for claim in report.items {
+            let label: String = "persistentvolumeclaim/\(claim.name) in \(claim.namespace)"
+            if let reason = claim.exemption {
+                Standard.complain(
+                    PlainText.line("Warning: the data of \(label) is not backed up: \(reason)"))
+                continue
+            }
+            do {
+                let volume = try ClaimVolume(session, name: claim.name, namespace: claim.namespace)
+                try volume.follow(try volume.post("/backup").request)
+            } catch {
+                session.tell(
+                    PlainText.line(
+                        "error: cannot back up \(label): "
+                            + session.describe(error).trimmingPrefix("error: ")))
+            }
+        }
+    }
+}
