@@ -70,6 +70,10 @@ package struct BackupDifference: Equatable, Sendable {
         guard let old = try? JSON(parsing: old), let new = try? JSON(parsing: new) else {
             return []
         }
+        return fields(from: old, to: new, of: name)
+    }
+
+    static func fields(from old: JSON, to new: JSON, of name: ObjectName?) -> [FieldChange] {
         let changes = FieldChange.all(from: old, to: new)
         guard name?.kind == "secrets" else { return changes }
         return changes.map {

@@ -47,3 +47,11 @@ package struct ObjectName: Hashable, Sendable, CustomStringConvertible {
         (self.namespace, self.name) = (namespace, name)
     }
 }
+
+extension ObjectName {
+    /// Where it is in the store.
+    package var key: String {
+        Self.root + (group.isEmpty ? "core" : group) + "/\(resource)/"
+            + (namespace.map { "\($0)/" } ?? "") + name
+    }
+}

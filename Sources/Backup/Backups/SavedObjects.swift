@@ -1,4 +1,7 @@
+package import Messages
+internal import Objects
 package import Primitives
+internal import ResourceModel
 package import StoreModel
 
 /// What a restore reads: a backup, or objects of the history API.
@@ -88,5 +91,20 @@ extension KeyValue {
         self.init(
             key: Bytes(name.key.utf8), value: value, createRevision: .zero, modRevision: .zero,
             version: 1, lease: lease)
+    }
+}
+
+extension ObjectList {
+    package init(history items: [KeelsonV1.HistoryObject]) {
+        self.init(
+            items.compactMap { item in
+                let object: Resource = item.object
+                guard !object.name.isEmpty else { return nil }
+                return KeyValue(
+                    ObjectName(
+                        kind: item.resource, namespace: object[optional: \.metadata.namespace],
+                        name: object.name),
+                    object.json.encoded)
+            })
     }
 }

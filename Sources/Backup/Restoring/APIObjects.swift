@@ -112,6 +112,39 @@ package final class APIObjects {
         return object
     }
 
+    func respond(to query: LiveObjects.Query) async throws -> [ObjectName: JSON] {
+        switch query {
+        case .object(let name): return try await find(name).map { [name: $0] } ?? [:]
+        case .list(let resource, let namespace):
+            guard let kind = try await kind(resource) else { return [:] }
+            return try await list(kind, in: namespace)
+        case .referent(let kind, let text, let namespace, _):
+            let place: ObjectName =
+                try await name(text, kind: kind.name, group: kind.group, in: namespace)
+                ?? ObjectName(kind: "", name: text)
+            return [place: try await find(place) ?? .null]
+        case .mayCreate(let name):
+            try await authorize(
+                "POST", kind(name.kind)?.path(in: name.namespace), "application/json")
+        case .mayWriteStatus(let name):
+            try await authorize(
+                "PATCH", kind(name.kind).map { try $0.path(of: name) + "/status" },
+                "application/merge-patch+json")
+        }
+        return [:]
+    }
+
+    /// Sends an empty dry run, since authorization comes before all other checks.
+    private func authorize(_ method: String, _ path: String?, _ type: String) async throws {
+        guard let path else { return }
+        do {
+            try await api.call(
+                APIRequest(
+                    method, path + "?dryRun=All", contentType: type, body: JSON.emptyObject.encoded)
+            )
+        } catch let failure as APIFailure where !RestorePlanner.isUnauthorized(failure) {}
+    }
+
     package func findIfPermitted(_ name: ObjectName) async throws -> JSON? {
         do {
             return try await find(name)

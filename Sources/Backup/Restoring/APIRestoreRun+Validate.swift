@@ -5,21 +5,6 @@ internal import ResourceModel
 
 /// What a dry run on the server says about a plan, and the replacement of immutable objects.
 extension APIRestoreRun {
-    /// Kubernetes has no reason code for an immutable field.
-    private static let immutability: [String] = [
-        "immutable", "may not change", "cannot change", "may not be changed", "updates to ",
-        "pod updates may not",
-    ]
-    /// Deleting these deletes data.
-    private static let irreplaceable: Set<String> = [
-        ObjectName.claims, "persistentvolumes", "namespaces", "nodes", ObjectName.definitions,
-    ]
-    /// Once one of these is restored, admission may decide otherwise than in a dry run.
-    private static let admissionInputs: Set<String> = [
-        "namespaces", "serviceaccounts", "resourcequotas", "limitranges", "roles", "rolebindings",
-        "clusterroles", "clusterrolebindings", "priorityclasses", "runtimeclasses",
-    ]
-
     func judge(_ write: inout Write, by response: RestoreAPI.Response) async throws {
         let name: ObjectName = write.item.name
         write.record.caveats += response.warnings
@@ -34,18 +19,10 @@ extension APIRestoreRun {
             guard conflicts < 5, let request = write.request else { return }
             return try await judge(&write, by: await api.send([request])[0])
         }
-        guard failure.code == 422, let present = write.present,
-            Self.immutability.contains(where: failure.message.contains),
-            !Self.irreplaceable.contains(name.kind)
+        guard let present = write.present, try planner.replaces(present, name, after: failure)
         else {
-            if isFinal(failure, name) { throw failure }
+            if planner.isFinal(failure, name) { throw failure }
             return
-        }
-        guard !name.isCustom || destination.allowsDataLoss else {
-            throw BackupError(
-                description:
-                    "it has to be replaced, and its operator may then delete data: give --allow-data-loss (\(failure.message))"
-            )
         }
         // Nothing is deleted unless its successor would be accepted.
         let successor: Write = try await plan(write.item, isReplacing: true)
@@ -53,31 +30,10 @@ extension APIRestoreRun {
         do {
             try await api.call(request)
         } catch let refusal as APIFailure
-            where !isFinal(refusal, name) || refusal.message.contains("exceeded quota")
+            where !planner.isFinal(refusal, name) || refusal.message.contains("exceeded quota")
         {}
-        if name.kind == "pods", ownsClaims(present), !destination.allowsDataLoss {
-            throw BackupError(
-                description:
-                    "it has to be replaced, and would lose its ephemeral volumes: give --allow-data-loss"
-            )
-        }
         destination.replaced.insert(name)
         (write.record.action, write.record.note) = (.replace, "an immutable field has changed")
-    }
-
-    private func ownsClaims(_ pod: JSON) -> Bool {
-        Pod(pod).spec.volumes.contains { $0.ephemeral != nil }
-    }
-
-    /// Whether the real write would be refused too.
-    private func isFinal(_ failure: APIFailure, _ name: ObjectName) -> Bool {
-        switch failure.code {
-        case 400, 422: !Self.isAllocation(failure, name)
-        case 403 where Self.isUnauthorized(failure): !isInNewNamespace(name)
-        case 403: !touched.contains { Self.admissionInputs.contains($0.resource) }
-        case 404: failure.message.hasPrefix("namespaces ")
-        default: false
-        }
     }
 
     /// Deletes an object that is to be replaced. Its dependents stay, claims above all, except those that

@@ -34,12 +34,7 @@ final class APIRestoreRun {
     let destination: APIDestination
     let pass: RestorePass
     let objects: APIObjects
-    /// The UIDs of those that are still to be written.
-    var coming: Set<String> = []
-    /// What this run has created, or would.
-    var created: [ObjectName: JSON] = [:]
-    /// What it has written in any way, or would.
-    var touched: Set<ObjectName> = []
+    var planner: RestorePlanner
     /// The claims that should have data and lack it. No workload of their namespaces may start.
     var unfilled: Set<ObjectName> = []
 
@@ -47,20 +42,25 @@ final class APIRestoreRun {
 
     init(_ destination: APIDestination, _ pass: RestorePass) {
         (self.destination, self.pass, objects) = (destination, pass, APIObjects(destination.api))
+        planner = RestorePlanner(destination.source, destination.selection, for: .api)
+        planner.portability = destination.portability
+        planner.allowsDataLoss = destination.allowsDataLoss
+        if case .plan = pass { planner.isDryRun = true }
     }
 
     /// An object that is refused has an `error`, and does not hold up the others.
     func run(report: (RestoreRecord) -> Void) async throws {
         if destination.outline == nil { try await prepare() }
         guard let (outline, items, others) = destination.outline else { return }
+        planner.selection = outline.selection
         others.forEach(report)
-        coming = Set(items.map(\.uid))
+        planner.coming = Set(items.map(\.uid))
         var (untied, refused): ([ObjectName: Item], [Item]) = ([:], [])
         func perform(_ items: [Item], retries: (String) -> Bool) async throws {
             for batch in Self.batches(items) {
                 for item in batch
                 where Resource(item.saved).owners.contains(where: {
-                    destination.restored.contains(item.name) || coming.contains($0.uid)
+                    destination.restored.contains(item.name) || planner.coming.contains($0.uid)
                 }) {
                     untied[item.name] = item
                 }
@@ -85,7 +85,7 @@ final class APIRestoreRun {
                         record.note = record.note ?? outline.note(on: record.name)
                     }
                     report(record)
-                    if pass == .write { coming.remove(write.item.uid) }
+                    if pass == .write { planner.coming.remove(write.item.uid) }
                 }
             }
         }
@@ -103,7 +103,7 @@ final class APIRestoreRun {
                 api.warn("waiting for the webhook of \(first.name)")
             }
         }
-        coming = []
+        planner.coming = []
         for batch in Self.batches(pass == .write ? items.compactMap { untied[$0.name] } : []) {
             for write in try await send(batch) where write.record.error != nil {
                 report(write.record)
@@ -117,17 +117,14 @@ final class APIRestoreRun {
             guard let kind = try await objects.kind(store.kind) else { return [:] }
             return try await objects.list(kind, in: store.namespace, labels: "owner=helm")
         }
+        planner.selection = outline.selection
         var (items, others): ([Item], [RestoreRecord]) = ([], [])
         for name in outline.names {
             let value: Bytes = outline.entry(name)?.value ?? []
             // What cannot be decoded is reported below.
             let saved: JSON? = try? JSON(parsing: value)
-            if outline.selection.skips(value, name)
-                || destination.portability?.isMachinery(saved ?? .null, name) == true
-            {
-                var record = RestoreRecord(name, .skip)
-                record.note = outline.selection.exclusion(of: value, name)
-                others.append(record)
+            if let step = planner.omission(of: value, name, parsed: saved) {
+                others.append(RestoreRecord(step))
             } else if let saved {
                 items.append(Item(name: name, saved: saved))
             } else {
@@ -156,7 +153,7 @@ final class APIRestoreRun {
     }
 
     func restoresDefinition(of name: ObjectName) -> Bool {
-        touched.contains(ObjectName(kind: ObjectName.definitions, name: name.kind))
+        planner.touched.contains(ObjectName(kind: ObjectName.definitions, name: name.kind))
     }
 
     /// - Parameter batch: objects of one kind.
@@ -188,7 +185,7 @@ final class APIRestoreRun {
                         try await judge(&writes[index], by: response)
                     }
                 } catch {
-                    created[writes[index].item.name] = nil
+                    planner.created[writes[index].item.name] = nil
                     writes[index] = Write(
                         item: writes[index].item, record: failed(writes[index].item.name, error))
                 }
@@ -205,10 +202,12 @@ final class APIRestoreRun {
                 done[index].record.error = done[index].record.error ?? errors[done[index].item.name]
             }
         }
-        touched.formUnion(
+        planner.touched.formUnion(
             done.filter { $0.record.writes && $0.record.error == nil }.map(\.item.name))
         for item in batch
-        where pass == .write && item.name.kind == "resourcequotas" && created[item.name] != nil {
+        where pass == .write && item.name.kind == "resourcequotas"
+            && planner.created[item.name] != nil
+        {
             // A quota holds only once its controller has counted.
             guard
                 try await objects.poll(
@@ -232,13 +231,13 @@ final class APIRestoreRun {
         for attempt in 0..<7 {
             guard case .failure(let failure as APIFailure) = result, var request = write.request
             else { break }
-            if Self.isAllocation(failure, name) {
+            if RestorePlanner.isAllocation(failure, name) {
                 let isAddress: Bool = failure.message.contains("clusterIP")
                 guard taken.insert(isAddress ? "a new address" : "new node ports").inserted else {
                     break
                 }
                 request.body =
-                    APIRestore.withoutAllocations(
+                    AssignedFields.withoutAllocations(
                         try JSON(parsing: request.body), address: isAddress
                     ).encoded
                 write.request = request
@@ -288,11 +287,6 @@ final class APIRestoreRun {
             else { return }
         }
         api.warn("\(name) was in a rollout, which its controller now takes for complete")
-    }
-
-    static func isAllocation(_ failure: APIFailure, _ name: ObjectName) -> Bool {
-        name.kind == "services" && failure.code == 422
-            && ["allocate", "range"].contains(where: failure.message.contains)
     }
 
     private func patch(_ writes: inout [Write]) async {

@@ -115,12 +115,11 @@ package struct RestoreService: Sendable {
             return
         }
         try await call.authorize("create", Self.claims, "")
-        let trial: RestoreStep = APIRestore.step(
-            try JSON(parsing: step.value), step.name, over: nil
-        ) { _ in nil }
+        let trial: JSON = AssignedFields.requestBody(
+            try JSON(parsing: step.value), step.name, over: nil)
         _ = try await api.call(
             APIRequest(
                 "POST", "/api/v1/namespaces/\(namespace)/\(Self.claims)?dryRun=All",
-                contentType: "application/json", body: trial.value))
+                contentType: "application/json", body: trial.encoded))
     }
 }

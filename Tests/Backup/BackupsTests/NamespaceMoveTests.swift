@@ -130,7 +130,7 @@ import Transport
     @Test func `an object that differs only in managedFields is the same`() throws {
         let name = try #require(ObjectName(key: Bytes("/registry/core/configmaps/a/b".utf8)))
         func action(_ old: String, _ new: String) -> RestoreStep.Action {
-            RestorePlan.action(from: Bytes(old.utf8), to: Bytes(new.utf8), name)
+            RestoreStep.action(from: Bytes(old.utf8), to: Bytes(new.utf8), name)
         }
         #expect(action(#"{"metadata":{"managedFields":[1]}}"#, #"{"metadata":{}}"#) == .none)
         #expect(action(#"{"a":1}"#, #"{"a":2}"#) != .none)

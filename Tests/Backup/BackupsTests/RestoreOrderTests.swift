@@ -75,7 +75,7 @@ import Testing
                 "currentRevision": .string(current), "updatedReplicas": .integer(Int64(updated)),
             ],
         ]
-        let revision = APIRestore.outgoingRevision(
+        let revision = RestorePlanner.outgoingRevision(
             ["status": ["currentRevision": "old", "updateRevision": "new"]],
             ObjectName(kind: "statefulsets.apps", namespace: "a", name: "db"), over: present)
         #expect(revision == (resumes ? "old" : nil))

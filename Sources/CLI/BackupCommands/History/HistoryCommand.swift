@@ -88,7 +88,7 @@ package struct HistoryCommand: ClusterCommand {
         selection.includesOwned = query.contains { $0.name == "name" && !$0.value.isEmpty }
         try session.perform { [selection] in
             var engine: RestoreEngine = RestoreEngine(
-                APIDestination(APIRestore.objects(items), selection, api: session))
+                APIDestination(ObjectList(history: items), selection, api: session))
             let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none)
             guard dryRun == .none, plan.contains(where: \.writes) else {
                 for record in plan { session.show(record, isDryRun: dryRun != .none) }

@@ -133,10 +133,10 @@ final class ClusterRestore: RestoreDestination {
     private func objects(at moment: Moment?) throws -> ObjectList {
         let place: (String, String) = ("namespace", selection.namespace ?? "")
         guard !selection.objects.isEmpty else {
-            return APIRestore.objects(try HistoryRequests.objects([place], at: moment, session))
+            return ObjectList(history: try HistoryRequests.objects([place], at: moment, session))
         }
-        return APIRestore.objects(
-            try selection.objects.flatMap { kind, name -> [KeelsonV1.HistoryObject] in
+        return ObjectList(
+            history: try selection.objects.flatMap { kind, name -> [KeelsonV1.HistoryObject] in
                 // A kind that is not served has no objects now, and none that the API could take.
                 guard let served = try? session.directory.kind(named: kind) else { return [] }
                 return try HistoryRequests.objects(

@@ -156,7 +156,7 @@ extension RestoreSelection {
             where member.name.hasPrefix("backup.keelson.dev/")
                 || member.name == LocalStorage.stateAnnotation
             {
-                APIRestore.take(
+                AssignedFields.take(
                     ["metadata", "annotations", member.name], from: present, into: &object)
             }
         case "persistentvolumeclaims":
@@ -174,7 +174,7 @@ extension RestoreSelection {
         default: break
         }
         if let key = Self.revisionAnnotations[name.kind] {
-            APIRestore.take(["metadata", "annotations", key], from: present, into: &object)
+            AssignedFields.take(["metadata", "annotations", key], from: present, into: &object)
         }
         if let range = autoscaled[name],
             [saved, present].allSatisfy({
@@ -190,7 +190,7 @@ extension RestoreSelection {
     private static func mustNotRepeat(_ job: JSON, _ name: ObjectName) -> Bool {
         let object = Job(job)
         return object.spec.backoffLimitPerIndex ?? object.spec.backoffLimit == 0
-            && object.status.startTime != nil && !APIRestore.hasFinished(job, name)
+            && object.status.startTime != nil && !RestorePlanner.hasFinished(job, name)
     }
 
     /// The CronJob that has made a Job.
@@ -219,31 +219,6 @@ extension RestoreSelection {
             || workload.status.unavailableReplicas > 0
             || DaemonSet(saved).status.numberUnavailable > 0
         return isUnready ? .unready : nil
-    }
-}
-
-extension RestoreStep {
-    /// What a claim is to be filled from.
-    package var dataSource: (group: String, kind: String, namespace: String?, name: String)? {
-        // What is encrypted at rest is written as it is.
-        guard name.kind == ObjectName.claims,
-            let spec = try? PersistentVolumeClaim(JSON(parsing: value)).spec,
-            let source = spec.dataSourceRef ?? spec.dataSource.map({ .init($0.json) }),
-            let text = source[optional: \.name]
-        else { return nil }
-        return (
-            source.apiGroup ?? "", source.kind,
-            source.namespace ?? name.namespace, text
-        )
-    }
-
-    /// A new claim would wait for ever for a snapshot or a claim that is gone.
-    package mutating func dropDataSource() throws {
-        caveats.append("spec.dataSource is not restored: \(dataSource?.name ?? "") is gone")
-        var claim = try PersistentVolumeClaim(JSON(parsing: value))
-        claim.spec.dataSource = nil
-        claim.spec.dataSourceRef = nil
-        value = claim.json.encoded
     }
 }
 

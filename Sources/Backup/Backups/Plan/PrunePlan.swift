@@ -30,7 +30,7 @@ package struct PrunePlan {
 
     /// Whether a controller would create it again.
     package static func isDerived(_ object: JSON, _ name: ObjectName) -> Bool {
-        name.isNamespaceDefault || RestorePlan.isSkipped(value: object.encoded, name)
+        name.isNamespaceDefault || RestoreSelection.isSkipped(value: object.encoded, name)
     }
 
     /// - Returns: a record for each candidate that exists, and every object that goes.

@@ -4,8 +4,7 @@ package import ResourceModel
 package import StoreModel
 
 /// Which objects a restore writes, with which content and in which order. It knows no target: the
-/// caller says what is there now. `RestorePlan` then fits each object to a store, and `APIRestore`
-/// to an API.
+/// caller says what is there now. `RestorePlanner` then decides the step of each object.
 package struct RestoreOutline {
     /// Returns the present objects: nil for one that is missing, and no entry for one that may not be read.
     package typealias Reader = ([ObjectName]) async throws -> [ObjectName: JSON?]
@@ -46,7 +45,7 @@ package struct RestoreOutline {
     ) async throws {
         var uids: [ObjectName: String] = [:]
         selection.forEach("jobs.batch", in: source) { name, job in
-            guard selection.wants(name), APIRestore.hasFinished(job.json, name),
+            guard selection.wants(name), RestorePlanner.hasFinished(job.json, name),
                 !selection.skips(job.json.encoded, name)
             else { return }
             uids[name] = job.uid

@@ -113,16 +113,11 @@ package struct Portability {
             return isMove
                 ? "the old cluster deletes its data with its claim" : "its data was deleted with it"
         }
+        if isMove, let new = selection.filter.storageClasses[volume.spec.storageClassName] {
+            return "its claim gets a volume of the class \(new)"
+        }
         return isMove && (volume.spec.local != nil || volume.spec.hostPath != nil)
             ? "it is on a node of the old cluster" : nil
-    }
-
-    /// Whether a volume waits for a claim of this name, or for any.
-    package static func isRetained(_ volume: PersistentVolume, for claim: ObjectName) -> Bool {
-        let holder: CoreV1.ObjectReference? = volume.spec.claimRef
-        return volume.spec.persistentVolumeReclaimPolicy == "Retain"
-            && !volume.isTerminating
-            && holder.map { $0.namespace == claim.namespace && $0.name == claim.name } != false
     }
 
     /// An object without what only its old cluster could use, and what of it will still not work.

@@ -30,14 +30,18 @@ struct RestoreOrder {
     private static let ownerDepthMax = 8
     /// They hold for pods only if they are there first. Webhooks come last: they need their own pods.
     private static let policies: Set<String> = [
-        "resourcequotas", "poddisruptionbudgets", "validatingadmissionpolicies", "validatingadmissionpolicybindings",
+        "resourcequotas", "poddisruptionbudgets", "validatingadmissionpolicies",
+        "validatingadmissionpolicybindings",
     ]
 
     /// The objects asked for.
     let names: [ObjectName]
 
     /// - Parameter objects: visits each object with its value.
-    init(addedKinds: [KindDefinition], history: Set<ObjectName> = [], _ objects: ((ObjectName, Bytes) -> Void) -> Void) {
+    init(
+        addedKinds: [KindDefinition], history: Set<ObjectName> = [],
+        _ objects: ((ObjectName, Bytes) -> Void) -> Void
+    ) {
         var found: [(name: ObjectName, rank: RestoreRank, stage: Int, uid: String?)] = []
         let added = RestoreSelection.ranks(of: addedKinds)
         var owners: [String: [String]] = [:]
@@ -47,10 +51,14 @@ struct RestoreOrder {
             let references = object["metadata"]["ownerReferences"].arrayValue ?? []
             let isPolicy: Bool = Self.policies.contains(name.resource) && !name.isCustom
             // What is encrypted cannot be written without its owners, so it follows all that may be one.
-            let isOpaque: Bool = ["secrets", "configmaps"].contains(name.kind) && DecryptedObjects.obstacle(to: value) != nil
-            let rank = isOpaque ? .admission : isPolicy ? .parts : added[name.kind] ?? RestoreRank(name)
+            let isOpaque: Bool =
+                ["secrets", "configmaps"].contains(name.kind)
+                && DecryptedObjects.obstacle(to: value) != nil
+            let rank =
+                isOpaque ? .admission : isPolicy ? .parts : added[name.kind] ?? RestoreRank(name)
             // These refer to others of their rank: to a role, and to a service account.
-            let refers: Bool = object["roleRef"] != nil || object["type"] == "kubernetes.io/service-account-token"
+            let refers: Bool =
+                object["roleRef"] != nil || object["type"] == "kubernetes.io/service-account-token"
             let waits = !references.isEmpty && !rank.precedesOwners && !history.contains(name)
             let uid = waits ? object["metadata"]["uid"].stringValue : nil
             found.append((name, rank, isPolicy ? -1 : refers ? 1 : 0, uid))

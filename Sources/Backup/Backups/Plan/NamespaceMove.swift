@@ -84,9 +84,9 @@ private struct NamespaceMove {
         case "services":
             // The original keeps its addresses and its node ports.
             if CoreV1.Service(object).spec.clusterIP != "None" {
-                object = APIRestore.withoutAllocations(object, address: true)
+                object = AssignedFields.withoutAllocations(object, address: true)
             }
-            var service = CoreV1.Service(APIRestore.withoutAllocations(object, address: false))
+            var service = CoreV1.Service(AssignedFields.withoutAllocations(object, address: false))
             service.spec[optional: \.externalIPs] = nil
             service.spec[optional: \.loadBalancerIP] = nil
             return service.json

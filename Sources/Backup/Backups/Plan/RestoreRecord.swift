@@ -46,6 +46,8 @@ package struct RestoreRecord: Sendable, Equatable {
         case .none, .tie: break
         case .skip: action = .skip
         }
+        fields += step.statusChanges
+        if !step.statusChanges.isEmpty { action = .change }
     }
 
     package init(_ item: KeelsonV1.RestoredObject) {

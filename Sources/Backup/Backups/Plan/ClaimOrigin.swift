@@ -15,24 +15,19 @@ enum ClaimOrigin {
     }
 
     /// A new claim is marked. One that exists has its data, and keeps the marks that it has.
-    static func marked(
-        _ step: RestoreStep, saved: Bytes, over present: Bytes?, _ selection: RestoreSelection
-    ) -> RestoreStep {
-        // What is encrypted at rest is written as it is.
-        guard let moment = selection.moment, step.name.kind == "persistentvolumeclaims",
-            var claim = try? PersistentVolumeClaim(JSON(parsing: step.value)),
-            let original = try? PersistentVolumeClaim(JSON(parsing: saved))
-        else { return step }
+    static func mark(
+        _ claim: inout PersistentVolumeClaim, saved: PersistentVolumeClaim, over present: JSON?,
+        _ selection: RestoreSelection
+    ) {
+        guard let moment = selection.moment else { return }
         if let present {
-            let live: Resource? = try? Resource(JSON(parsing: present))
-            for key in [time, source] { claim.metadata.annotations[key] = live?.annotation(key) }
+            for key in [time, source] {
+                claim.metadata.annotations[key] = Resource(present).annotation(key)
+            }
         } else {
             claim.metadata.annotations[time] = moment
-            if !selection.isCopy { claim.metadata.annotations[source] = name(of: original) }
+            if !selection.isCopy { claim.metadata.annotations[source] = name(of: saved) }
         }
-        var step: RestoreStep = step
-        step.value = claim.json.encoded
-        return step
     }
 }
 
@@ -40,9 +35,10 @@ extension RestorePlan {
     /// `NAMESPACE/NAME/UID` of the claim in the backup that a step restores; nil for other objects.
     package func origin(of step: RestoreStep) -> String? {
         guard step.name.kind == "persistentvolumeclaims",
-            let saved = image.entry(step.name),
+            let saved = planner.source.entry(step.name),
             let claim = try? PersistentVolumeClaim(JSON(parsing: saved.value))
         else { return nil }
-        return selection.isCopy ? claim.annotation(ClaimOrigin.source) : ClaimOrigin.name(of: claim)
+        return planner.selection.isCopy
+            ? claim.annotation(ClaimOrigin.source) : ClaimOrigin.name(of: claim)
     }
 }
