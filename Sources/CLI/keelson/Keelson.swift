@@ -53,7 +53,7 @@ struct Keelson: ParsableCommand {
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(
             ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))
-        guard arguments.first != "help" else { return main(arguments) }
+        guard arguments.first != "help" else { return main(clusterCommand: arguments, path: ["keelson"]) }
         let path = checkedPath(arguments)
         if ClusterCommands.isOne(arguments) { return main(clusterCommand: arguments, path: path) }
         if EtcdctlVerbs.isOne(arguments) { return main(arguments) }
@@ -62,7 +62,7 @@ struct Keelson: ParsableCommand {
             try command.run()
         } catch {
             let text: String = fullMessage(for: error)
-            guard text.hasPrefix("Error: ") else { exit(withError: error) }
+            guard text.hasPrefix("Error: ") else { end(with: error) }
             StandardStream.error.offer("e" + text.dropFirst() + "\n")
             exit(withError: exitCode(for: error))
         }
@@ -97,11 +97,23 @@ struct Keelson: ParsableCommand {
     private static func main(clusterCommand arguments: [String], path: [String]) {
         let parsed = Result { try parseAsRoot(ClusterCommands.prepared(arguments)) }
         switch parsed {
-        case .failure(let error): exit(withError: told(error, path: path))
+        case .failure(let error): end(with: told(error, path: path))
         case .success(var command):
             let outcome = Result { try command.run() }
-            if case .failure(let error) = outcome { exit(withError: error) }
+            if case .failure(let error) = outcome { end(with: error) }
         }
+    }
+
+    /// The argument parser prints a command's own flags last in its help, so they are moved up.
+    private static func end(with error: any Error) -> Never {
+        var sections: [Substring] = exitCode(for: error) == .success ? fullMessage(for: error).split(separator: "\n\n") : []
+        guard let own = sections.firstIndex(where: { $0.hasPrefix("OPTIONS:") }),
+            let shared = sections.firstIndex(where: { $0.hasPrefix("BACKUP:") || $0.hasPrefix("CONNECTION:") }), shared < own
+        else { exit(withError: error) }
+        let options: Substring = sections.remove(at: own)
+        sections.insert(options.hasSuffix("\n") ? options.dropLast() : options, at: shared)
+        print(sections.joined(separator: "\n\n"))
+        exit()
     }
 
     /// Says what is wrong with arguments as kubectl does; what else ends a command has been said.

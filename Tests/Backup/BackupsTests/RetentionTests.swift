@@ -38,6 +38,19 @@ import Testing
         )
     }
 
+    @Test(arguments: [(1, 0), (0, 1)])
+    func `a name keeps its snapshot until it expires`(secondsLeft: Int64, removed: Int) {
+        let snapshots = [2, 1].map {
+            SnapshotName(member: "m", milliseconds: $0, cluster: "ab", revision: Revision($0))
+        }
+        let plan = RetentionPlan(
+            snapshots.map { BackupFolder.Entry($0) }, segments: [],
+            .init(count: 1, ageSecondsMax: nil),
+            names: [NamedBackup("a", of: snapshots[1], expirySeconds: now + secondsLeft)],
+            nowSeconds: now)
+        #expect(plan.snapshots.count == removed && plan.expiredNames.count == removed)
+    }
+
     @Test func `segments stay back to the oldest recent snapshot`() {
         #expect(plan { _ in } == (["03-04T12", "03-04T00"], 2_988))
         #expect(plan { ($0.count, $0.ageSecondsMax) = (nil, 86_400) }.firstSegment == 2_978)

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 # The blocks of commands to run, counted from 1. The others need a registry, a bucket or names that only the reader has.
 declare -A blocks=(
-    [ADMISSION]=1 [AUTOSCALING]='1 2' [BACKUPS]=1 [COMMANDS]=2 [CUSTOM-RESOURCES]=1 [DIAGNOSIS]=1 [HISTORY]=1
+    [ADMISSION]=1 [AUTOSCALING]='1 2' [BACKUPS]='1 2' [COMMANDS]=2 [CUSTOM-RESOURCES]=1 [DIAGNOSIS]=1 [HISTORY]=1
     [INGRESS]='1 2' [MONITORING]='1 2' [ROLLOUTS]=1 [STORAGE]=1 [USERS]='1 2 4' [VOLUMES]=1
 )
 mkdir "$T/bin" && ln -s "$KEELSON" "$T/bin/keelson"

@@ -12,17 +12,13 @@ import Testing
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
-        "Cluster/cluster", "Cluster/joining", "Cluster/certificates", "API/guards",
-        "Node/machine-checks", "Cluster/stuck-log", "API/roles",
+        "Cluster/cluster", "Cluster/joining", "API/guards",
+        "API/roles",
         "Cluster/identity", "API/node-powers", "Harness/harness-checks", "API/store-overrides",
-        "Cluster/components", "Cluster/outage", "Cluster/rotation", "Cluster/copies",
+        "Cluster/outage",
         "Cluster/restart",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
-
-    @Test func `nodes use the tunnel where direct routes do not work`() throws {
-        try Scenario.run("Network/routing")
-    }
 
     @Test func `an agent behind NAT has logs, exec and an encrypted pod network`() throws {
         try Scenario.run("Network/rented", "nat")
@@ -48,7 +44,9 @@ struct FullClusterScenarioTests {
         "API/external-store", "Node/pressure", "Backup/backup-policy", "Backup/volume-failures",
         "Backup/backup-damage",
         "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo", "Cluster/lost-servers",
-        "Node/pulls",
+        "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
+        "Cluster/components", "Cluster/rotation", "Cluster/copies", "Network/routing",
+        "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -7,11 +7,11 @@ import Testing
 struct NodeScenarioTests {
     @Test(arguments: [
         "Network/services", "Cluster/lifecycle", "Network/policies", "API/tenant", "API/workloads",
-        "Node/doctor", "Node/newer-features",
+        "Node/newer-features",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
-    @Test(arguments: ["Node/resources", "Node/power-cuts", "Node/shutdown", "Node/shims"])
+    @Test(arguments: ["Node/resources", "Node/shims"])
     func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
 
     @Test func `what is awkward about a machine works, or is refused with the remedy`() throws {

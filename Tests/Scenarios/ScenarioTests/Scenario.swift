@@ -20,8 +20,10 @@ enum Scenario {
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = output
         process.standardError = output
+        let start = ContinuousClock.now
         try process.run()
         process.waitUntilExit()
+        print("scenario \(name) \(arguments) took \((.now - start).components.seconds) s")
         let text = try String(contentsOfFile: log, encoding: .utf8)
         #expect(process.terminationStatus == 0 && text.contains("scenario passed"), "\(text)")
     }

@@ -7,13 +7,13 @@ internal import Storage
 
 struct SnapshotListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List and verify the snapshots of a location, newest first.",
+        commandName: "list", abstract: "List and verify the snapshot files in a directory, newest first.",
         discussion: """
             For continuous backups, the revisions and times that can be restored follow on \
             standard error. Needs no encryption key, and warns of a wrong one.
 
             keelson snapshot list /var/lib/keelson/backups
-            """, shouldDisplay: false)
+            """)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String
     @OptionGroup var output: BackupOutputOptions
@@ -52,23 +52,28 @@ struct SnapshotListCommand: ParsableCommand {
 
 struct SnapshotPruneCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "prune", abstract: "Remove old backups from a location.",
+        commandName: "prune", abstract: "Remove old snapshot files from a directory.",
         discussion: """
-            --keep removes all but that many good snapshots, and damaged ones older than a good \
-            one; --max-age removes older snapshots, damaged or not. The daily, weekly and monthly \
+            --backup-keep removes all but that many good snapshots, and damaged ones older than a good \
+            one; --backup-max-age removes older snapshots, damaged or not. The daily, weekly and monthly \
             rules keep snapshots that those two would remove. The newest good snapshot always \
             stays, as do other clusters' backups and other files. Segments go with the snapshot \
             that they build on.
 
-            keelson snapshot prune s3://backups/prod --keep 24 --keep-daily 7
-            """, shouldDisplay: false)
+            keelson snapshot prune /var/lib/keelson/backups --backup-keep 24 --backup-keep-daily 7
+            """)
     @Argument(help: ArgumentHelp("A directory or s3://BUCKET/PREFIX.", valueName: "location"))
     var folder: String
-    @Option(help: "Number of good snapshots to keep.") var keep: Int?
-    @Option(help: "Maximum age of a snapshot, such as 36h or 30d.") var maxAge: String?
-    @Option(help: "Also keep the last snapshot of this many days.") var keepDaily = 0
-    @Option(help: "Also keep the last snapshot of this many weeks.") var keepWeekly = 0
-    @Option(help: "Also keep the last snapshot of this many months.") var keepMonthly = 0
+    @Option(help: "Number of good snapshots to keep.") var backupKeep: Int?
+    @Option(help: "Maximum age of a snapshot, such as 36h or 30d.") var backupMaxAge: String?
+    @Option(help: "Also keep the last snapshot of this many days.") var backupKeepDaily: Int?
+    @Option(help: "Also keep the last snapshot of this many weeks.") var backupKeepWeekly: Int?
+    @Option(help: "Also keep the last snapshot of this many months.") var backupKeepMonthly: Int?
+    @Option(help: .hidden) var keep: Int?
+    @Option(help: .hidden) var maxAge: String?
+    @Option(help: .hidden) var keepDaily = 0
+    @Option(help: .hidden) var keepWeekly = 0
+    @Option(help: .hidden) var keepMonthly = 0
     @OptionGroup var location: LocationOptions
     @Flag(help: "Only print what would be removed.") var dryRun = false
 
@@ -78,25 +83,27 @@ struct SnapshotPruneCommand: ParsableCommand {
     }
 
     private func retention() throws -> BackupFolder.Retention {
-        let calendar = [keepDaily, keepWeekly, keepMonthly]
+        let keep: Int? = backupKeep ?? keep
+        let maxAge: String? = backupMaxAge ?? maxAge
+        let calendar = [backupKeepDaily ?? keepDaily, backupKeepWeekly ?? keepWeekly, backupKeepMonthly ?? keepMonthly]
         guard calendar.allSatisfy({ $0 >= 0 }) else {
             throw CommandFailure.badArguments("a number of snapshots must not be negative")
         }
         guard keep != nil || maxAge != nil || calendar.contains(where: { $0 > 0 }) else {
             throw CommandFailure.badArguments(
-                "give --keep, --max-age or both, or --keep-daily, --keep-weekly or --keep-monthly")
+                "give --backup-keep, --backup-max-age or both, or --backup-keep-daily, -weekly or -monthly")
         }
-        if let keep, keep < 1 { throw CommandFailure.badArguments("--keep must be 1 or more") }
+        if let keep, keep < 1 { throw CommandFailure.badArguments("--backup-keep must be 1 or more") }
         let age = try maxAge.map { text in
             guard let age = ageSeconds(text) else {
                 throw CommandFailure.badArguments(
-                    "--max-age \"\(text)\" is not a duration such as 36h or 30d")
+                    "--backup-max-age \"\(text)\" is not a duration such as 36h or 30d")
             }
             return age
         }
         var retention = BackupFolder.Retention(
             count: keep ?? (age == nil ? 1 : nil), ageSecondsMax: age)
-        (retention.daily, retention.weekly, retention.monthly) = (keepDaily, keepWeekly, keepMonthly)
+        (retention.daily, retention.weekly, retention.monthly) = (calendar[0], calendar[1], calendar[2])
         return retention
     }
 

@@ -143,7 +143,7 @@ package struct ManifestsDirectory: Sendable {
             guard let first = servers.first?["digest"] else {
                 throw SyncFailure(
                     .sourceUnavailable,
-                    "no server has files in a --manifests directory. An empty source deletes nothing; keelson sync remove ends the set"
+                    "no server has files in a --manifests directory. Nothing is deleted. Start a server with --manifests DIR, or end the set with keelson sync remove"
                 )
             }
             if let broken = servers.first(where: { $0["error"] != nil }) {

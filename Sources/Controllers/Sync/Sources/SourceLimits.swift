@@ -6,6 +6,7 @@ enum SourceLimits {
     static let documentBytes: Int = 8 << 20
     static let objects: Int = 20_000
     static let programMemoryBytes: Int = 1 << 30
+    static let lookupTime: Duration = .seconds(30)
     static let fetchTime: Duration = .seconds(120)
     static let renderTime: Duration = .seconds(60)
 }

@@ -30,7 +30,7 @@ struct SourceReader: Sendable {
                 source: set.spec.git,
                 credentials: try await Self.secret(set.spec.git.secretName, client),
                 sandbox: sandbox)
-            head = try await sandbox.perform(within: SourceLimits.fetchTime) { try git.head() }
+            head = try await sandbox.perform(within: SourceLimits.lookupTime) { try git.head() }
             checkOut = {
                 try await sandbox.perform(within: SourceLimits.fetchTime) {
                     try git.checkOut(set.spec.path)

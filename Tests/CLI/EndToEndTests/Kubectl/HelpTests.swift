@@ -33,6 +33,9 @@ import Testing
                 $0.contains(name) && !$0.lowercased().hasPrefix("usage:")
             }
             #expect(!examples.isEmpty, "\(name) has no example")
+            #expect(
+                help.lines.filter(["OPTIONS:", "CONNECTION:"].contains).first != "CONNECTION:",
+                "\(name)")
         }
     }
 }

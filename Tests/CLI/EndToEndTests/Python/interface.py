@@ -39,6 +39,10 @@ def commands(keelson):
         text = re.sub(rf"(?m)^ +keelson (?!{name} ).*", "", run(keelson, name, "--help"))
         for flag in re.findall(r"--[a-z][a-z-]*", text):
             yield f"keelson {name} {flag}"
+    # The help leaves out earlier spellings, so the server is asked for each.
+    for flag in ["--to-time", "--to-revision", "--cluster"]:
+        if f"{flag} needs --restore-from" in subprocess.run([keelson, "server", flag + "=1"], capture_output=True, text=True).stderr:
+            yield f"keelson server {flag}"
 
 
 def library(modules, sources):
