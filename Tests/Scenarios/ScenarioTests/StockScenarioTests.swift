@@ -43,6 +43,10 @@ struct FullStockScenarioTests {
         try Scenario.run("Backup/volume-oracle", "stock", "40")
     }
 
+    @Test func `a recorder takes named backups`() throws {
+        try Scenario.run("Backup/commands", "stock")
+    }
+
     @Test func `seeded mistakes are restored from a recording and from a snapshot of etcd`() throws
     {
         try Scenario.run("Backup/oracle", "recording,snapshot", "50")

@@ -9,7 +9,7 @@ import Testing
 @Suite(.ownThreads) struct NewcomerTests {
     @Test func `the commands of README lead from nothing to a restored backup`() throws {
         let steps = try Newcomer.steps()
-        #expect(steps.count == 7)
+        #expect(steps.count == 10)
         let newcomer = try Newcomer()
         // Containers' cgroups would outlast the namespaces.
         defer { _ = try? newcomer.follow(Newcomer.Step(command: "make stop", shown: ["..."])) }
@@ -40,7 +40,7 @@ private final class Newcomer {
         var shown: [String]
 
         /// Whether it only looks, so that one may look again until things have come about.
-        var isLook: Bool { command.hasPrefix("keelson get ") || command.hasPrefix("curl ") }
+        var isLook: Bool { ["keelson get ", "keelson status ", "curl "].contains(where: command.hasPrefix) }
     }
 
     private let scratch: Scratch
