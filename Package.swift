@@ -235,7 +235,7 @@ let cluster: [Module] = [
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Onone"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),
     module(
-        .cluster, "ClusterHost", .library, "BackupService ChildProcesses Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
+        .cluster, "ClusterHost", .library, "ChildProcesses Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
@@ -326,8 +326,8 @@ let backup: [Module] = [
     module(.backup, "Recording", .library, "APIClient BackupService EtcdClient EtcdSnapshots"),
     module(.backup, "BackupPolicies", .library, "BackupArchive ClusterRecords EtcdServer Kinds", release: "-Onone"),
     module(.backup, "BackupService", .library, "BackupPolicies Backups ObjectHistory"),
-    module(.backup, "VolumeBackups", .library, "APIClient BackupPolicies Backups VolumeProtocol", release: "-Osize"),
-    module(.backup, "Restoring", .library, "EtcdSnapshots ObjectHistory VolumeBackups"),
+    module(.backup, "VolumeBackups", .library, "APIClient BackupService VolumeProtocol", release: "-Osize"),
+    module(.backup, "Restoring", .library, "EtcdSnapshots VolumeBackups"),
     module(.backup, "VolumeBackupsTests", .tests, "Restoring"),
     module(.backup, "BackupsTests", .tests, "Admission MockS3 Recording SimulatedEnvironment", needs: "keelson"),
     module(

@@ -1,3 +1,4 @@
+internal import Backups
 internal import ClusterAccess
 internal import Objects
 internal import ResourceModel
@@ -5,9 +6,6 @@ internal import VolumeProtocol
 
 /// Keeps the pods of a namespace away from claims while those are filled, by scaling their workloads to zero. Every call blocks.
 struct PausedWorkloads {
-    /// On a workload, written together with its scale-down. Only a workload that has it is scaled up.
-    private static let replicas: String = "backup.keelson.dev/paused-replicas"
-
     let namespace: String
     let client: ClusterClient
 
@@ -43,7 +41,7 @@ struct PausedWorkloads {
             names.insert("\(workload.kind.kind.lowercased())/\(workload.name)")
             guard !isDryRun else { continue }
             if let count = workload.integer("spec.replicas"), count > 0 {
-                var patch: JSON = VolumeKeys.patch([Self.replicas: "\(count)"])
+                var patch: JSON = VolumeKeys.patch([AssignedFields.pausedReplicas: "\(count)"])
                 patch["spec"] = ["replicas": 0]
                 try client.call("PATCH", place + "?fieldManager=keelson-restore", patch)
             }
@@ -66,11 +64,14 @@ struct PausedWorkloads {
         for resource in ["statefulsets", "deployments", "replicasets"] {
             for workload in try client.items(path(resource)) {
                 // With no claim held, this also finds a workload whose template has changed since.
-                guard let count = workload.annotation(Self.replicas).flatMap({ Int64($0) }),
+                guard
+                    let count = workload.annotation(AssignedFields.pausedReplicas).flatMap({
+                        Int64($0)
+                    }),
                     held.isEmpty || Self.uses(claim, workload),
                     !held.contains(where: { Self.uses($0, workload) })
                 else { continue }
-                var patch: JSON = VolumeKeys.patch([Self.replicas: nil])
+                var patch: JSON = VolumeKeys.patch([AssignedFields.pausedReplicas: nil])
                 // A Deployment copies its annotations to its ReplicaSet. A user may have scaled the workload up since.
                 if workload.controller?.kind?.kind != "Deployment",
                     workload.integer("spec.replicas") == 0

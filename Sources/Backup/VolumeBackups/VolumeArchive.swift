@@ -1,5 +1,6 @@
 internal import BackupArchive
 internal import BackupPolicies
+internal import BackupService
 internal import Backups
 internal import HostSystem
 internal import Messages
@@ -180,17 +181,11 @@ struct VolumeArchive {
     static func expired(
         _ backups: [VolumeBackup], _ policy: BackupPolicy, snapshots: [Int64], nowSeconds: Int64
     ) -> Set<String> {
-        var retention: BackupFolder.Retention = BackupFolder.Retention(
-            count: policy.settings.count,
-            ageSecondsMax: policy.settings.ageNanosecondsMax.map { $0 / 1_000_000_000 })
-        retention.daily = policy.settings.daily
-        retention.weekly = policy.settings.weekly
-        retention.monthly = policy.settings.monthly
         let entries: [BackupFolder.Entry] = backups.reversed().map {
             BackupFolder.Entry(name: $0.name, state: .success(0), writtenSeconds: $0.seconds)
         }
         let plan: RetentionPlan = RetentionPlan(
-            entries, segments: [], retention, nowSeconds: nowSeconds)
+            entries, segments: [], policy.settings.retention, nowSeconds: nowSeconds)
         return Set(plan.snapshots.dropFirst().map(\.name))
             .subtracting(snapshots.compactMap { backups.last(atOrBefore: $0)?.name })
     }

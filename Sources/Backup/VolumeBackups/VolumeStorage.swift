@@ -64,7 +64,7 @@ private func openWritable(_ place: VolumeLocation, _ isStopped: @escaping () -> 
             store: try RcloneStore(remote, settings: place.settings.secret, isStopped: isStopped))
     }
     var configuration: S3Configuration = try place.settings.s3Configuration()
-    configuration.attemptsMax = 4
+    configuration.silentAttemptsMax = 4
     configuration.stallTimeout = .seconds(30)
     return BucketVolumes(
         root: try S3Location(parsing: location), top: place.directory,

@@ -1,9 +1,19 @@
+import Backups
 import Objects
 import ResourceModel
 import Testing
 import VolumeBackups
 
 @Suite struct StockClaimTests {
+    @Test func `a workload that was saved during a restore comes back scaled up`() {
+        let saved: JSON = [
+            "metadata": ["annotations": ["backup.keelson.dev/paused-replicas": "3"]],
+            "spec": ["replicas": 0],
+        ]
+        let name = ObjectName(kind: "deployments.apps", namespace: "shop", name: "web")
+        #expect(AssignedFields.requestBody(saved, name, over: nil) == ["spec": ["replicas": 3]])
+    }
+
     @Test(arguments: [
         ("keelson-backup-x", true, "pvc-1", true), ("keelson-backup-store", false, "pvc-1", false),
         ("copy", true, "pvc-1", false), ("keelson-backup-x", true, "static", false),

@@ -3,6 +3,8 @@ package import ResourceModel
 
 /// The fields of a spec that the cluster assigns. They stay as they are now, in a store and through an API.
 package enum AssignedFields {
+    /// On a workload, written together with a restore's scale-down. Only a workload that has it is scaled up.
+    package static let pausedReplicas: String = "backup.keelson.dev/paused-replicas"
     /// What the server sets, and keeps on an update.
     private static let assigned: [String] = [
         "uid", "resourceVersion", "creationTimestamp", "generation", "managedFields",
@@ -47,6 +49,13 @@ package enum AssignedFields {
         for field in assigned { object["metadata"][field] = present["metadata"][field] }
         object["status"] = present["status"]
         keep(of: present, in: &object, name)
+        // It was saved while another restore had scaled it down.
+        if let count = Resource(saved).annotation(pausedReplicas).flatMap({ Int64($0) }) {
+            take(["metadata", "annotations", pausedReplicas], from: nil, into: &object)
+            if Resource(saved).integer("spec.replicas") == 0 {
+                object["spec"]["replicas"] = .integer(count)
+            }
+        }
         if name.kind == "statefulsets.apps" {
             // The API adds these two, which kube-apiserver does not store.
             object["spec"]["volumeClaimTemplates"]?.withItems { claims in

@@ -5,8 +5,8 @@ internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis
-internal import FoundationEssentials
 internal import EtcdServer
+internal import FoundationEssentials
 internal import HostSystem
 internal import InstalledRecorder
 internal import Manifests

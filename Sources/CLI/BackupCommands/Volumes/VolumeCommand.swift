@@ -15,7 +15,8 @@ internal import VolumeProtocol
 package struct VolumeCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "volume", abstract: "List, back up and move the contents of claims.",
-        discussion: "To restore a claim's data, run: keelson restore pvc/NAME --to 2h --overwrite-volumes",
+        discussion:
+            "To restore a claim's data, run: keelson restore pvc/NAME --to 2h --overwrite-volumes",
         subcommands: [
             VolumeListCommand.self, VolumeBackupCommand.self, VolumeRestoreCommand.self,
             VolumeMoveCommand.self,
