@@ -140,7 +140,9 @@ package final class ClaimFiller: VolumeFiller {
         guard !due.isEmpty else { return [:] }
         InterruptFlag.catchSignals()
         defer { InterruptFlag.releaseSignals() }
-        async let _: Void = { [leases, settings] in await leases.renew(at: settings.endpoint) }()
+        let leases: VolumeLeases = leases
+        let endpoint: ClusterEndpoint = settings.endpoint
+        async let _: Void = leases.renew(at: endpoint)
         for (index, request) in due.enumerated() where claims.overwrites || request.planner.isNew {
             // After a failure, the claim's own run takes the Lease, and keeps a clone's files.
             try? reserve(request.name)
