@@ -13,7 +13,7 @@ if [ "${2:-}" = stock ]; then
     keep_one() { k backup install --backup-keep 1 --backup-keep-daily 0 --backup-interval 10s; }
 else
     . "$HERE/volume-helpers.sh"
-    cluster
+    cluster -- --backup-dir "$T/backups"
     import_hello
     eventually says 'for 30 days' k backup list
     location=$T/backups
@@ -51,7 +51,7 @@ eventually not says '^brief' k backup list --from "$location"
 for _ in 1 2 3; do eventually k volume backup data-app-0 -n shop; done
 must says '^first' k backup list --as ann
 must not says "$location" k backup list --as ann
-[ "${2:-}" = stock ] || must etcdctl --endpoints "unix://$DATA/store.sock" compact "$(newest | tr -d r)"
+[ "${2:-}" = stock ] || must etcdctl --endpoints "unix://$T/s1/store.sock" compact "$(newest | tr -d r)"
 must k restore -n shop --to first --overwrite-volumes --yes --as ann
 holds first
 must k delete namespace shop
