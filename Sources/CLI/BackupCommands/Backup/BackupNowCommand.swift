@@ -53,9 +53,8 @@ struct BackupNowCommand: ClusterCommand {
         }
         // A restore takes the last backup of each volume before its moment, so the volumes go first.
         try backUpVolumes(session)
-        let taken: KeelsonV1.Snapshot =
-            try session.backups(.init(name: name, keepSeconds: milliseconds / 1_000)).items.first
-            ?? .absent
+        let taken: KeelsonV1.Snapshot = try take(
+            .init(name: name, keepSeconds: milliseconds / 1_000), session)
         Standard.say([
             PlainText.line(
                 "Saved backup \(name) (r\(taken.revision)) in \(location). It is kept until \(taken.expires ?? "")."
@@ -65,6 +64,22 @@ struct BackupNowCommand: ClusterCommand {
         if session.failureCount > 0 {
             throw CommandFailure("backup \(name) is incomplete, because of the errors above")
         }
+    }
+
+    private func take(_ request: KeelsonV1.SnapshotRequest, _ session: Session) throws
+        -> KeelsonV1.Snapshot
+    {
+        var taken: KeelsonV1.Snapshot?
+        do {
+            taken = try session.backups(request).items.first
+        } catch let failure as APIFailure where failure.code == 504 {
+            // The snapshot of a large store goes on after its request has timed out.
+        }
+        try Blocking.poll(for: .seconds(1_800), onDelay: Blocking.printDelay) {
+            taken = try taken ?? session.backups().items.first { $0.name == request.name }
+            return taken == nil ? "the snapshot is not complete yet" : nil
+        }
+        return taken ?? .absent
     }
 
     private func backUpVolumes(_ session: Session) throws {

@@ -59,7 +59,7 @@ struct SyncAddCommand: ClusterCommand {
         guard serviceAccount == nil || !clusterAdmin else {
             throw CommandFailure("--cluster-admin cannot be combined with --service-account")
         }
-        var set: ManifestSet = manifestSet(in: session.namespace)
+        var set: ManifestSet = try manifestSet(in: session.namespace)
         if let error = set.specError { throw CommandFailure(error) }
         let place: ObjectPlace = try session.manifestSet(name)
         if serviceAccount != nil {
@@ -86,7 +86,7 @@ struct SyncAddCommand: ClusterCommand {
         if !set.spec.suspend { try waiting.wait(for: name, session) }
     }
 
-    private func manifestSet(in namespace: String) -> ManifestSet {
+    private func manifestSet(in namespace: String) throws -> ManifestSet {
         var spec = SyncV1alpha1.ManifestSetSpec([:])
         let texts: [(WritableKeyPath<SyncV1alpha1.ManifestSetSpec, String>, String?)] = [
             (\.git.url, git), (\.git.branch, branch), (\.git.tag, tag), (\.git.commit, commit),
@@ -106,9 +106,13 @@ struct SyncAddCommand: ClusterCommand {
                 })
         }
         let account: [String] =
-            serviceAccount?.split(separator: "/", maxSplits: 1).map(String.init) ?? [
+            serviceAccount?.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+            .map(String.init) ?? [
                 ManifestSet.systemNamespace, accountName,
             ]
+        guard !account.contains("") else {
+            throw CommandFailure("invalid --service-account: expected NAME or NAMESPACE/NAME")
+        }
         spec.serviceAccount.namespace = account.count == 2 ? account[0] : namespace
         spec.serviceAccount.name = account.last ?? ""
         return .with {
