@@ -79,7 +79,7 @@ import Testing
         ("list good", "good: open directory: Not a directory"),
         ("prune .", "give --backup-keep, --backup-max-age or both"),
         ("prune . --keep 0", "--backup-keep must be 1 or more"),
-        ("prune . --keep many", "The value 'many' is invalid for '--keep <keep>'"),
+        ("prune . --backup-keep many", "The value 'many' is invalid for '--backup-keep <backup-keep>'"),
         ("prune . --max-age 5", "--backup-max-age \"5\" is not a duration"),
         ("prune . --max-age=-1d", "--backup-max-age \"-1d\" is not a duration"),
         ("diff good", "Missing expected argument '<new>'"),

@@ -110,6 +110,8 @@ OPERATIONS() {
     plug s1 0 1; plug s2 0 2; plug a1 0 3
     commands 1
     start s1 $(cut -d' ' -f2- 1)
+    # The reader's second shell is on that machine, and this one is not.
+    sed -i 's/127.0.0.1/10.9.0.1/' "$KUBECONFIG"
     commands 2 "s/10.0.0.1/10.9.0.1/; s/K1[^ ]*/$(invitation server | grep -o 'K1[^ ]*')/"
     start s2 $(sed -n '1s/keelson//p' 2)
     commands 2 "s/10.0.0.1/10.9.0.1/; s/K1[^ ]*/$(invitation agent | grep -o 'K1[^ ]*')/"
