@@ -14,6 +14,8 @@ extension SetWorker {
         var readySince: ContinuousClock.Instant?
         /// Nil waits for the next look at the source.
         var nextDiagnosis: ContinuousClock.Instant? = .now
+        /// A look at all objects may take a tenth of the time, however many events ask for one.
+        var nextLook: ContinuousClock.Instant = .now
         var obstacle: String?
         /// What has broken since the revision became Ready.
         var problems: [SyncFailure] = []
@@ -21,7 +23,12 @@ extension SetWorker {
     }
 
     func judge() async throws {
+        let start: ContinuousClock.Instant = .now
+        guard start >= enforced.trial.nextLook else { return alarms.send() }
         let health: MemberHealth = currentHealth
+        if case let cost = start.duration(to: .now), cost > .milliseconds(1) {
+            enforced.trial.nextLook = start + cost * 10
+        }
         let state: SyncV1alpha1.Revision.State? = set.status.currentRevision?.state
         if health.obstacle != nil { await replaceStuckPods() }
         guard state != .ready else { return await monitor(health) }

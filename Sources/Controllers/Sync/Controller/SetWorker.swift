@@ -52,7 +52,7 @@ actor SetWorker {
     private var stored: ManifestSet
     /// Differs from the stored status in the zero values that the server drops.
     private var sent: JSON
-    private let alarms = Wakeups()
+    let alarms = Wakeups()
 
     var now: WallTime { WallTime(seconds: HostClock.unixSeconds) }
 
