@@ -122,7 +122,8 @@ struct NodeRoutes {
                     + VolumeKeys.overwriteAdvice
                 : "\(VolumeKeys.noDirectory) on node \(situation.node)"
             let outcome: KeelsonV1.VolumeOutcome =
-                request.isCheck && !isEmpty ? .init(message: "has its data") : .init(error: text)
+                request.isCheck && !isEmpty
+                ? .init(message: "has files, and keeps them") : .init(error: text)
             try await end(request.id, situation, outcome, [VolumeKeys.hold: nil])
         }
         if hasData, order.action != .restore {

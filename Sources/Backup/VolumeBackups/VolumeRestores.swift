@@ -74,9 +74,9 @@ package struct VolumeRestores {
             guard let node = node ?? reader, let backup = try? await backup(of: source) else {
                 return nil
             }
-            if source == identity, backup.bytes > 0, reader != nil {
+            if backup.bytes > 0, reader != nil {
                 try await submit(for: identity, from: source, on: volume, isCheck: true)
-            } else if source == identity, reader == nil {
+            } else if reader == nil {
                 step.note =
                     step.note ?? "its data cannot be checked, because node \(node) is not ready"
             }

@@ -15,6 +15,7 @@ import time
 
 from oracle_apps import DISKS, Ledger, call, until
 
+PATIENCE = os.environ["PATIENCE"]
 LANES = 10 if DISKS else 5
 COUNTS = collections.Counter()
 
@@ -74,10 +75,11 @@ class Lane(Ledger):
         return subprocess.Popen([os.environ["KEELSON"], *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def restore(self, overwrites):
-        return self.start("restore", "-n", self.namespace, "--to", self.moment, "--yes", "--timeout", "150s", *["--overwrite-volumes"] * overwrites)
+        return self.start("restore", "-n", self.namespace, "--to", self.moment, "--yes", "--timeout", f"{PATIENCE}s", *["--overwrite-volumes"] * overwrites)
 
     def end(self, process):
         self.log += [*process.stdout.read().splitlines(), f"exit code {process.wait()} of {shlex.join(process.args[1:])}"]
+        assert not any("timed out" in line for line in self.log), "a command has waited in vain"
         return process.returncode
 
     def abort(self, overwrites):
@@ -140,7 +142,9 @@ def play(seeds):
     for seed in seeds:
         lane = lane or Lane(seed)
         try:
+            start = time.monotonic()
             lane.play(seed)
+            print(f"{lane.log[0]}: {time.monotonic() - start:.0f} s", flush=True)
             passed += 1
         except (AssertionError, OSError) as error:
             print(repr(error), *lane.log, sep="\n    ", flush=True)
