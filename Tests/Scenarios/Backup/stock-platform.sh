@@ -40,6 +40,7 @@ must says 'Not covered: .*volume cache of pod shop/app-0' k backup status
 early=$(now)
 
 step "a namespace with other user IDs"
+must k create namespace assigned
 must says 'all owned by user 1000650000' k restore pvc/data-app-0 -n shop --to "$early" --to-namespace assigned --yes
 must test "$(cksum < "$DISKS/$(volume_of assigned)/rows")" = "$sum"
 

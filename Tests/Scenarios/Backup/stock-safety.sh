@@ -28,6 +28,7 @@ eventually says '^0$' k get statefulset app -n shop -o 'jsonpath={.spec.replicas
 kill -INT $!
 wait $! && fail "an interrupted restore has succeeded"
 must says '^1$' k get statefulset app -n shop -o 'jsonpath={.spec.replicas}'
+eventually not says Terminating k get pods -n shop
 running shop
 
 step "what release 5a81f3e4 has left in flight is taken back, and gives no data away"
