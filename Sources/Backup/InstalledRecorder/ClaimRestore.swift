@@ -55,6 +55,8 @@ final class ClaimRestore {
     func run() -> (text: String, holdsBack: Bool)? {
         var planner: VolumeRunPlanner = request.planner
         planner.run(observe: observe, perform: perform) { error in
+            // Without its stream, a worker removes its download and exits.
+            if step == .fetch, settings.isStopped() { worker = nil }
             removeWorker()
             guard !(error is Blocking.FinalError) else { return false }
             Standard.complain(PlainText.line("Warning: " + label + VolumeError.text(of: error)))
@@ -135,6 +137,7 @@ final class ClaimRestore {
         case .verify: try verify()
         case .resume:
             removeWorker()
+            if !isQuiesced { _ = try removeEarlierWorkers() }
             if claim.annotation(VolumeKeys.filling) != nil {
                 try client.call("PATCH", path, VolumeKeys.patch([VolumeKeys.filling: nil]))
             }
@@ -146,31 +149,31 @@ final class ClaimRestore {
         }
     }
 
-    /// Also ends the worker of an expired run, which may still be writing.
     private func quiesce() throws {
         removeWorker()
         try workloads.pause(usersOf: name, isDryRun: false)
-        let deadline: Duration = settings.timeout ?? .seconds(600)
-        try Blocking.poll(for: deadline, onDelay: settings.say) {
+        try Blocking.poll(for: settings.timeout ?? .seconds(600), onDelay: settings.say) {
             try checkInterruption()
-            let pods: [Pod] = try client.items(ClusterClient.path("pods", in: namespace)).map {
-                Pod($0.json)
+            // The next observation reports a pod that has started since.
+            let ending: [Pod] = try client.users(of: [name], in: namespace).filter(\.isTerminating)
+            return try (removeEarlierWorkers() + ending).first.map {
+                "pod \($0.name) has not ended"
             }
-            .filter { !$0.isFinished && $0.claimsByVolume.values.contains(name) }
-            var obstacle: String?
-            for pod in pods {
-                let role: String? = WorkerMark.role(of: Resource(pod.json))
-                // A reader does no harm, and the next observation reports a pod that has started since.
-                guard role == "restore" || (role == nil && pod.isTerminating) else { continue }
-                obstacle = "pod \(pod.name) has not ended"
-                if !pod.isTerminating {
-                    try client.callIfFound(
-                        "DELETE", ClusterClient.path("pods", in: namespace, pod.name))
-                }
-            }
-            return obstacle
         }
         isQuiesced = true
+    }
+
+    /// The worker of an expired run may still be writing.
+    private func removeEarlierWorkers() throws -> [Pod] {
+        let workers: [Pod] = try client.items(
+            ClusterClient.path("pods", in: namespace), labels: WorkerMark.label
+        )
+        .filter { WorkerMark.role(of: $0) == "restore" }.map { Pod($0.json) }
+        .filter { $0.claimsByVolume.values.contains(name) }
+        for pod in workers where !pod.isTerminating {
+            try client.callIfFound("DELETE", ClusterClient.path("pods", in: namespace, pod.name))
+        }
+        return workers
     }
 
     private func inspect(with worker: WorkerPod) throws {

@@ -248,7 +248,7 @@ package actor VolumeAgent {
         }
         guard activity.beginJob(of: job.name, in: job.users.namespace, isRestore: isRestore) else {
             if !order.request.isEmpty || isRestore { await job.show("waiting for other volumes") }
-            return .seconds(2)
+            return order.request.isEmpty ? .seconds(2) : .milliseconds(500)
         }
         defer { activity.endJob(of: job.name) }
         var report = KeelsonV1.VolumeReport(request: order.request, action: order.action.rawValue)

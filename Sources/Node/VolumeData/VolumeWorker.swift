@@ -11,7 +11,8 @@ internal import VolumeProtocol
 /// `keelson volume-worker`: reads or fills claims in a pod of a stock Kubernetes. The container only waits.
 /// The work is an exec into it, so its pod's spec has no secret, and it ends when its driver goes.
 package struct VolumeWorker: Sendable {
-    private static let heartbeatFile: String = "/tmp/heartbeat"
+    /// The work removes it when its driver goes.
+    static let heartbeatFile: String = "/tmp/heartbeat"
     /// The checksum of the files that a restore has decided to replace.
     private static let inspectedFile: String = "/tmp/inspected"
     private static let idleSecondsMax: Int = 120
@@ -25,8 +26,12 @@ package struct VolumeWorker: Sendable {
         while Int(HostClock.unixSeconds) - (HostFiles.status(heartbeatFile)?.st_mtim.tv_sec ?? 0)
             < idleSecondsMax
         {
-            try await Task.sleep(for: .seconds(5))
+            try await Task.sleep(for: .seconds(1))
         }
+        guard HostFiles.status(heartbeatFile) == nil else { return }
+        // A download that was cut off would keep the application's volume full. A reader may not remove it.
+        try await Task.sleep(for: .milliseconds(500))
+        try? VolumeFiles.remove(RestoreInPlace(root: "/volumes/0").staging)
     }
 
     package static func serve() async {

@@ -32,17 +32,23 @@ final class WorkerStreams: APITransport {
                         }
                     }
                 }
-                _exit(0)
+                Self.exit(0)
             } catch {
-                _exit(1)
+                Self.exit(1)
             }
         }
         return commands
     }
 
+    private static func exit(_ code: Int32) -> Never {
+        // Otherwise the container ends two minutes later.
+        try? HostFiles.remove(VolumeWorker.heartbeatFile)
+        _exit(code)
+    }
+
     func write(_ frame: WorkerFrame) {
         output.async {
-            do { try HostFiles.write(frame.encoded, to: 1, path: "stdout") } catch { _exit(1) }
+            do { try HostFiles.write(frame.encoded, to: 1, path: "stdout") } catch { Self.exit(1) }
         }
     }
 

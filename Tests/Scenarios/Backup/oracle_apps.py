@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import pathlib
+import select
 import ssl
 import subprocess
 import sys
@@ -30,6 +31,9 @@ def call(method, kind, namespace=None, name="", body=None, query=""):
     path += (f"/namespaces/{namespace}" if namespace and kind not in CLUSTER_SCOPED else "") + f"/{kind.lower()}s/{name}".rstrip("/")
     if not hasattr(local, "connection"):
         local.connection = http.client.HTTPSConnection("127.0.0.1", 6443 if DISKS else 7443, context=TLS)
+    if local.connection.sock and select.select([local.connection.sock], [], [], 0)[0]:
+        # The server has closed an idle connection.
+        local.connection.close()
     local.connection.request(method, path + query, body and json.dumps(body), {
         "Authorization": "Bearer " + os.environ["TOKEN"], "Content-Type": "application/" + "merge-patch+" * (method == "PATCH") + "json"})
     response = local.connection.getresponse()

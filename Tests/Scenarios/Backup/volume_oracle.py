@@ -69,7 +69,7 @@ class Lane(Ledger):
         self.mistake_wipe() if DISKS else shutil.rmtree(self.directory())
 
     def pods(self):
-        return call("GET", "Pod", self.namespace)["items"]
+        return call("GET", "Pod", self.namespace, query="?labelSelector=app")["items"]
 
     def start(self, *words):
         return subprocess.Popen([os.environ["KEELSON"], *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
@@ -94,8 +94,7 @@ class Lane(Ledger):
         until("the scale-down to be taken back", lambda: "paused-replicas" not in str((self.get("Deployment") or {}).get("metadata", {}).get("annotations")), pause=1)
 
     def settle(self):
-        until("one running pod", lambda: [(pod["status"]["phase"], pod["metadata"].get("deletionTimestamp"), pod["metadata"]["labels"].get("app"))
-                                          for pod in self.pods()] == [("Running", None, self.name)], pause=0.3)
+        until("one running pod", lambda: [(pod["status"]["phase"], pod["metadata"].get("deletionTimestamp")) for pod in self.pods()] == [("Running", None)], pause=0.3)
 
     def play(self, seed):
         self.random = random.Random(seed)
@@ -122,7 +121,6 @@ class Lane(Ledger):
         if not self.checksum() or not self.pods():
             assert self.end(self.restore(True)) == 0 and self.checksum() == self.saved, "the flag does not bring the files back"
         self.settle()
-        # An undo of a claim's first fill leaves other files in a volume that the user has chosen to keep.
         self.is_own = self.is_own or self.checksum() in self.own
 
     def undo(self, before, way):
@@ -131,6 +129,7 @@ class Lane(Ledger):
             assert self.end(self.start(*shlex.split(line.split("run: keelson ")[1]), "--yes")) == 0, "the undo has failed"
             if self.checksum() == before:
                 COUNTS["undone"] += 1
+                # The user has chosen these files, whichever claim had written them.
                 self.own.add(before)
                 return
         raise AssertionError(f"no undo brings back what the {way} restore has replaced")
