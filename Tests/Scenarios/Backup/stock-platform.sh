@@ -52,7 +52,8 @@ write
 eventually test -e "$data/.keelson-install"
 kill -9 $!
 must grep 'too small for both copies' killed.log
-eventually says "^$sum" k exec -n shop app-0 -- cksum /data/rows
+running shop
+must test "$(cksum < "$data/rows")" = "$sum"
 eventually is_clean
 for role in backup restore; do must grep "^keelson-$role-.* 1500m" workers; done
 
