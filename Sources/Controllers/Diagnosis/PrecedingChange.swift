@@ -39,7 +39,8 @@ package struct PrecedingChange: Sendable {
         }
         action = .changed
         fields = FieldChanges.between(before, after, pairsItems: true).filter {
-            !Self.isRestart($0)
+            // Only a scheduler sets the node of a pod that exists.
+            !Self.isRestart($0) && !(object.kind == "Pod" && $0.path == "spec.nodeName")
         }.map { field in
             guard object.kind == "Secret" else { return field }
             return FieldChanges.Change(

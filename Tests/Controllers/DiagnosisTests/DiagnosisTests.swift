@@ -82,6 +82,8 @@ private let breakages: [(String, [String])] = [
         ]
     ),
     ("Service `db` does not exist", [crashing("web"), "Service/db: null"]),
+    ("Service `peers` does not exist", ["StatefulSet/db: {spec: {serviceName: peers, template: {spec: {containers: [{name: c, args: [db-0.peers]}]}}}}"]),
+    ("Service `wbe` does not exist", ["Service/alias: {spec: {type: ExternalName, externalName: wbe.shop.svc.cluster.local}}"]),
     ("node/n: not ready", ["Node/n: {status: null}", crashing("web"), "EndpointSlice/db: null"]),
     ("no node can run", [unschedulable]),
     (
@@ -213,6 +215,9 @@ private let healthyStates: [[String]] = [
         let restart = PrecedingChange(
             id, from: try Site.parse("spec: {template: {metadata: {}}}"), to: restarted)
         #expect(!restart.concerns(Finding.Suspect(id)))
+        let pod = ObjectID("Pod", "a", "b")
+        let binding = PrecedingChange(pod, from: ["spec": [:]], to: ["spec": ["nodeName": "n"]])
+        #expect(!binding.concerns(Finding.Suspect(pod)))
     }
 
     @Test func `a name stays one word of a printed command`() {

@@ -48,18 +48,35 @@ extension Analyzer {
                 + generated.map { id.sibling("PersistentVolumeClaim", "\($0)-\(pod.name)") }
             for claim in claims { graph.link(id, needs: claim) }
         }
-        // Many StatefulSets do without their Service, so only a misspelling counts.
-        let headless: ObjectID = id.sibling("Service", set.serviceName)
-        if !headless.name.isEmpty, headless.name != id.name, isMissing(headless),
-            nearMiss(of: headless) != nil
-        {
-            require(headless, for: id, fields: ["serviceName"]) { $0.isLatent = true }
-        }
+        checkHeadlessService(set.serviceName, of: workload)
         let aliases: [String] = spec.hostAliases.flatMap(\.hostnames)
         let named: [ObjectID] = settings(of: workload).compactMap {
             Self.service(in: $0.value, key: $0.key, from: id.namespace)
         }
         return Set(named).filter { !aliases.contains($0.name) }.sorted()
+    }
+
+    /// Many StatefulSets do without their Service. Its absence counts if its name is misspelt, or if a
+    /// workload names a host below it, as in `db-0.db` or `$(POD_NAME).db`.
+    private func checkHeadlessService(_ name: String, of workload: Workload) {
+        let id: ObjectID = workload.id
+        let service: ObjectID = id.sibling("Service", name)
+        guard !name.isEmpty, isMissing(service) else { return }
+        let caller: Workload? = workloads.first { other in
+            let pods: [String] = ["\(id.name)-0"] + (other === workload ? ["NAME)", "NAME}"] : [])
+            return other.id.namespace == id.namespace && !other.isIdle
+                && settings(of: other).contains { setting in
+                    pods.contains { setting.value.contains("\($0).\(name)") }
+                }
+        }
+        guard caller != nil || name != id.name && nearMiss(of: service) != nil else { return }
+        if let caller { graph.link(caller.id, needs: service) }
+        require(service, for: id, fields: ["serviceName"]) { finding in
+            finding.isLatent = caller == nil
+            guard let caller else { return }
+            finding.evidence.append(
+                "\(caller.id.shortName) uses the pods' DNS names, which only this Service provides")
+        }
     }
 
     /// Variables and arguments, without those from Secrets.

@@ -10,7 +10,19 @@ extension Analyzer {
             ? [] : labelIndex.entries(in: service.namespace, with: selector)
     }
 
+    /// An ExternalName of the form `NAME.NAMESPACE.svc.cluster.local` needs that Service.
+    private func checkAlias(_ service: CoreV1.Service) {
+        let labels: [String] = service.spec.externalName.split(separator: ".").map(String.init)
+        guard labels.dropFirst(2) == ["svc", "cluster", "local"] else { return }
+        require(
+            ObjectID("Service", labels[1], labels[0]), for: ObjectID(service),
+            fields: ["externalName"])
+    }
+
     func checkServices() {
+        for service in snapshot.all(CoreV1.Service.self) where service.spec.type == "ExternalName" {
+            checkAlias(service)
+        }
         for service in snapshot.all(CoreV1.Service.self)
         where service.spec.type != "ExternalName" && !service.isTerminating {
             let id = ObjectID(service)
