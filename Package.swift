@@ -356,10 +356,12 @@ let models: [Module] = [
     module(
         .models, "ModelContainers", .library, "ClusterConnection ModelControllers ModelGateway StockServing Webhooks",
         release: "-Onone"),
+    module(.models, "ModelClient", .library, "Manifests ModelPlanning ModelStorage", release: "-Onone"),
     module(.models, "StockServingTests", .tests, "ModelContainers PlanningSupport"),
+    module(.models, "ModelControllersTests", .tests, "ModelControllers"),
     module(.models, "ModelRoutingTests", .tests, "ModelRouting"),
     module(.models, "ModelPlanningTests", .tests, "KServe PlanningSupport"),
-    module(.models, "ModelSourcesTests", .tests, "ModelStorage"),
+    module(.models, "ModelSourcesTests", .tests, "ModelClient"),
     module(.models, "ModelStorageTests", .tests, "ModelStorage", exclude: ["Support/server.py"]),
     module(.models, "ModelsEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
@@ -386,7 +388,7 @@ let cli: [Module] = [
         release: "-Onone"),
     module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
-    module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelStorage StockServing", release: "-Onone"),
+    module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
     module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
     module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer Sync", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands"),

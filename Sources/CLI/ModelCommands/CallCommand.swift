@@ -23,13 +23,20 @@ struct CallCommand: ClusterCommand {
             """)
 
     @Argument(help: "Name of the ModelDeployment.") var name: String
-    @Option(name: .shortAndLong, help: "JSON body of a POST, or @FILE, or @- for standard input.")
+    @Option(
+        name: .shortAndLong,
+        help: "Body of the request: JSON, @FILE with JSON or an image, or @- for standard input.")
     var data: String?
-    @Option(help: "Ask a chat model this, and print the text of its answer.") var prompt: String?
-    @Option(help: "Path of the request (default: by the format). Without a body it is a GET.")
+    @Option(help: "Send this prompt to a chat model, and print the text of its answer.") var prompt:
+        String?
+    @Option(
+        help:
+            "Path of the request (default: the format's prediction route). Without --data, a GET is sent."
+    )
     var path: String?
     @Option(help: "API key (default: $KEELSON_API_KEY).") var apiKey: String?
-    @Option(help: "During a rollout: canary, stable or a revision's name.") var revision: String?
+    @Option(help: "Revision to call during a rollout: canary, stable or its name.") var revision:
+        String?
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
@@ -78,7 +85,7 @@ struct CallCommand: ClusterCommand {
             })
         else {
             throw CommandFailure(
-                "the path must begin with / and have no `..`; it, the key and the revision must be printable ASCII"
+                "the path must begin with / and have no `..`, and --path, --api-key and --revision must be printable ASCII"
             )
         }
         do {
@@ -113,14 +120,15 @@ struct RuntimesCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "runtimes", abstract: "List the built-in runtimes.",
         discussion: """
-            A stored runtime for the same format, or with the same name, takes the place of one.
+            To replace one, create a ServingRuntime with the same name or for the same format.
 
             keelson model runtimes
             keelson model runtimes keelson-sklearn > my-runtime.yaml
             """)
 
     @Argument(help: "Print this runtime's manifest.") var name: String?
-    @Flag(help: "Show the runtimes as the process runtime runs them.") var process: Bool = false
+    @Flag(help: "Show the variants for nodes without containers (--runtime process).") var process:
+        Bool = false
 
     func run() throws {
         let all: [JSON] = BuiltInRuntimes.all(runsImages: !process)

@@ -12,17 +12,19 @@ struct InstallModelsCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "install", abstract: "Serve models on a stock Kubernetes.",
         discussion: """
-            Applies the CRDs, the controller and its roles, and waits. Run it again to upgrade: what no flag
-            names stays as it is installed.
+            Applies the CRDs, the controller and its roles, and waits. Run it again to upgrade. Settings
+            that you do not pass keep their installed values.
 
             keelson model install --image registry.example.org/keelson:VERSION
             keelson model install --image registry.example.org/keelson:VERSION --dry-run -o yaml
             """)
 
     @Option(
-        help: "Keelson's image, where the nodes can pull it (default: localhost/keelson:VERSION).")
+        help:
+            "Keelson's image, in a registry that the nodes can reach (default: localhost/keelson:VERSION)."
+    )
     var image: String?
-    @Option(help: "Gateway pods that each new ModelDeployment gets (default: 2).")
+    @Option(help: "Number of gateway pods for each new ModelDeployment (default: 2).")
     var gatewayReplicas: Int?
     @Option(help: "Serve models only in these namespaces, with commas between them; '' for all.")
     var namespaces: String?

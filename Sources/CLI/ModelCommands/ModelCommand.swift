@@ -11,9 +11,10 @@ internal import ResourceModel
 
 package struct ModelCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "model", abstract: "Serve, call and prefetch models.",
+        commandName: "model", abstract: "Serve, call and export models.",
         subcommands: [
-            ServeCommand.self, CallCommand.self, RuntimesCommand.self, PrefetchCommand.self,
+            ServeCommand.self, CallCommand.self, ExportModelCommand.self, UploadModelCommand.self,
+            BundleModelCommand.self, RuntimesCommand.self, PrefetchCommand.self,
             EnableKServeCommand.self, InstallModelsCommand.self, UninstallModelsCommand.self,
         ])
 
@@ -30,7 +31,8 @@ struct PrefetchCommand: ClusterCommand {
             """)
 
     @Argument(help: "Name of the Model.") var name: String
-    @Option(help: "Only nodes with these labels, as KEY=VALUE,...") var nodeSelector: String = ""
+    @Option(help: "Download only to nodes with these labels, as KEY=VALUE,...") var nodeSelector:
+        String = ""
     @Option(help: "How long to wait; 0 does not wait.") var timeout: String = "1h"
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
@@ -63,7 +65,9 @@ struct PrefetchCommand: ClusterCommand {
                 let done: Int = status.nodes.count
                 let wanted: Int = status.desiredNodes ?? 0
                 guard wanted > 0 else {
-                    throw CommandFailure("no node that is ready has these labels")
+                    throw CommandFailure(
+                        "model/\(place.name) is not prefetched, because no ready node has these labels: see keelson get nodes --show-labels"
+                    )
                 }
                 if let problem = status[optional: \.message] {
                     throw CommandFailure(problem + "; it is retried until spec.prefetch is removed")
@@ -74,7 +78,8 @@ struct PrefetchCommand: ClusterCommand {
             }
             usleep(500_000)
         }
-        throw CommandFailure("timed out; the downloads continue in the background")
+        throw CommandFailure(
+            "timed out waiting for model/\(place.name); the downloads continue in the background")
     }
 }
 

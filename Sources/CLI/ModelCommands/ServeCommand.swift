@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import ModelClient
 internal import ModelKinds
 internal import ModelPlanning
 internal import ModelSources
@@ -13,8 +14,8 @@ struct ServeCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "serve", abstract: "Serve a model from a file, a directory or a URI.",
         discussion: """
-            Uploads a local model, picks a runtime for its format, and waits. With the name of a model that
-            is served already, it rolls out a new version and shows the verdict.
+            Uploads a local model, picks a runtime for its format, and waits until it answers. If a deployment
+            of that name exists, the model becomes its next version, and is rolled back if it fails.
 
             keelson model serve iris.joblib
             keelson model serve retrained.joblib --name iris --example rows.csv --max-changed 10
@@ -22,8 +23,6 @@ struct ServeCommand: ClusterCommand {
             keelson model serve s3://models/fraud --format mlflow --secret s3 --dry-run -o yaml
             """)
     static let apiVersion: JSON = "models.keelson.dev/v1alpha1"
-    /// On a deployment: the highest version that it has had, so that a deleted one's number is not used again.
-    private static let versionAnnotation: String = "models.keelson.dev/last-version"
 
     @Argument(
         help: "A file, a directory, or a URI such as hf://, s3://, oci:// or https://.",
@@ -32,10 +31,13 @@ struct ServeCommand: ClusterCommand {
     @Option(help: "Name of the deployment (default: from the source).") var name: String?
     @Option(help: "Model format, such as sklearn, onnx or gguf (default: from the files).")
     var format: String?
-    @Option(help: "ServingRuntime to use (default: by the format).") var runtime: String?
+    @Option(help: "ServingRuntime to use (default: the one for the format).") var runtime: String?
     @Option(help: "Secret with the URI's credentials.") var secret: String?
-    @Option(help: "Pattern of the files to take; can be repeated.") var include: [String] = []
-    @Option(help: "Number of replicas.") var replicas: Int64?
+    @Option(help: "Serve only the files that match this pattern; can be repeated.") var include:
+        [String] = []
+    @Option(help: "Number of replicas.") var replicas: Int?
+    @Option(help: "Worker processes in each replica of a Python model (default: 1).") var workers:
+        Int?
     @Option(help: "Memory request and limit of each replica, such as 4Gi.") var memory: String?
     @Option(help: "NVIDIA GPUs of each replica: a number, or a MIG profile such as 1g.10gb.")
     var gpus: String?
@@ -43,7 +45,7 @@ struct ServeCommand: ClusterCommand {
     @Option(help: "How long to wait for the rollout; 0 does not wait.") var timeout: String = "1h"
     @OptionGroup var change: ChangeOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
-    @Argument(parsing: .postTerminator, help: "Further arguments of the model server.")
+    @Argument(parsing: .postTerminator, help: "Arguments for the model server, after --.")
     var arguments: [String] = []
 
     func run(_ session: Session) throws {
@@ -59,55 +61,48 @@ struct ServeCommand: ClusterCommand {
         guard gpus == nil || gpuRequest != nil else {
             throw CommandFailure("--gpus must be a number, or a MIG profile such as 1g.10gb")
         }
-        let exampleText: String? = try examples.read()
+        let file: ExampleFile? = try examples.read()
+        var definition = ModelsV1alpha1.ModelSpec(.emptyObject)
+        definition.schema = try examples.readSchema()
         var found: ServeSource = try ServeSource(source, format: format, include: include.apart)
         guard found.local == nil || secret == nil else {
             throw CommandFailure("--secret applies only to a URI")
         }
         let place: ObjectPlace = try ModelObjects.place("ModelDeployment", name, session)
         let present = try ModelsV1alpha1.ModelDeployment(session.find(place) ?? .null)
-        let usesPythonServer: Bool = try prepare(
-            &found, name, over: present, waits: waitTimeout > .zero, session)
-        let check: JSON? =
-            usesPythonServer
-            ? nil : try examples.check(from: exampleText, format: found.format, model: name)
-        let line: LiveLine = LiveLine(isSaidOnPipes: false)
-        let version: (model: ModelsV1alpha1.Model, isNew: Bool)? = try found.local.map {
-            try self.version(
-                of: $0, name, found.format, after: Self.lastVersion(of: present), session,
-                change.output == nil ? line : nil)
+        var draft: DeploymentDraft = draft(name, format: found.format)
+        draft.served = present.isAbsent ? nil : try ServedModel.identify(present, session)
+        draft.usesPythonServer = try prepare(
+            &found, draft, over: present, waits: waitTimeout > .zero, session)
+        draft.format = found.format
+        if !draft.usesPythonServer {
+            try refusePythonFlags()
+            draft.check = try file?.check(format: found.format, model: name)
+        } else if let file {
+            definition.example.data = file.text
+            definition.example[optional: \.expectedColumn] = examples.expected
         }
-        var wanted = ModelsV1alpha1.ModelDeploymentModel.with {
-            $0.uri = source
-            $0.format.name = found.format
+        if examples.limit != nil, present.status.latestReadyRevision.isEmpty {
+            Standard.complain("Warning: --max-changed has no effect, because no version serves yet")
         }
-        wanted[optional: \.secretName] = secret
-        if !include.isEmpty { wanted.include = include.apart }
-        if let version {
-            wanted = ModelsV1alpha1.ModelDeploymentModel.with {
-                $0.name = name
-                $0.version = version.model.spec.version
+        let uploader = Uploader(session: session)
+        definition.format.name = found.format
+        if let local = found.local {
+            try local.describe(in: &definition) {
+                if change.output == nil { uploader.line.show($0) }
             }
+            uploader.line.show("")
+        } else {
+            definition.uri = source
+            definition[optional: \.secretName] = secret
+            if !include.isEmpty { definition.include = include.apart }
         }
-        let served = ServedModel(place, session)
-        let current: ModelsV1alpha1.ModelDeploymentModel = present.spec.model
-        let isSameModel: Bool =
-            (wanted.name, wanted.version, wanted.uri, wanted.include) == (
-                current.name, current.version, current.uri, current.include
-            )
-        let example: ModelsV1alpha1.ModelExample =
-            usesPythonServer
-            ? try examples.spec(from: exampleText, over: present, isSameModel: isSameModel, served)
-            : .absent
-        let draft: (ModelsV1alpha1.ModelDeployment) throws -> JSON = { [found] in
-            try deployment(
-                name, wanted, found.format, example: example, check: check, over: $0, session)
+        let version: VersionChoice? = try draft.select(definition, over: present) {
+            try session.models()
         }
         // What the server would refuse is said before the upload.
         if change.dryRun == .none { _ = try write(draft, place, .server, session) }
-        if let version, let local = found.local {
-            try store(version.model, isNew: version.isNew, local, session, line)
-        }
+        if let version { try uploader.store(version, from: found.local, change) }
         let written: JSON = try write(draft, place, change.dryRun, session)
         let verb: String =
             present.isAbsent
@@ -116,45 +111,80 @@ struct ServeCommand: ClusterCommand {
                 ? "unchanged" : "configured"
         try change.say(verb, place, written, session)
         guard change.dryRun == .none, waitTimeout > .zero else { return }
+        let served = ServedModel(place, session)
         try served.awaitVerdict(within: waitTimeout, isSaid: change.output == nil)
-        let given: ExampleRequest? = check.map(ModelsV1alpha1.ModelCheck.init).map {
+        let given: ExampleRequest? = draft.check.map(ModelsV1alpha1.ModelCheck.init).map {
             ExampleRequest(path: $0.path, body: $0.body)
         }
         try served.introduce(
             trying: [given, ExampleRequest(of: written)].compactMap { $0 }
                 + (found.local?.examples ?? []),
-            asksServer: usesPythonServer, isChecked: !examples.noCheck, isSaid: change.output == nil
+            asksServer: draft.usesPythonServer, isChecked: !examples.noCheck,
+            isSaid: change.output == nil
         )
     }
 
     private var gpuRequest: GPURequest? { gpus.flatMap(GPURequest.init(flag:)) }
 
+    private func draft(_ name: String, format: String) -> DeploymentDraft {
+        var draft = DeploymentDraft(name: name, format: format)
+        draft.skipsChecks = examples.noCheck
+        draft.changeLimit = examples.limit
+        draft.runtime = runtime
+        draft.replicas = replicas
+        draft.workers = workers
+        draft.arguments = arguments
+        draft.memory = memory
+        draft.gpus = gpuRequest
+        return draft
+    }
+
+    private func refusePythonFlags() throws {
+        guard examples.maxChanged == nil, examples.expected == nil else {
+            throw CommandFailure(
+                "--max-changed and --expected need a built-in Python runtime; use spec.rollout.shadow with maxDisagreementPercent"
+            )
+        }
+        guard examples.schema == nil, workers == nil else {
+            throw CommandFailure(
+                "--schema and --workers need a built-in Python runtime; pass this server's own arguments after --"
+            )
+        }
+    }
+
     /// Refuses what cannot run, and adds the files that a single one needs.
     /// - Returns: whether the Python server will serve it.
     private func prepare(
-        _ found: inout ServeSource, _ name: String, over present: ModelsV1alpha1.ModelDeployment,
+        _ found: inout ServeSource, _ draft: DeploymentDraft,
+        over present: ModelsV1alpha1.ModelDeployment,
         waits: Bool,
         _ session: Session
     ) throws -> Bool {
-        func preflight(_ format: String) throws -> ServePreflight {
-            try ServePreflight(
-                try deployment(name, .absent, format, over: present, session), format: format,
-                session)
+        let own: [JSON]? = try session.listIfPermitted(
+            "servingruntimes.models.keelson.dev", in: session.namespace)
+        let shared: [JSON]? = try session.listIfPermitted(
+            "clusterservingruntimes.models.keelson.dev")
+        let nodes: [JSON]? = try session.listIfPermitted("nodes")
+        func preflight(_ format: String) -> ServePreflight {
+            var trial: DeploymentDraft = draft
+            trial.format = format
+            return ServePreflight(
+                trial.applied(to: present, now: ""), format: format, namespace: session.namespace,
+                runtimes: own, clusterRuntimes: shared, nodes: nodes)
         }
-        // An encoder stays with vLLM, or a stored runtime, where that is what the user has or asks for.
-        if format == nil, found.format == "embeddings" {
-            let before: String? =
-                present.isAbsent ? nil : try ServedModel.identify(present, session).format
-            let other: ServePreflight = try preflight("huggingface")
+        // An encoder or a classifier stays with vLLM, or a stored runtime, where that is what the user has or asks for.
+        if format == nil, ["embeddings", "classifier"].contains(found.format) {
+            let before: String? = draft.served?.format
+            let other: ServePreflight = preflight("huggingface")
             if before == "huggingface"
-                || before != "embeddings"
+                || before != found.format
                     && (gpuRequest?.count ?? 0 > 0 || !arguments.isEmpty
                         || !other.isBuiltIn && other.problem == nil)
             {
                 found.format = "huggingface"
             }
         }
-        let result: ServePreflight = try preflight(found.format)
+        let result: ServePreflight = preflight(found.format)
         if let problem = result.problem {
             guard !waits || change.dryRun == .client else {
                 throw CommandFailure(problem + ". To create it anyway, add --timeout 0")
@@ -170,7 +200,8 @@ struct ServeCommand: ClusterCommand {
         }
         guard result.usesPythonServer else { return false }
         guard arguments.isEmpty else {
-            throw CommandFailure("the server of \(found.format) models takes no arguments")
+            throw CommandFailure(
+                "the server of \(found.format) models takes no arguments: remove those after --")
         }
         if let local = found.local, local.names == nil {
             let files = try CompanionFiles(of: local.path, format: found.format)
@@ -187,12 +218,6 @@ struct ServeCommand: ClusterCommand {
         return true
     }
 
-    private static func lastVersion(of deployment: ModelsV1alpha1.ModelDeployment) -> Int64 {
-        [deployment.annotation(versionAnnotation) ?? "", deployment.spec.model.version].compactMap {
-            Int32($0)
-        }.map(Int64.init).max() ?? 0
-    }
-
     static func manifest(of object: JSON) -> JSON {
         [
             "apiVersion": apiVersion, "kind": object["kind"] ?? "",
@@ -202,14 +227,15 @@ struct ServeCommand: ClusterCommand {
     }
 
     private func write(
-        _ draft: (ModelsV1alpha1.ModelDeployment) throws -> JSON, _ place: ObjectPlace,
+        _ draft: DeploymentDraft, _ place: ObjectPlace,
         _ dryRun: DryRun, _ session: Session
     )
         throws -> JSON
     {
         for _ in 0..<20 {
             let present: JSON? = try session.find(place)
-            let object: JSON = try draft(ModelsV1alpha1.ModelDeployment(present ?? .null))
+            let object: JSON = draft.applied(
+                to: .init(present ?? .null), now: Timestamp.text(seconds: Standard.nowSeconds))
             guard dryRun != .client else { return Self.manifest(of: object) }
             guard present != nil else {
                 return try Creation.create(
@@ -227,83 +253,7 @@ struct ServeCommand: ClusterCommand {
                 continue
             }
         }
-        throw CommandFailure("\(place.printed) keeps changing: try again")
-    }
-
-    /// What no flag names stays as it is.
-    private func deployment(
-        _ name: String, _ model: ModelsV1alpha1.ModelDeploymentModel, _ format: String,
-        example: ModelsV1alpha1.ModelExample = .absent, check: JSON? = nil,
-        over present: ModelsV1alpha1.ModelDeployment, _ session: Session
-    )
-        throws -> JSON
-    {
-        var object: ModelsV1alpha1.ModelDeployment =
-            present.isAbsent ? .with { $0.metadata.name = name } : present
-        let before: (model: String, format: String)? =
-            present.isAbsent ? nil : try ServedModel.identify(present, session)
-        object.spec.model = model
-        var spec: ModelsV1alpha1.ModelDeploymentSpec = object.spec
-        spec.model[optional: \.mountPath] = present.spec.model[optional: \.mountPath]
-        spec.model[optional: \.credentials] = present.spec.model[optional: \.credentials]
-        spec.example = example
-        let last: Int64 = max(Self.lastVersion(of: present), Self.lastVersion(of: object))
-        if last > 0 {
-            object.metadata.annotations[Self.versionAnnotation] = String(last)
-        }
-        if before?.format != format {
-            spec[optional: \.runtime] = nil
-            spec[optional: \.args] = nil
-            if spec.openAI.isAbsent { spec.openAI = .init(.emptyObject) }
-            if !ExampleRequest.speaksOpenAI(format) { spec.openAI = .absent }
-        }
-        if let runtime { spec.runtime = runtime }
-        if let replicas { spec.replicas = Int(replicas) }
-        if !arguments.isEmpty { spec.args = arguments }
-        // The quantities stay as the user has spelt them, so that the server reports a bad one.
-        for field in ["requests", "limits"] {
-            if let memory { spec.resources.json[field]["memory"] = .string(memory) }
-            guard let gpus = gpuRequest else { continue }
-            for old in spec.resources.json[field].objectValue?.members ?? []
-            where old.name.hasPrefix(GPURequest.prefix) {
-                spec.resources.json[field][old.name] = nil
-            }
-            spec.resources.json[field][gpus.resource] = .string(String(gpus.count))
-        }
-        let isSame: Bool = ModelDeploymentPlanner.revisionFields.allSatisfy {
-            spec.json[$0] == present.spec.json[$0]
-        }
-        if !isSame { spec.rollback = .absent }
-        if isSame, present.status.modelStatus.transitionStatus == "BlockedByFailedLoad" {
-            spec.restartedAt = Timestamp.text(seconds: Standard.nowSeconds)
-        }
-        let checks: [JSON]? = spec.rollout[optional: \.checks]?.map(\.json)
-        let written: String? = present.annotation(ModelAPI.exampleChecksAnnotation)
-        // An annotation that is no JSON matches no checks.
-        if checks == nil || checks == written.flatMap({ try? JSON(parsing: $0).arrayValue }) {
-            let applies: Bool =
-                !examples.noCheck && before?.format == format && before?.model == name
-                && spec.rollout.strategy != "Recreate"
-            let all: [JSON] = [applies ? ExampleRequest(of: present.json)?.json : nil, check]
-                .compactMap { $0 }
-            let isSettled: Bool =
-                isSame && check == nil && !examples.noCheck
-                && present.status.modelStatus.transitionStatus == "UpToDate"
-            let wanted: [JSON]? = isSettled ? checks : all.isEmpty ? nil : all
-            if wanted != checks {
-                spec.rollout[optional: \.checks] = wanted?.map { .init($0) }
-                object.metadata.annotations[ModelAPI.exampleChecksAnnotation] = wanted.map {
-                    JSON.array($0).encodedText
-                }
-            }
-        } else if let check, checks?.contains(check) != true {
-            spec.rollout.checks.append(.init(check))
-        }
-        // Only a new revision is checked.
-        if isSame, let check, checks?.contains(check) != true {
-            spec.restartedAt = Timestamp.text(seconds: Standard.nowSeconds)
-        }
-        object.spec = spec
-        return object.json
+        throw CommandFailure(
+            "cannot update \(place.printed), because another client keeps changing it: try again")
     }
 }

@@ -34,32 +34,6 @@ extension ServedModel {
         }
     }
 
-    /// The stable revision's answers to an example's rows, or to its own.
-    func baseline(
-        for example: ModelsV1alpha1.ModelExample, of deployment: ModelsV1alpha1.ModelDeployment
-    ) throws -> String {
-        guard Conditions(deployment).isTrue("Ready") else {
-            throw CommandFailure("it is not ready")
-        }
-        let unknown = CommandFailure("it runs on another server")
-        do {
-            let body: Bytes = try ask(
-                PythonServer.baselinePath,
-                body: (example.isAbsent ? .emptyObject : example.json).encoded,
-                revision: deployment.status[optional: \.latestReadyRevision])
-            guard (try? JSON(parsing: body))["answers"] != nil else { throw unknown }
-            return String(decoding: body, as: UTF8.self)
-        } catch let failure as APIFailure {
-            guard ![404, 405].contains(failure.code) else { throw unknown }
-            // The server's own errors are JSON.
-            let cause: String =
-                (try? JSON(parsing: failure.message))["error"].stringValue ?? failure.message
-            throw CommandFailure(
-                failure.code == 401
-                    ? "set KEELSON_API_KEY" : PlainText.line(String(cause.prefix(400))))
-        }
-    }
-
     /// Finds a request that the model answers, keeps it on the deployment, and says how to send it.
     /// - Parameter isChecked: false if the requests of an earlier version are expected to fail.
     /// - Throws: if the model fails the test request.
@@ -85,7 +59,10 @@ extension ServedModel {
                 let own: [ExampleRequest]? = published.map { $0.request.map { [$0] } ?? [] }
                 example = try firstAnswered(of: try own ?? given + guesses(model, format))
             } catch let failure as APIFailure where failure.code == 401 {
-                (example, problem) = (known, "It needs an API key: set KEELSON_API_KEY.")
+                (example, problem) = (
+                    known,
+                    "No test request was sent, because the model needs an API key: set KEELSON_API_KEY."
+                )
             } catch let failure as APIFailure {
                 if Self.gatewayRefusals.contains(failure.code) {
                     example = known

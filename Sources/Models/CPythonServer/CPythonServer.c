@@ -7,6 +7,15 @@ static const struct keelson_python_module modules[] = {
     {"__init__", (const unsigned char[]){
 #embed "keelson_serve/__init__.py" suffix(, 0)
     }},
+    {"bundle", (const unsigned char[]){
+#embed "keelson_serve/bundle.py" suffix(, 0)
+    }},
+    {"bytecode", (const unsigned char[]){
+#embed "keelson_serve/bytecode.py" suffix(, 0)
+    }},
+    {"columns", (const unsigned char[]){
+#embed "keelson_serve/columns.py" suffix(, 0)
+    }},
     {"environment", (const unsigned char[]){
 #embed "keelson_serve/environment.py" suffix(, 0)
     }},
@@ -22,6 +31,12 @@ static const struct keelson_python_module modules[] = {
     {"grpc_service", (const unsigned char[]){
 #embed "keelson_serve/grpc_service.py" suffix(, 0)
     }},
+    {"grpc_tensors", (const unsigned char[]){
+#embed "keelson_serve/grpc_tensors.py" suffix(, 0)
+    }},
+    {"images", (const unsigned char[]){
+#embed "keelson_serve/images.py" suffix(, 0)
+    }},
     {"inputs", (const unsigned char[]){
 #embed "keelson_serve/inputs.py" suffix(, 0)
     }},
@@ -31,17 +46,29 @@ static const struct keelson_python_module modules[] = {
     {"models", (const unsigned char[]){
 #embed "keelson_serve/models.py" suffix(, 0)
     }},
+    {"pool", (const unsigned char[]){
+#embed "keelson_serve/pool.py" suffix(, 0)
+    }},
     {"protocols", (const unsigned char[]){
 #embed "keelson_serve/protocols.py" suffix(, 0)
     }},
     {"requirements", (const unsigned char[]){
 #embed "keelson_serve/requirements.py" suffix(, 0)
     }},
+    {"schema", (const unsigned char[]){
+#embed "keelson_serve/schema.py" suffix(, 0)
+    }},
     {"server", (const unsigned char[]){
 #embed "keelson_serve/server.py" suffix(, 0)
     }},
+    {"settings", (const unsigned char[]){
+#embed "keelson_serve/settings.py" suffix(, 0)
+    }},
     {"verification", (const unsigned char[]){
 #embed "keelson_serve/verification.py" suffix(, 0)
+    }},
+    {"worker", (const unsigned char[]){
+#embed "keelson_serve/worker.py" suffix(, 0)
     }},
 };
 

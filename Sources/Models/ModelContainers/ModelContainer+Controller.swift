@@ -150,10 +150,10 @@ extension ModelContainer {
             ], watching: [.coreNamespace], client: client, instance: podName, clockwork: .ofMachine,
             log: log, mayWrite: { leadership.isHeld })
         await loop.filterCaches()
-        let recorder = LockRecorder(scoped, clockwork: .ofMachine, log: log)
-        async let recording: Void = recorder.run { leadership.isHeld }
+        let inspector = ReplicaInspector(scoped, clockwork: .ofMachine, log: log)
+        async let inspection: Void = inspector.run { leadership.isHeld }
         await loop.run()
-        await recording
+        await inspection
     }
 }
 

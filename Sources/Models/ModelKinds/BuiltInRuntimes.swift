@@ -5,7 +5,11 @@ package import ResourceModel
 /// A revision keeps the runtime that it was made with, so a change here rolls out nothing.
 package enum BuiltInRuntimes {
     /// Their servers do not use a GPU.
-    package static let cpuFormats: [String] = ["sklearn", "xgboost", "lightgbm", "onnx"]
+    package static let cpuFormats: [String] = [
+        "sklearn", "xgboost", "lightgbm", "onnx", "catboost",
+    ]
+    static let pythonFormats: [String] =
+        cpuFormats + ["mlflow", "python", "embeddings", "classifier", "torchscript"]
     /// Python and uv, on a Debian with a compiler and the OpenMP library that LightGBM loads.
     private static let pythonImage: String = "ghcr.io/astral-sh/uv:0.13.15-python3.12-trixie"
     private static let serverPackages: String =
@@ -22,11 +26,17 @@ package enum BuiltInRuntimes {
         let servers: [Server] = [
             python("sklearn", "joblib scikit-learn"),
             python("xgboost", "pandas scikit-learn xgboost"),
-            python("lightgbm", "lightgbm pandas scikit-learn"), python("onnx", "onnxruntime"),
+            python("lightgbm", "lightgbm pandas scikit-learn"),
+            python("onnx", "onnxruntime pillow"),
             python("mlflow", "mlflow pandas", gpus), llama(gpus), vLLM(gpus, arguments),
             python("python", "", gpus), python("embeddings", "sentence-transformers", gpus),
+            python("catboost", "catboost joblib pandas"),
+            python("torchscript", "pillow torch", gpus),
+            python("classifier", "torch transformers", gpus),
         ]
-        return servers.map { $0.runtime(runsImages: runsImages) }
+        return servers.map {
+            $0.runtime(runsImages: runsImages, under: spec.template.spec.securityContext)
+        }
     }
 
     /// What a node of the process runtime installs for one of them, before a model adds versions.
@@ -59,7 +69,8 @@ package enum BuiltInRuntimes {
         /// With an image: an emptyDir and its place.
         var scratch: (name: String, path: String, source: CoreV1.EmptyDirVolumeSource)?
 
-        func runtime(runsImages: Bool) -> JSON {
+        /// - Parameter pod: the template's context, whose user and group a container's would override.
+        func runtime(runsImages: Bool, under pod: CoreV1.PodSecurityContext?) -> JSON {
             var server: Container = container
             let address = CoreV1.EnvVar("POD_IP", field: "status.podIP")
             server.name = "server"
@@ -87,8 +98,8 @@ package enum BuiltInRuntimes {
                     ]
                 }
                 server.securityContext = CoreV1.SecurityContext.with {
-                    $0.runAsUser = user
-                    $0.runAsGroup = 0
+                    $0.runAsUser = pod?.runAsUser ?? user
+                    $0.runAsGroup = pod?.runAsGroup ?? 0
                 }
                 server.env.append(CoreV1.EnvVar("HOME", "/tmp"))
             } else if !packages.isEmpty {

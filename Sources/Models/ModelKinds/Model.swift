@@ -36,6 +36,7 @@ extension KindDefinition {
                 Findings.collect { findings in
                     findings.modelSpec(object["spec"])
                     findings.modelUpload(object, old: old)
+                    findings.modelDefinition(.init(object), old: old.map { .init($0) })
                     if let old { findings.modelUpdate(object, old) }
                 }
             },
@@ -43,7 +44,8 @@ extension KindDefinition {
                 ["spec.modelName", "spec.version", "spec.format.name", "status.phase"].map {
                     ($0, object.value(at: $0).stringValue ?? "")
                 }
-            }))
+            })
+    ).warning { object, old in old == nil ? ModelsV1alpha1.Model(object).lockWarnings : [] }
 }
 
 /// How the files of a model may be fetched.
@@ -86,6 +88,12 @@ extension Findings {
             let (new, before): (JSON?, JSON?) = (object["spec"][field], old["spec"][field])
             // Pinning the digest that was found changes nothing.
             if new == before || (field == "sha256" && before == nil && new == status["sha256"]) {
+                continue
+            }
+            // Nor does another place for files with that digest, such as a branch's commit.
+            if field == "uri", old["spec"]["sha256"] == nil, let digest = status["sha256"],
+                object["spec"]["sha256"] == digest
+            {
                 continue
             }
             if hasServed {
@@ -205,6 +213,15 @@ extension ObjectSchema {
             Field(
                 21, "sizeBytes", .int64,
                 "The size of an upload. It counts against the quota's requests.storage."),
+            Field(
+                22, "python", .object(.modelPython),
+                "Its Python and packages. By default they are read from its files."),
+            Field(
+                23, "schema", .object(.modelSchema),
+                "Its inputs. By default they are read from its files and its example."),
+            Field(
+                24, "example", .object(.modelRows),
+                "Rows that a replica must answer to become ready."),
         ] + sourceFields(from: 11))
 
     static let modelPrefetch: ObjectSchema = ObjectSchema(
@@ -271,5 +288,11 @@ extension ObjectSchema {
             Field(
                 9, "upload", .oneOf("BackedUp", "Stored"),
                 "Set once a server has all of an upload, and again once the backups have it."),
+            Field(
+                10, "python", .object(.modelPython),
+                "The Python and the lock of its first start, unless the spec has them."),
+            Field(
+                11, "schema", .object(.modelSchema),
+                "The schema of its first start, unless the spec has one."),
         ])
 }

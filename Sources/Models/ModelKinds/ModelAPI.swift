@@ -86,6 +86,12 @@ extension BuiltInKinds {
 }
 
 extension KindDefinition {
+    func warning(_ warnings: @escaping @Sendable (JSON, JSON?) -> [String]) -> KindDefinition {
+        var kind: KindDefinition = self
+        kind.strategy.warnings = warnings
+        return kind
+    }
+
     fileprivate var withModelTraits: KindDefinition {
         var kind: KindDefinition = with(.rest, .condition("Ready"))
         kind.traits.rolloutHistory = .status

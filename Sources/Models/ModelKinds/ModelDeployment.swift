@@ -44,7 +44,8 @@ extension KindDefinition {
             prepareForCreate: { $0["status"] = [:] },
             validate: { object, _ in
                 Findings.collect { $0.modelDeploymentSpec(object["spec"]) }
-            }))
+            })
+    ).warning { PythonServer.warnings(of: .init($0), old: .init($1 ?? .null)) }
 }
 
 extension JSON {
@@ -105,6 +106,7 @@ extension Findings {
         range("spec.scaleDownDelaySeconds", spec["scaleDownDelaySeconds"], 1...2_147_483_647)
         range("spec.maxQueuedRequests", spec["maxQueuedRequests"], 1...10_000)
         range("spec.containerConcurrency", spec["containerConcurrency"], 0...1_000_000)
+        range("spec.workers", spec["workers"], 1...64)
         modelRollout(spec)
         modelGateway(spec)
         PythonServer.validate(example: spec["example"], &self)
@@ -196,8 +198,11 @@ extension ObjectSchema {
             Field(
                 21, "containerConcurrency", .int64,
                 "The most requests that one replica gets at a time; others wait in the gateway."),
-            Field(22, "example", .object(.modelExample), "Rows that a replica must answer to become ready."),
+            Field(22, "example", .object(.modelExample), "The example of a model that has none of its own."),
             Field(23, "rollback", .object(.modelRollback), "Set by `rollout undo`."),
+            Field(
+                24, "workers", .int32,
+                "Processes of each replica of a Python model. Each holds a copy of the model.").keepingZero,
         ])
 
     private static let modelRollback = ObjectSchema(

@@ -13,7 +13,7 @@ extension ObjectSchema {
             Field(5, "selector", .text, "The label selector of the pods."),
             Field(
                 6, "conditions", .list(.object(.condition), keys: ["type"], mergeKey: "type"),
-                "Ready, ModelLoaded, RuntimeReady, RoutesReady and LibraryMismatch."),
+                "Ready, ModelLoaded, RuntimeReady, RoutesReady, ReplicaProblem and LibraryMismatch."),
             Field(7, "modelStatus", .object(.modelCopiesStatus), "The model's loading state."),
             Field(
                 8, "traffic", .list(.object(.trafficTarget)),
@@ -25,8 +25,10 @@ extension ObjectSchema {
             Field(12, "scaling", .object(.modelScalingStatus), "The autoscaler's state."),
             Field(13, "fallback", .object(.modelFallbackStatus), "The rollback revision."),
             Field(14, "servingModel", .text, "The model of the revision that was promoted last."),
-            Field(15, "locking", .list(.object(.modelLocking)), "Locks that are being recorded."),
             Field(16, "deletedModels", .list(.text), "Models whose deletion waits for it."),
+            Field(
+                17, "queries", .list(.object(.modelQuery)),
+                "What the controller is asking the replicas of a Python model."),
         ])
 
     static let modelCopiesStatus = ObjectSchema(
@@ -67,7 +69,7 @@ extension ObjectSchema {
         [
             Field(1, "location", .text, "The pod that failed."),
             Field(
-                2, "reason", .oneOf("AnalysisFailed", "InvalidPredictorSpec", "ModelLoadFailed",
+                2, "reason", .oneOf("AnalysisFailed", "ComparisonFailed", "InvalidPredictorSpec", "ModelLoadFailed",
                 "NoSupportingRuntime", "RolloutAborted", "RuntimeDisabled", "RuntimeNotRecognized",
                 "RuntimeUnhealthy", "Unschedulable"),
                 "A machine-readable cause."),

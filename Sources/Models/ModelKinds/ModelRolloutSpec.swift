@@ -20,6 +20,7 @@ extension Findings {
         }
         notNegative("spec.rollout.verifySeconds", rollout.verifySeconds?.count.json)
         notNegative("spec.rollout.fallbackSeconds", rollout.fallbackSeconds?.count.json)
+        range("spec.rollout.maxChangedPercent", rollout.maxChangedPercent?.json, 0...100)
         rolloutChecks(rollout)
         if let header = rollout[optional: \.sessionHeader], !Self.isToken(header) {
             invalid("spec.rollout.sessionHeader", .string(header), "must be the name of a header")
@@ -137,6 +138,14 @@ extension ObjectSchema {
                 9, "sessionHeader", .text,
                 "Requests with the same value of this header go to the same revision."),
             Field(10, "webhook", .object(.modelWebhook), "Is asked at the end of each step."),
+            Field(
+                11, "compare", .boolean,
+                "True refuses a Python model that fails the serving version's rows; false skips the comparison."
+            ).keepingZero,
+            Field(
+                12, "maxChangedPercent", .int32,
+                "The share of the example's answers that may differ from the serving version's."
+            ).keepingZero,
         ])
 
     private static let stageFields: [Field] = [

@@ -7,20 +7,18 @@ package import ResourceModel
 package enum PythonServer {
     /// An emptyDir for environments. A Keelson node puts the namespace's cache in its place.
     package static let cacheVolume: String = "python-cache"
-    package static let lockKey: String = "KEELSON_LOCK"
-    /// The stable revision's lock, which is tried first if the requirements are the same.
-    package static let previousLockKey: String = "KEELSON_PREVIOUS_LOCK"
-    /// On the ConfigMap: why the lock could not be read from the pod.
-    package static let problemAnnotation: String = "models.keelson.dev/lock-problem"
+    /// The model does not load with any lock, or the server refuses it. Neither is likely to pass.
+    package static let loadFailedCode: Int = 3
+    package static let refusedCode: Int = 4
+    package static let lockBytesMax: Int = 121_000
+    package static let schemaBytesMax: Int = 80_000
     package static let examplePath: String = "/keelson/example"
     package static let baselinePath: String = "/keelson/baseline"
     /// Of `spec.example.data` as a JSON string. All must fit in a ConfigMap's 1 MiB.
     package static let exampleBytesMax: Int = 450_000
     private static let baselineBytesMax: Int = 320_000
-    /// A variable holds 128 KiB, and a character has up to four bytes.
-    private static let charactersPerVariable: Int = 30_000
 
-    static let command: [String] = [
+    package static let command: [String] = [
         "python3", "-c", "import os; exec(os.environ['KEELSON_MODULE___init__'])",
     ]
 
@@ -28,31 +26,23 @@ package enum PythonServer {
         Container(container ?? .null).command.dropFirst(2).first == command[2]
     }
 
-    /// The data of a new revision's ConfigMap.
-    package static func variables(modules: [String: String], example: JSON?) -> JSON {
-        var data: JSON = .emptyObject
-        for (name, text) in modules.sorted(by: { $0.key < $1.key }) {
-            data["KEELSON_MODULE_" + name] = .string(text)
-        }
-        var rest: Substring.UnicodeScalarView = (example?.encodedText ?? "")[...].unicodeScalars
-        for number in 100... {
-            guard !rest.isEmpty else { break }
-            data["KEELSON_EXAMPLE_\(number)"] = .string(String(rest.prefix(charactersPerVariable)))
-            rest = rest.dropFirst(charactersPerVariable)
-        }
-        return data
-    }
-
-    /// What the server has printed once it had loaded the model.
-    package static func lock(inLog log: [UInt8]) -> String? {
-        let lines: [ArraySlice<UInt8>] = log.split(separator: 0x0A)
-        guard let start = lines.firstIndex(where: { $0.elementsEqual("--- lock".utf8) }),
-            let end = lines[start...].firstIndex(where: { $0.elementsEqual("--- end of lock".utf8) }
+    static func warnings(
+        of deployment: ModelsV1alpha1.ModelDeployment, old: ModelsV1alpha1.ModelDeployment
+    ) -> [String] {
+        let spec: ModelsV1alpha1.ModelDeploymentSpec = deployment.spec
+        var warnings: [String] = []
+        if !spec.example.data.isEmpty, !spec.model.name.isEmpty,
+            spec.model.json != old.spec.model.json
+        {
+            warnings.append(
+                "spec.example applies to every version that has no example of its own; move it to the Model's spec.example"
             )
-        else { return nil }
-        // A library may write to standard error in between.
-        return lines[start..<end].filter { $0.starts(with: "| ".utf8) }
-            .map { String(decoding: $0.dropFirst(2), as: UTF8.self) + "\n" }.joined()
+        }
+        if spec.rollout.compare == false, spec.rollout.maxChangedPercent != nil {
+            warnings.append(
+                "spec.rollout.maxChangedPercent has no effect while spec.rollout.compare is false")
+        }
+        return warnings
     }
 
     static func validate(example: JSON?, _ findings: inout Findings) {
@@ -61,9 +51,8 @@ package enum PythonServer {
         ] where example[field]?.encoded.count ?? 0 > most {
             findings.forbidden("spec.example." + field, "may have at most \(most) bytes")
         }
-        for (field, needed) in [("expectedColumn", "data"), ("maxChangedPercent", "baseline")]
-        where example[field] != nil && example[needed] == nil {
-            findings.forbidden("spec.example." + field, "needs spec.example." + needed)
+        if example["expectedColumn"] != nil, example["data"] == nil {
+            findings.forbidden("spec.example.expectedColumn", "needs spec.example.data")
         }
         findings.range("spec.example.maxChangedPercent", example["maxChangedPercent"], 0...100)
     }
@@ -75,16 +64,23 @@ extension ObjectSchema {
         [
             Field(1, "data", .text, "CSV, JSON or JSON Lines, with or without expected answers."),
             Field(2, "expectedColumn", .text, "The column with the expected answers, or `none`."),
-            Field(3, "baseline", .text, "The previous version's answers. Set by `model serve`."),
-            Field(4, "maxChangedPercent", .int32, "The share of those that may differ.")
+            Field(3, "baseline", .text, "Deprecated: the controller asks the serving version."),
+            Field(4, "maxChangedPercent", .int32, "Deprecated: use spec.rollout.maxChangedPercent.")
                 .keepingZero,
         ])
 
-    static let modelLocking = ObjectSchema(
-        "dev.keelson.models.v1alpha1.ModelLocking", "A lock that is about to be recorded.",
+    static let modelQuery = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelQuery", "A question to a replica.",
         [
-            Field(1, "revision", .text, "The revision, and its ConfigMap."),
-            Field(2, "pod", .text, "The pod that has resolved it."),
-            Field(3, "container", .text, "The container whose log has it."),
+            Field(
+                1, "type", .oneOf("Baseline", "Health", "Report"),
+                "Its answers for a new revision, the state of its workers, or what it found at its start."
+            ),
+            Field(
+                2, "revision", .text,
+                "The revision whose ConfigMap gets the response."),
+            Field(
+                3, "pod", .text,
+                "The pod that is asked."),
         ])
 }

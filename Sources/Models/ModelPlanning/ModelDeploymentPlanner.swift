@@ -30,6 +30,7 @@ package struct ModelDeploymentPlanner: SelectivePlanner {
     package static let revisionFields: [String] = [
         "model", "runtime", "resources", "env", "args", "nodeSelector", "tolerations",
         "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt", "template", "example",
+        "workers",
     ]
 
     private let settings: ServingSettings

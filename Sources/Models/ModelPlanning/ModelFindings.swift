@@ -74,12 +74,16 @@ package enum ModelFindings {
         if let mismatch = LibraryMismatch(of: model.json), mismatch.predictsWrongly {
             findings.append(Finding(id, "LibraryMismatch", mismatch.message))
         }
+        if let problem = Conditions(model)[ModelRollout.replicaCondition].map(MetaV1.Condition.init)
+        {
+            findings.append(Finding(id, problem.reason, problem.message))
+        }
         let failure: String = model.status.modelStatus.lastFailureInfo.message
         let ready = MetaV1.Condition(Conditions(model)["Ready"] ?? .null)
         if model.status.rollout.phase == "RolledBack" {
             var finding = Finding(
                 id, "RolledBack",
-                "was rolled back, so it does not serve what it names. Apply the previous version, or try again with: "
+                "was rolled back, so it does not serve the requested version. Apply the previous version, or try again with: "
                     + "keelson rollout restart " + id.arguments)
             finding.evidence = failure.isEmpty ? [] : [failure]
             findings.append(finding)
@@ -89,7 +93,8 @@ package enum ModelFindings {
             let cause: String =
                 [failure, ready.message].first { !$0.isEmpty }
                 ?? "no controller has made a revision"
-            var finding = Finding(id, "ModelNotLoaded", "does not serve what it names: " + cause)
+            var finding = Finding(
+                id, "ModelNotLoaded", "does not serve the requested version: " + cause)
             finding.explainedBy = [id]
             finding.mayBeTransient = true
             findings.append(finding)

@@ -64,7 +64,8 @@ package struct ModelPlanner: Planner {
         if status["phase"] == "Ready", status["firstServedTime"] == nil {
             status["firstServedTime"] = now.json
         }
-        if let (sha256, sizeBytes) = fetched(model, observed) {
+        // A lock and a schema hold for the files with which they were found.
+        if status["sha256"] == nil || status["python"] == nil, let (sha256, sizeBytes) = fetched(model, observed) {
             status["sha256"] = .string(sha256)
             status["sizeBytes"] = .integer(sizeBytes)
         }

@@ -21,6 +21,7 @@ struct ModelResolution {
     let sha256: String?
     /// The name of the Model, if there is one.
     let object: String?
+    private(set) var model: ModelsV1alpha1.Model = .absent
     /// The serving runtime, with the deployment's template merged over it. It has no name if the
     /// template is all there is.
     let runtime: Resource
@@ -95,16 +96,28 @@ struct ModelResolution {
             merged["spec"] = ModelPodTemplate.merge(merged["spec"], pod)
         }
         runtime = Resource(merged)
-        guard deployment.json["spec"]["example"] == nil || usesPythonServer else {
-            throw Failure(
-                reason: "InvalidPredictorSpec",
-                message: "spec.example needs a built-in Python runtime; use spec.rollout.checks")
+        model = .init(object.flatMap { observed[.model][ObjectKey(deployment.namespace, $0)]?.json } ?? .null)
+        if !usesPythonServer, let problem = pythonOnlyField(of: deployment) {
+            throw Failure(reason: "InvalidPredictorSpec", message: problem)
         }
         guard !isFetched, sha256?.isEmpty == false else { return }
         throw Failure(
             reason: "InvalidPredictorSpec",
             message: "sha256 cannot be verified, because runtime \(GoText.quoted(runtime.name)) "
                 + "downloads the model itself; remove sha256, or use a source that the node downloads")
+    }
+
+    private func pythonOnlyField(of deployment: ModelDeployment) -> String? {
+        let spec: ModelsV1alpha1.ModelDeploymentSpec = deployment.spec
+        let fields: [(isSet: Bool, name: String, remedy: String)] = [
+            (!spec.example.isAbsent || !model.spec.example.isAbsent, "spec.example", "use spec.rollout.checks"),
+            (!model.spec.python.isAbsent, "the Model's spec.python", "remove it"),
+            (!model.spec.schema.isAbsent, "the Model's spec.schema", "remove it"),
+            (spec.workers != nil, "spec.workers", "use the server's own arguments"),
+            (spec.rollout.compare == true, "spec.rollout.compare", "use spec.rollout.checks"),
+            (spec.rollout.maxChangedPercent != nil, "spec.rollout.maxChangedPercent", "use spec.rollout.shadow"),
+        ]
+        return fields.first(where: \.isSet).map { "\($0.name) needs a built-in Python runtime; \($0.remedy)" }
     }
 
     var usesPythonServer: Bool { PythonServer.isUsed(by: runtime.json["spec"]["containers"][0]) }
@@ -201,7 +214,7 @@ struct ModelResolution {
         if candidates.isEmpty, let pending = matching.first {
             throw Failure(
                 reason: "InvalidPredictorSpec",
-                message: "the file of Model \(pending.name) has not been uploaded: run keelson model serve")
+                message: "the file of Model \(pending.name) has not been uploaded: run keelson model upload \(pending.name) FILE")
         }
         let isOrdered: Bool = VersionOrder.canOrder(candidates.map(label))
         let newest = candidates.max { left, right in

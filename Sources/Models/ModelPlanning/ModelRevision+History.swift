@@ -65,7 +65,10 @@ extension ModelRevision {
         let template = CoreV1.PodTemplateSpec(template)
         return BuiltInRuntimes.isUnrecorded(other.server)
             && (other.server.image == "host") == (template.server.image == "host")
-            && [Self.uriAnnotation, Self.sha256Annotation, Self.modelAnnotation].allSatisfy {
+            && [
+                Self.uriAnnotation, Self.sha256Annotation, Self.modelAnnotation,
+                Self.definitionAnnotation,
+            ].allSatisfy {
                 other.metadata.annotations[$0] == template.metadata.annotations[$0]
             }
     }

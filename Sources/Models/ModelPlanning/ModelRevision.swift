@@ -14,6 +14,8 @@ struct ModelRevision {
     static let modelAnnotation = "models.keelson.dev/model"
     /// On the Deployment, if `spec.resources` was merged with the runtime's.
     static let mergeAnnotation: String = "models.keelson.dev/resources"
+    /// A hash of what the Model's spec states besides its files.
+    static let definitionAnnotation: String = "models.keelson.dev/definition-hash"
     static let portName = "http"
 
     let owner: ModelDeployment
@@ -26,11 +28,14 @@ struct ModelRevision {
     private(set) var template: JSON
     /// Nil without a runtime.
     let runtimeRecord: JSON?
+    /// Absent if the deployment names its files itself.
+    let model: ModelsV1alpha1.Model
     private let mergesResources: Bool
 
     /// - Parameter existing: the Deployments of the revisions that have one, by name.
     init(of deployment: ModelDeployment, _ resolution: ModelResolution, existing: [String: JSON]) {
         owner = deployment
+        model = resolution.model
         runtimeRecord = resolution.runtimeRecord
         awaitsPin = resolution.isFetched && resolution.pin?.isPending == true
         var template = Self.template(of: deployment, resolution)
@@ -234,6 +239,9 @@ struct ModelRevision {
         annotations["models.keelson.dev/example-hash"] = spec["example"].map {
             .string(ChildNames.hash($0, collisions: 0))
         }
+        if case let stated = resolution.model.statedDefinition, !stated.isEmpty {
+            annotations[definitionAnnotation] = .string(ChildNames.hash(.array(stated), collisions: 0))
+        }
         if resolution.isFetched {
             var added: [JSON] = [resolution.volume.json]
             // Not mounted: it brings the pod to the node that has the claim's volume.
@@ -289,6 +297,9 @@ struct ModelRevision {
         }
         container["env"] = .array(added + kept + given)
         guard isFirst else { return container }
+        if let workers = deployment.spec.workers {
+            container["env"]?.withItems { $0.append(CoreV1.EnvVar("KEELSON_WORKERS", String(workers)).json) }
+        }
         if let resources = deployment.json.value(at: "spec.resources") {
             container["resources"] = resources
         }

@@ -18,9 +18,15 @@ extension ModelRollout {
         for pod in pods(of: revision) where pod.isActive && !pod.isReady {
             guard var trouble = Self.trouble(of: pod) else { continue }
             trouble.pod = pod.name
+            // The Python server's refusal is a whole message.
+            if trouble.exitCode == Int64(PythonServer.refusedCode), environment(of: revision) != nil,
+                let start = trouble.message.firstRange(of: "): ")
+            {
+                trouble.message.removeSubrange(..<start.upperBound)
+            }
             return note(trouble, of: revision)
         }
-        if let problem = environment(of: revision)?.annotation(PythonServer.problemAnnotation) {
+        if let problem = environment(of: revision)?.reportProblem {
             return note(Trouble(message: problem), of: revision)
         }
         let refusal: JSON? = revisions[revision].flatMap { Conditions($0.resource)["ReplicaFailure"] }

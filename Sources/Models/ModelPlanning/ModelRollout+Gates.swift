@@ -68,6 +68,7 @@ extension ModelRollout {
         }
         guard present.available > 0 else {
             noteTrouble(of: name)
+            if startupExitCode(of: name) == PythonServer.refusedCode { isBlocked = true }
             if present.isOverdue { noteOverdue(name) }
             return
         }

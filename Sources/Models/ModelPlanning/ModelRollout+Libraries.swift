@@ -22,7 +22,10 @@ extension ModelRollout {
 
     /// Why a revision must not begin to serve; nil if it may.
     func refusal(of name: String) -> Trouble? {
-        guard let found = mismatch(of: name), found.predictsWrongly else { return nil }
+        if let problem = changedFiles(of: name) { return Trouble(message: problem) }
+        guard let found = mismatch(of: name), found.predictsWrongly else {
+            return comparisonFailure(of: name)
+        }
         return Trouble(reason: "NoSupportingRuntime", message: found.message)
     }
 

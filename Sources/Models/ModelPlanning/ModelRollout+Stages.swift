@@ -64,7 +64,13 @@ extension ModelRollout {
         if let trouble = objection(to: name) {
             return rollBack(from: name, to: stable, because: trouble)
         }
+        guard !awaitBaseline(for: revision) else { return }
         noteTrouble(of: name)
+        if [PythonServer.loadFailedCode, PythonServer.refusedCode].contains(
+            startupExitCode(of: name))
+        {
+            return rollBack(from: name, to: stable, because: nil)
+        }
         // With Recreate nothing serves meanwhile, so the deadline is not waited out.
         if deployment.recreates, failure != nil, lastFailure.reason != "Unschedulable" {
             return rollBack(from: name, to: stable, because: nil)
@@ -226,7 +232,7 @@ extension ModelRollout {
         isBlocked = true
         progress?.rollBack()
         let what: String =
-            trouble == nil && !deployment.recreates
+            trouble == nil && !deployment.recreates && revisions[name]?.isOverdue == true
             ? "did not become ready in time" : "was rolled back"
         tell(.warning, "RolledBack", "Revision \(name) \(what); \(stable) keeps serving")
     }
@@ -235,8 +241,10 @@ extension ModelRollout {
         traffic = [stable: 100]
         scale(stable, to: deployment.recreates && hasPods(name) ? 0 : scaling.replicas)
         // A longer deadline asks for another attempt at a revision that never became ready.
+        // So does a limit that its comparison now passes.
         guard let present = revisions[name], progress?.startTime == nil,
             deployment.progressDeadlineSeconds > progress?.progressDeadlineSeconds ?? .max
+                || lastFailure.reason == Self.comparisonReason && comparisonFailure(of: name) == nil
         else { return scale(name, to: 0) }
         plan.append(.delete(present.resource.reference, uid: present.resource.uid, .background))
         (failure, progress, isBlocked) = (nil, nil, false)

@@ -19,7 +19,7 @@ extension ModelRollout {
         status["rollout"] = progress?.json
         status["fallback"] = fallback?.json
         status["scaling"] = scaling.status
-        status["locking"] = locking
+        if case let all = queries, !all.isEmpty { status["queries"] = .array(all.map(\.json)) }
         status["servingModel"] = servingModel.map(JSON.string)
         let deleted: [String] = deployment.modelsInUse(in: observed).filter {
             observed[.model][ObjectKey(deployment.namespace, $0)]?.isTerminating == true
@@ -141,10 +141,23 @@ extension ModelRollout {
         conditions.remove(ModelDeploymentPlanner.refusalCondition)
         reportLibraries(in: &conditions)
         let (isServing, reason, message) = routes
-        for type in ["RoutesReady", "Ready"] {
-            set(type, isServing ? "True" : "False", reason, message)
+        set("RoutesReady", isServing ? "True" : "False", reason, message)
+        if isServing, isUnproven {
+            set(
+                "Ready", isBlocked ? "False" : "Unknown", isBlocked ? "RevisionRefused" : "Proving",
+                isBlocked ? message : "An earlier revision serves while the requested one starts")
+        } else {
+            set("Ready", isServing ? "True" : "False", reason, message)
         }
+        reportReplicas(in: &conditions)
         return conditions.json
+    }
+
+    /// Whether a new revision on the Python server has yet to pass its example and its comparison.
+    private var isUnproven: Bool {
+        guard case .success(let revision) = target, revision.name != stable else { return false }
+        return Self.awaitsLock(revision.name, revision.template, of: deployment, in: observed)
+            || lastFailure.reason == Self.comparisonReason
     }
 
     /// Whether requests are served, and what there is to say about that.

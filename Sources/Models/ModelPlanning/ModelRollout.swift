@@ -124,7 +124,7 @@ struct ModelRollout {
     }
 
     mutating func step() {
-        if recordLibraries() { return }
+        if recordLibraries() || discardOutdatedEnvironment() { return }
         publishKeys()
         settleSupersededTrial()
         watchPromoted()
@@ -193,6 +193,7 @@ struct ModelRollout {
             promote(revision.name)
         } else {
             noteTrouble(of: revision.name)
+            if startupExitCode(of: revision.name) == PythonServer.refusedCode { isBlocked = true }
             if present.isOverdue { noteOverdue(revision.name) }
         }
     }

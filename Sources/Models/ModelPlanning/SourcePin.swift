@@ -37,7 +37,7 @@ package struct SourcePin: Sendable {
     package var isPending: Bool { record == nil }
 
     /// The URI itself if the source did not answer.
-    var pinnedURI: String {
+    package var pinnedURI: String {
         guard let revision = record["revision"].stringValue else { return uri }
         return uri.hasPrefix("oci:")
             ? uri + "@" + revision

@@ -4,13 +4,15 @@ internal import ResourceModel
 /// Tells a model's format from its files' names and first bytes. A pickle is searched for the names of
 /// modules, and never loaded.
 package enum FormatDetection {
-    /// How much of a file's start is looked at.
+    /// How much of a file's start is looked at. Of a zip archive, whose directory is at its end, as much of that follows.
     package static let headBytes: Int = 256 << 10
 
     private static let remedy: String = "name it with --format"
     private static let suffixes: [(format: String, suffixes: [String])] = [
-        ("gguf", [".gguf"]), ("onnx", [".onnx"]), ("sklearn", [".joblib", ".pkl", ".pickle"]),
-        ("xgboost", [".ubj", ".bst"]), ("lightgbm", [".lgb"]),
+        ("gguf", [".gguf"]), ("onnx", [".onnx"]),
+        ("sklearn", [".joblib", ".pkl", ".pickle", ".skops"]),
+        ("xgboost", [".ubj", ".bst"]), ("lightgbm", [".lgb"]), ("catboost", [".cbm"]),
+        ("torchscript", [".torchscript"]),
     ]
     private static let compressions: [String] = [".gz", ".xz", ".bz2", ".lzma", ".z", ".lz4"]
     /// zlib, gzip, xz, lzma, bzip2 and LZ4, which joblib writes.
@@ -63,6 +65,11 @@ package enum FormatDetection {
             throw .invalid("\(name) is a Git LFS pointer: run git lfs pull")
         }
         if head.starts(with: "GGUF".utf8) { return "gguf" }
+        if head.starts(with: "CBM1".utf8) { return "catboost" }
+        if head.starts(with: "PK".utf8) {
+            if has("/constants.pkl") { return "torchscript" }
+            if has("schema.json"), !name.hasSuffix(".zip") { return "sklearn" }
+        }
         if head.starts(with: "tree".utf8), has("version=", within: 32) { return "lightgbm" }
         if head.first == UInt8(ascii: "{"), has("learner", within: 64) { return "xgboost" }
         guard head.count > 2 else { return nil }
@@ -82,7 +89,7 @@ package enum FormatDetection {
         if isPickle && has("torch") || head.starts(with: "PK".utf8) && has("data.pkl", within: 512)
         {
             throw .invalid(
-                "\(name) is a PyTorch checkpoint, which needs its code: serve a predict.py that loads it, or export it to ONNX"
+                "\(name) is a PyTorch checkpoint, which needs its code: serve a predict.py that loads it, or export it to TorchScript or ONNX"
             )
         }
         return isPickle ? format(named: name) : nil
@@ -107,6 +114,10 @@ package enum FormatDetection {
             // What is no JSON names no architecture.
             let config: JSON? = try head("config.json").flatMap { try? JSON(parsing: $0) }
             let architecture: String = config["architectures"][0].stringValue ?? ""
+            let tasks: [String] = ["Sequence", "Token", "Image"].map { "For\($0)Classification" }
+            if tasks.contains(where: architecture.hasSuffix), config["auto_map"] == nil {
+                return "classifier"
+            }
             let isEncoder: Bool =
                 ["Model", "ForMaskedLM", "ForPreTraining"].contains(where: architecture.hasSuffix)
                 && !architecture.contains("LMHead") && !architecture.hasPrefix("ChatGLM")
@@ -124,7 +135,7 @@ package enum FormatDetection {
         }
         if models.isEmpty {
             models = try names.prefix(100).filter { name in
-                try (name.hasSuffix(".json") || name.hasSuffix(".txt"))
+                try [".json", ".txt", ".pt", ".pth"].contains(where: name.hasSuffix)
                     && format(ofHead: head(name) ?? [], name) != nil
             }
         }
@@ -165,7 +176,7 @@ package enum FormatDetection {
         var stem: Substring = last.lowercased().prefix { $0 != ":" }
         let known: [String] =
             suffixes.flatMap(\.suffixes) + compressions + [
-                ".py", ".json", ".txt", ".tar", ".tgz", ".zip",
+                ".py", ".pt", ".pth", ".json", ".txt", ".tar", ".tgz", ".zip",
             ]
         while let suffix = known.first(where: stem.hasSuffix) { stem = stem.dropLast(suffix.count) }
         let words: [Substring] = stem.prefix(40).split {

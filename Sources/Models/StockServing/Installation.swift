@@ -83,7 +83,7 @@ package struct Installation: Sendable {
                 in: group),
             // Of Secrets it lists only API keys, but RBAC cannot select by type.
             RoleBuilder.rule("list watch", "pods secrets"),
-            RoleBuilder.rule("get", "pods/log"),
+            RoleBuilder.rule("get create", "pods/proxy"),
             RoleBuilder.rule("get list watch create patch delete", "configmaps"),
             RoleBuilder.rule(
                 "list watch create patch", "services serviceaccounts persistentvolumeclaims"),

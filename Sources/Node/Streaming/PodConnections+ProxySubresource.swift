@@ -15,6 +15,8 @@ extension PodConnections {
         var port: Int
         var isKubelet: Bool = false
         var isGateway: Bool = false
+        /// The node that passes the request on.
+        var way: NodeEndpoint?
     }
 
     private static let hopByHopHeaders: Set<String> = [
@@ -61,7 +63,7 @@ extension PodConnections {
             host: destination.host, port: destination.port, authorities: [])
         target.path = (proxy.path.isEmpty ? "/" : proxy.path) + proxy.query
         let way: NodeEndpoint? =
-            destination.isGateway && facts.nodeName == nil ? try await anyNode() : nil
+            destination.isGateway && facts.nodeName == nil ? try await anyNode() : destination.way
         if let way {
             let path: String = "/\(Self.gatewayRoute)/\(authority)" + (target.path ?? "")
             target = way.target
@@ -99,8 +101,15 @@ extension PodConnections {
         -> Destination
     {
         let declared: [Int64] = pod.spec.containers.flatMap(\.ports).map { Int64($0.containerPort) }
-        return Destination(
-            host: try await host(of: pod), port: try proxy.portNumber(or: declared.first))
+        let port: Int = try proxy.portNumber(or: declared.first)
+        // A node always reaches its own pods. A server may have no pod network, or be shut out by a NetworkPolicy.
+        if proxy.scheme != "https", let host = pod.address, let node = pod.nodeName,
+            node != facts.nodeName,
+            let way = try await NodeEndpoint.find(node, store)
+        {
+            return Destination(host: host, port: port, way: way)
+        }
+        return Destination(host: try await host(of: pod), port: port)
     }
 
     private func host(of pod: Pod) async throws(APIFailure) -> String {

@@ -82,8 +82,16 @@ private let breakages: [(String, [String])] = [
         ]
     ),
     ("Service `db` does not exist", [crashing("web"), "Service/db: null"]),
-    ("Service `peers` does not exist", ["StatefulSet/db: {spec: {serviceName: peers, template: {spec: {containers: [{name: c, args: [db-0.peers]}]}}}}"]),
-    ("Service `wbe` does not exist", ["Service/alias: {spec: {type: ExternalName, externalName: wbe.shop.svc.cluster.local}}"]),
+    (
+        "Service `peers` does not exist",
+        [
+            "StatefulSet/db: {spec: {serviceName: peers, template: {spec: {containers: [{name: c, args: [db-0.peers]}]}}}}"
+        ]
+    ),
+    (
+        "Service `wbe` does not exist",
+        ["Service/alias: {spec: {type: ExternalName, externalName: wbe.shop.svc.cluster.local}}"]
+    ),
     ("node/n: not ready", ["Node/n: {status: null}", crashing("web"), "EndpointSlice/db: null"]),
     ("no node can run", [unschedulable]),
     (

@@ -53,14 +53,100 @@ import Testing
         ]
     }
 
+    private var queries: [String] {
+        (status["queries"].arrayValue ?? []).compactMap { $0["type"].stringValue }
+    }
+    private var ready: JSON? {
+        (status["conditions"].arrayValue ?? []).first { $0["type"] == "Ready" }["status"]
+    }
+    private var environment: ObjectReference {
+        ObjectReference(
+            ModelDeploymentPlanner.configMapKind, "a",
+            status["latestCreatedRevision"].stringValue ?? "")
+    }
+
+    private mutating func report(lock: String = "a==1", _ comparison: JSON = .null) {
+        edit(environment) {
+            $0["data"][RevisionEnvironment.lockKey] = .string("# python 3.12\n" + lock)
+            $0["data"]["KEELSON_COMPARISON"] = .string(comparison.encodedText)
+        }
+    }
+
     @Test mutating func `one replica resolves the lock, and the others wait for it`() throws {
         try serve("sklearn", ["replicas": 3])
-        #expect(loop.cluster.all(.pod).map(\.name) == [status["locking"][0]["pod"].stringValue])
+        #expect(loop.cluster.all(.pod).count == 1 && queries == ["Report"])
         #expect(status["latestReadyRevision"] == nil)
-        let environment = try #require(loop.cluster.all(ModelDeploymentPlanner.configMapKind).first)
-        edit(environment.reference) { $0["data"][PythonServer.lockKey] = "a==1" }
-        #expect(loop.cluster.all(.pod).count == 3 && status["locking"] == nil)
+        report()
+        #expect(loop.cluster.all(.pod).count == 3 && queries == ["Health", "Health", "Health"])
         #expect(status["modelStatus"]["transitionStatus"] == "UpToDate")
+    }
+
+    @Test mutating func `a Model keeps its first lock, and stating it rolls out nothing`() throws {
+        let model = ObjectReference(.model, "a", "m")
+        try create("Model", "m", ["version": "1", "uri": "data:,x", "format": ["name": "python"]])
+        try create("ModelDeployment", "m", ["model": ["name": "m"], "rollout": ["compare": false]])
+        report()
+        edit(reference) { $0["spec"]["restartedAt"] = "now" }
+        #expect(
+            loop.cluster.objects[environment]["data"]["KEELSON_PYTHON_100"].stringValue?.contains(
+                "a==1") == true)
+        report(lock: "a==2")
+        let recorded = try #require(loop.cluster.objects[model])
+        #expect(recorded["status"]["python"] == ["version": "3.12", "lock": "# python 3.12\na==1"])
+        let revision = environment
+        edit(model) { $0["spec"]["python"] = recorded["status"]["python"] }
+        #expect(environment == revision)
+        var stated = try #require(loop.cluster.objects[model])
+        #expect(KindDefinition.model.strategy.validate(stated, recorded).isEmpty)
+        #expect(
+            [recorded, stated].map { KindDefinition.model.strategy.warnings($0, nil).count } == [
+                1, 0,
+            ])
+        stated["spec"]["python"]["lock"] = "a==2"
+        #expect(KindDefinition.model.strategy.validate(stated, recorded).count == 1)
+    }
+
+    @Test(
+        arguments: [
+            (["maxChangedPercent": 25], ["rows": 4, "changed": 1], nil),
+            (["maxChangedPercent": 24], ["rows": 4, "changed": 1], "limit of 24%"),
+            (["maxChangedPercent": 50], ["rows": 4, "generated": true], "only generated rows"),
+            (["maxChangedPercent": 50], ["message": "it has no example"], "it has no example"),
+            (["compare": true], ["rows": 4, "changed": 4], nil),
+            (["compare": true], ["rows": 4, "fails": true], "--no-check"),
+            ([:], ["rows": 4, "fails": true], nil),
+        ] as [(JSON, JSON, String?)])
+    mutating func `a new version is compared with the serving one`(
+        rollout: JSON, found: JSON, refusal: String?
+    ) throws {
+        try serve("python", ["rollout": rollout])
+        report()
+        edit(reference) { $0["spec"]["model"]["uri"] = "data:,y" }
+        #expect(queries.first == "Baseline" && pod == nil && ready == "Unknown")
+        edit(environment) { $0["data"]["KEELSON_BASELINE_100"] = "{}" }
+        report(found)
+        if let refusal {
+            #expect(
+                status["modelStatus"]["lastFailureInfo"]["message"].stringValue?.contains(refusal)
+                    == true)
+            #expect(status["rollout"]["phase"] == "RolledBack" && ready == "False")
+            edit(reference) { $0["spec"]["rollout"]["compare"] = false }
+        }
+        #expect(status["latestReadyRevision"].stringValue == environment.name && ready == "True")
+    }
+
+    @Test mutating func `a revision that an earlier release left without a lock starts anew`()
+        throws
+    {
+        try serve("python")
+        let pods = loop.cluster.all(.pod).map(\.uid)
+        edit(environment) { $0["data"]["KEELSON_TOKEN"] = nil }
+        #expect(loop.cluster.all(.pod).map(\.uid) != pods && queries == ["Report"])
+    }
+
+    @Test mutating func `the user of the template replaces that of a built-in runtime`() throws {
+        try serve("python", ["template": ["spec": ["securityContext": ["runAsUser": 7]]]])
+        #expect(pod["containers"][0]["securityContext"]["runAsUser"] == 7)
     }
 
     @Test(arguments: [true, false])

@@ -18,6 +18,8 @@ import Testing
         ("a.gguf", "version https://git-lfs.github.com", "git lfs pull"),
         ("a.onnx", "<html>", "does not begin like"),
         ("a.safetensors", "12345678{", "its directory"),
+        ("a", "CBM1", "catboost"), ("a.skops", "PK schema.json", "sklearn"),
+        ("a.pt", "PK a/data.pkl a/constants.pkl", "torchscript"),
         ("a", "", "--format"),
     ])
     func `a file's header gives its format`(name: String, head: String, expected: String) {

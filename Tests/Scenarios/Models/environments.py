@@ -5,15 +5,13 @@ import json
 import os
 import pathlib
 import re
-import subprocess
-import zipfile
 
 import images
 import predictions
 import releases
-from package_index import Index
-from predictions import call
-from serving import HERE, IS_STOCK, SCRATCH, apply, at, attempt, fails, get, k, patch, run, same, thing, until, volume, write
+from package_index import Index, wheel
+from predictions import call, python
+from serving import IS_STOCK, SCRATCH, apply, at, attempt, fails, get, k, patch, run, same, thing, until, volume, write
 
 MODELS = releases.trained(["sklearn-1", "xgboost-3"])
 FOREST, PRICES = MODELS["sklearn-1-columns"], MODELS["xgboost-3-regressor"]
@@ -32,21 +30,8 @@ def code(name, answer, imports=""):
     return write(name + "/predict.py", f"{imports}\ndef predict(rows):\n    return [{answer} for row in rows]\n")
 
 
-def python(packages, *words):
-    subprocess.run([releases.UV, "run", "--quiet", "--no-project", "--no-index", "--find-links", releases.WHEELS, "--with=" + packages,
-                    "python", "-B", *words], check=True, cwd=HERE)
-
-
 def hurry(name, **spec):
     patch("modeldeployment/" + name, {"spec": {"rollout": {"verifySeconds": 0}, **spec}})
-
-
-def wheel(path, version):
-    with zipfile.ZipFile(write(f"{path}/fees-{version}-py3-none-any.whl", ""), "w") as archive:
-        info = f"fees-{version}.dist-info/"
-        for name, text in {"fees.py": f"FEE = {version}", info + "METADATA": f"Metadata-Version: 2.1\nName: fees\nVersion: {version}\n",
-                           info + "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n", info + "RECORD": ""}.items():
-            archive.writestr(name, text)
 
 
 def an_old_forest_answers_as_in_training_and_names_bad_input():
@@ -71,6 +56,13 @@ def an_old_forest_answers_as_in_training_and_names_bad_input():
     hurry("forest")
     text = k("model", "serve", predictions.source(FOREST), "--name", "forest", "--example", file.name, "--expected", "risk")
     assert "reproduces the example's 200 answers" in text and "0 of 200 answers differ" in text, text
+    revision = get("modeldeployment", "forest")["status"]["latestReadyRevision"]
+    k("apply", "-f", write("forest.yaml", k("model", "export", "forest", "--save", SCRATCH + "/forest.model")))
+    k("rollout", "status", "modeldeployment/forest")
+    same((get("model", "forest-2")["spec"]["python"]["lock"], get("modeldeployment", "forest")["status"]["latestReadyRevision"]), (lock("forest"), revision))
+    apply(thing("Model", "copy", {**get("model", "forest-2")["spec"], "modelName": "copy", "uri": "upload://copy/m"}))
+    fails("does not have the sha256", "model", "upload", "copy", file.name)
+    assert "uploaded" in k("model", "upload", "copy", SCRATCH + "/forest.model")
 
 
 def a_new_booster_answers_as_in_training_over_http_and_grpc():
@@ -78,15 +70,24 @@ def a_new_booster_answers_as_in_training_over_http_and_grpc():
     assert "xgboost-cpu==3.2.0" in lock("prices")
     fails("has the shape [1, 3], but the model takes [-1, 4]", "model", "call", "prices", "-d",
           '{"inputs": [{"name": "x", "shape": [1, 3], "datatype": "FP32", "data": [1, 2, 3]}]}')
-    python("open-inference-grpc,protobuf", "inference_client.py", get("service", "prices")["spec"]["clusterIP"] + ":8081", "prices", PRICES)
-    serve = ["model", "serve", "--name", "unproven"]
-    k(*serve, predictions.source(PRICES))
-    fails("only generated rows", *serve, code("unproven", 1), "--max-changed", "1")
-    k("delete", "modeldeployment", "unproven")
+    fails("only generated rows", "model", "serve", "--name", "prices", code("unproven", 1), "--max-changed", "1")
+    k("delete", "modeldeployment", "prices")
+
+
+def a_stuck_worker_is_replaced_and_reported():
+    source = write("slow/predict.py", "import os, time\ndef predict(rows, seconds=0):\n    time.sleep(seconds)\n    return [os.getpid() for row in rows]\n")
+    k("model", "serve", source, "--name", "slow", "--workers", "2", "--example", write("slow.json", "[1]"))
+    hurry("slow", timeoutSeconds=3)
+    k("rollout", "status", "modeldeployment/slow")
+    attempt("model", "call", "slow", "--request-timeout=10s", "-d", '{"instances": [1], "parameters": {"seconds": 9999}}')
+    other = until(lambda: call("slow", [1]))
+    until(lambda: "a worker was replaced, because a prediction still ran" in attempt("status")[1], 2)
+    until(lambda: call("slow", [1]) != other)
+    k("delete", "modeldeployment", "slow")
 
 
 def the_servers_unit_tests_pass():
-    python("pandas,scikit-learn", "server_units.py")
+    python("pandas,scikit-learn,orjson,pillow", "server_units.py")
 
 
 def a_version_must_reproduce_its_example_and_undo_brings_that_back():
@@ -98,11 +99,11 @@ def a_version_must_reproduce_its_example_and_undo_brings_that_back():
     assert "double unchanged" in k(*serve, SCRATCH + "/double/predict.py", "--example", rows)
     first = get("modeldeployment", "double")
     assert re.search(r"\n +3 +6 +9 +\{\"x\": 3\}", fails("3 of the example's 4 answers are not reproduced", *serve, code("double", "row['x'] ** 2"), "--example", rows))
-    assert "double:1" in k("get", "modeldeployment", "double")
-    k("delete", "model", "double-2")
+    assert "double:2" in k("get", "modeldeployment", "double")
+    k("delete", "model", "double-3")
     fails("the answer to row 1 is NaN", *serve, code("double", "float('nan')"))
     capped = code("double", "min(6, row['x'] * 2)")
-    assert "double-4 uploaded" in fails("1 of 4 answers differ from those of version 1, more than the limit of 20%", *serve, capped, "--max-changed", "20")
+    assert "double-5 uploaded" in fails("1 of 4 answers differ from those of version 2, more than the limit of 20%", *serve, capped, "--max-changed", "20")
     same(call("double", {"x": 4})["predictions"], [8])
     assert re.search(r"1 of 4 answers differ.*\n.*\n +4 +8 +6 ", k(*serve, capped, "--max-changed", "25"))
     k(*serve, code("double", "row['y']"), "--no-check", "--example", write("other.json", '[{"y": 7, "expected": 7}]'))
@@ -111,12 +112,12 @@ def a_version_must_reproduce_its_example_and_undo_brings_that_back():
     k("rollout", "status", "modeldeployment/double")
     same(get("modeldeployment", "double")["status"]["latestReadyRevision"], revision)
     same(json.loads(k("model", "call", "double"))["predictions"], [2])
-    k("delete", "model", "double-1", "--wait=false")
-    until(lambda: "Model double-1 is being deleted" in attempt("status")[1])
+    k("delete", "model", "double-2", "--wait=false")
+    until(lambda: "Model double-2 is being deleted" in attempt("status")[1])
     k("delete", "pods", "-l", "models.keelson.dev/revision=" + revision)
     same(until(lambda: call("double", {"x": 4}))["predictions"], [8])
     k("delete", "modeldeployment", "double")
-    until(lambda: fails("not found", "get", "model", "double-1"))
+    until(lambda: fails("not found", "get", "model", "double-2"))
 
 
 def a_failure_names_its_cause():
@@ -125,9 +126,9 @@ def a_failure_names_its_cause():
     write("broken/requirements.txt", "no-such-package==1.0\r\n".encode("utf-16"))
     assert "hunter2" not in fails("no-such-package", *serve, code("broken", 1))
     k("delete", "modeldeployment", "broken")
-    once = code("once", "ANSWERS.pop()", "ANSWERS = [1]")
-    assert "It answers" not in fails("its test request got status", "model", "serve", once, "--name", "once", "--example", write("once.json", "[1]"))
-    k("delete", "modeldeployment", "once")
+    relative = code("relative", "row - min(rows)")
+    fails("another answer alone than in a batch", "model", "serve", relative, "--name", "relative", "--example", write("relative.csv", "input,expected\n1,0\n3,2"))
+    k("delete", "modeldeployment", "relative")
     for expected, flags in {"no node has 2 of nvidia.com/gpu": ["--gpus", "2"], "no node has 1Pi of memory": ["--memory", "1Pi"],
                             "is not text": ["--example", write("rows.xlsx", b"PK\3\4\0")]}.items():
         fails(expected, "model", "serve", code("refused", 1), "--name", "refused", *flags)
@@ -135,27 +136,27 @@ def a_failure_names_its_cause():
 
 
 def a_lock_outlives_new_releases_and_its_index():
-    wheel("links", 1)
+    wheel(SCRATCH + "/links", "fees", 1)
     links = Index("192.0.2.2", directory=pathlib.Path(SCRATCH, "links"))
     write("fee/requirements.txt", f"--extra-index-url {links.url}\nfees\n")
     serve = ["model", "serve", "--name", "fee", "--example", write("one.json", "[10]")]
-    k(*serve, code("fee", "row + fees.FEE", "import fees"))
+    k(*serve, code("fee", "row + fees.VERSION", "import fees"))
     cache = {"template": {"spec": {"volumes": [{"name": "model-cache", "persistentVolumeClaim": {"claimName": "cache"}}]}}}
     if IS_STOCK:
         apply(thing("PersistentVolumeClaim", "cache", {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}, "v1"))
     hurry("fee", **(cache if IS_STOCK else {}))
     k("rollout", "status", "modeldeployment/fee")
     first = lock("fee")
-    wheel("links", 2)
+    wheel(SCRATCH + "/links", "fees", 2)
     index.requests, index.is_down, links.is_down = [], True, True
-    k(*serve, code("fee", "row - fees.FEE", "import fees"), "--replicas", "2")
+    k(*serve, code("fee", "row - fees.VERSION", "import fees"), "--replicas", "2")
     same((lock("fee"), logs("fee").count("using the cached environment")), (first, 2))
     hurry("fee", replicas=1, minReplicas=0, maxReplicas=1, scaleDownDelaySeconds=1)
     until(lambda: same(at(get("modeldeployment", "fee"), "status.modelStatus.states.activeModelState"), "Standby"))
     same((call("fee", [10])["predictions"], index.requests), ([9], []))
     index.is_down = links.is_down = False
     hurry("fee", minReplicas=None, maxReplicas=None)
-    wheel("fee/wheels", 3)
+    wheel(SCRATCH + "/fee/wheels", "fees", 3)
     write("fee/requirements.txt", "fees\n")
     k(*serve, SCRATCH + "/fee/predict.py")
     same(call("fee", [10])["predictions"], [7])
@@ -179,5 +180,5 @@ for number in range(20 * IS_STOCK):
     volume(f"environments-{number}")
 k("create", "secret", "generic", "python-index", "--from-literal=UV_INDEX_URL=" + index.url)
 run([an_old_forest_answers_as_in_training_and_names_bad_input, a_new_booster_answers_as_in_training_over_http_and_grpc,
-     a_version_must_reproduce_its_example_and_undo_brings_that_back, a_failure_names_its_cause, the_servers_unit_tests_pass],
-    [a_lock_outlives_new_releases_and_its_index])
+     a_version_must_reproduce_its_example_and_undo_brings_that_back, a_failure_names_its_cause, the_servers_unit_tests_pass,
+     a_stuck_worker_is_replaced_and_reported], [a_lock_outlives_new_releases_and_its_index])

@@ -1,15 +1,28 @@
-"""python3 package_index.py ADDRESS PORT: a private package index with the wheels of releases.py. Its password is `hunter2`."""
+"""python3 package_index.py ADDRESS PORT [DIRECTORY]: a private package index with the wheels of releases.py. Its password is `hunter2`."""
 
 import base64
 import functools
 import hashlib
 import http.server
+import pathlib
 import re
 import socket
 import sys
 import threading
+import zipfile
 
 from releases import WHEELS
+
+
+def wheel(directory, name, version, *requires):
+    """Its module has only VERSION."""
+    pathlib.Path(directory).mkdir(parents=True, exist_ok=True)
+    with zipfile.ZipFile(f"{directory}/{name}-{version}-py3-none-any.whl", "w") as archive:
+        info = f"{name}-{version}.dist-info/"
+        archive.writestr(name + ".py", f"VERSION = {version!r}")
+        archive.writestr(info + "METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n" + "".join(f"Requires-Dist: {other}\n" for other in requires))
+        archive.writestr(info + "WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
+        archive.writestr(info + "RECORD", "")
 
 
 @functools.cache
@@ -50,4 +63,4 @@ class Index:
 
 
 if __name__ == "__main__":
-    Index(sys.argv[1], int(sys.argv[2]))
+    Index(sys.argv[1], int(sys.argv[2]), *map(pathlib.Path, sys.argv[3:]))

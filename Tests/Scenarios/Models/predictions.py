@@ -1,43 +1,48 @@
-"""predictions.py [LIBRARY[-RELEASE[-FORM]]...]: serves each model of releases.py with one command, and compares 200 answers
-with those that its library gave in training. None may differ, and at least 95 % of the models must be served."""
+"""predictions.py [LIBRARY[-RELEASE[-FORM]]...]: serves each model of releases.py with one command, and inference_client.py
+compares 200 answers with those that its library gave in training. None may differ, and at least 95 % of the models must be served."""
 
 import concurrent.futures
+import csv
+import io
 import json
-import math
-import random
 import shlex
+import subprocess
 import sys
 import time
 import traceback
 
 import releases
-from serving import SCRATCH, attempt, k, same
-
-
-def agree(ours, theirs):
-    if isinstance(theirs, dict):
-        return ours.keys() == theirs.keys() and all(agree(ours[name], theirs[name]) for name in theirs)
-    if isinstance(theirs, list):
-        return len(ours) == len(theirs) and all(map(agree, ours, theirs))
-    # The last digit of a float32 depends on the order of a sum.
-    return math.isclose(ours, theirs, rel_tol=1e-6, abs_tol=1e-6) if isinstance(theirs, float) else ours == theirs
+from serving import HERE, KEELSON, attempt, get, k, write
 
 
 def call(name, body, *flags):
     return json.loads(k("model", "call", name, "-d", "@-", *flags, given=json.dumps(body)))
 
 
+def python(packages, *words):
+    subprocess.run([releases.UV, "run", "--quiet", "--no-project", "--python=/usr/bin/python3", "--no-index", "--find-links", releases.WHEELS,
+                    "--with=" + packages, "python", "-B", *words], check=True, cwd=HERE)
+
+
 def compare(name, path):
-    note = json.loads(path.read_text())
-    rows = [dict(random.sample(list(row.items()), len(row))) if isinstance(row, dict) else row for row in note["rows"]]
-    if note.get("embeds"):
-        found = {"predictions": [item["embedding"] for item in call(name, {"model": name, "input": rows}, "--path", "/v1/embeddings")["data"]]}
-    else:
-        found = call(name, {"instances": rows, "probabilities": True} if note["probabilities"] else rows)
-    for field in ("predictions", "probabilities")[:1 + bool(note["probabilities"])]:
-        same(len(found[field]), 200)
-        wrong = [pair for pair in zip(found[field], note[field]) if not agree(*pair)]
-        assert not wrong, f"{len(wrong)} {field} differ; served and trained: {wrong[:3]}"
+    pod = get("pods", "-l", "models.keelson.dev/revision=" + get("modeldeployment", name)["status"]["latestReadyRevision"])["items"][0]
+    command = [KEELSON, "port-forward", "--address=127.0.0.1", pod["metadata"]["name"], ":8080", ":8081"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as tunnel:
+        try:
+            addresses = [tunnel.stdout.readline().split()[2] for _ in range(2)]
+            python("open-inference-grpc,protobuf,numpy", "inference_client.py", *addresses, name, path)
+        finally:
+            tunnel.kill()
+
+
+def example(note):
+    """As a data scientist saves it: a table as CSV, where dates, digits and gaps lose their types."""
+    rows, expected = note["rows"][:40], note["predictions"][:40]
+    if not isinstance(rows[0], dict):
+        return json.dumps({"instances": rows, "expected": expected})
+    text = io.StringIO()
+    csv.writer(text).writerows([[*rows[0], "expected"], *([*row.values(), answer] for row, answer in zip(rows, expected))])
+    return text.getvalue()
 
 
 def source(path):
@@ -49,9 +54,9 @@ def serve(name, path):
     note = json.loads(path.read_text())
     command = ["model", "serve", source(path), "--name", name, "--timeout=15m"]
     if note.get("needs_example") or "remedy" in note:
-        with open(f"{SCRATCH}/{name}.json", "w") as file:
-            json.dump(note["rows"][:2], file)
-        command += ["--example", file.name]
+        command += ["--example", write(name + ".example", example(note))]
+    if "schema" in note:
+        command += ["--schema", write(name + ".schema", json.dumps(note["schema"]))]
     code, text = attempt(*command)
     if code != 0 and "remedy" in note and note["remedy"] in text:
         return False
@@ -76,6 +81,8 @@ def outcome(item):
 
 
 if __name__ == "__main__":
+    # The index may have no CPU build of each release. A scenario that has its own Secret keeps it.
+    attempt("create", "secret", "generic", "python-index", "--from-literal=TORCH_CPU_INDEX=none")
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         results = list(pool.map(outcome, releases.trained(sys.argv[1:]).items()))
     print(f"{results.count('right')} of {len(results)} models answer as in training; {results.count('refused')} are refused with the remedy")

@@ -24,23 +24,25 @@ RELEASES = {
     "mlflow": [f"mlflow==2.17.2{FLAVOURS}xgboost-cpu --exclude-newer=2024-11-15", f"mlflow==3.3.2{FLAVOURS}xgboost-cpu --exclude-newer=2025-09-15",
                f"mlflow==3.18.0{FLAVOURS}xgboost-cpu"],
     "own": SKLEARN,
-    "torch": ["torch==2.12.1 sentence-transformers==4.1.0", "torch==2.13.0 sentence-transformers==5.7.0", "torch==2.16.0 sentence-transformers==6.3.0"],
+    "others": ["catboost cloudpickle skops statsmodels " + SKLEARN[2]],
+    "torch": [f"torch=={torch} sentence-transformers=={encoders} pillow" for torch, encoders in (("2.12.1", "4.1.0"), ("2.13.0", "5.7.0"), ("2.16.0", "6.3.0"))],
 }
 TRAINED = TOOLS / "trained" / hashlib.sha256((HERE / "training.py").read_bytes() + repr(RELEASES).encode()).hexdigest()[:12]
 WHEELS = TRAINED / "wheels"
-SERVER = "uv~=0.13.0 grpcio httptools open-inference-grpc orjson pandas prometheus-client protobuf uvicorn uvloop"
+SERVER = "uv~=0.13.0 grpcio httptools open-inference-grpc orjson pandas pillow pip setuptools wheel prometheus-client protobuf uvicorn uvloop"
 
 
 def trained(patterns):
     """The notes of those models, by their names."""
     found = {}
     for library, *rest in [pattern.split("-") for pattern in patterns or RELEASES]:
-        for release in rest[:1] or "123":
+        for release in rest[:1] or "123"[:len(RELEASES[library])]:
             target = TRAINED / f"{library}-{release}"
             if not target.exists():
                 draft = target.with_suffix(".draft")
                 shutil.rmtree(draft, ignore_errors=True)
                 words = [word if word[0] == "-" else "--with=" + word for word in ["pandas", *RELEASES[library][int(release) - 1].split()]]
+                words += ["--find-links=" + link for link in os.environ.get("PIP_FIND_LINKS", "").split()]
                 subprocess.run([UV, "run", "--quiet", "--no-project", "--isolated", "--python=/usr/bin/python3", *words, "python", "-P",
                                 HERE / "training.py", library, draft], check=True,
                                env={**os.environ, "UV_CACHE_DIR": str(CACHE), "MLFLOW_DISABLE_TELEMETRY": "true", "HF_HUB_OFFLINE": "1"})

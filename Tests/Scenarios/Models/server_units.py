@@ -1,23 +1,35 @@
-"""Unit tests of the package keelson_serve. They need pandas and scikit-learn."""
+"""Unit tests of the package keelson_serve. They need pandas, scikit-learn, orjson and pillow."""
 
+import asyncio
 import json
 import lzma
 import os
 import pathlib
 import pickle
+import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
+import numpy
 import pandas
 from sklearn import cluster, compose, feature_extraction, impute, linear_model, pipeline, preprocessing
 
 sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Sources/Models/CPythonServer")
-from keelson_serve import example_file, models
+import releases
+from keelson_serve import bytecode, example_file, images, models, pool, protocols, settings
+from keelson_serve.columns import Column
+from keelson_serve.environment import Installer
 from keelson_serve.errors import BadInput, Refusal
-from keelson_serve.inputs import Column, Inputs, Table
+from keelson_serve.inputs import Inputs, Table, Tensors
 from keelson_serve.requirements import Requirements
-from keelson_serve.verification import differing
+from keelson_serve.verification import Verification, differing
+from package_index import Index, wheel
+
+
+def proven(model, example="", schema=None):
+    return Verification(model, {"example": {"data": example} if example else {}, "schema": schema or {}, "baseline": {}, "is_proven": False})
 
 
 def read(text, column=""):
@@ -70,13 +82,107 @@ class Estimators(unittest.TestCase):
                 (["2024-01-31", "2024-02-01", "2024-05-01", "2024-09-01"], "datetime64[ns]", [month])):
             rows = pandas.DataFrame({"x": pandas.Series(values, dtype=dtype)})
             model = pipeline.make_pipeline(*steps, linear_model.Ridge()).fit(rows, [1, 2, 4, 8])
-            self.assertEqual(models.of_estimator(model).answer([{"x": value or None} for value in values]), model.predict(rows).tolist())
+            records = [{"x": value or None} for value in values]
+            self.assertEqual(proven(models.of_estimator(model), json.dumps(records)).answers(records), model.predict(rows).tolist())
 
     def test_an_unfitted_model_and_a_truncated_file_are_named(self):
         self.assertRaisesRegex(Refusal, "before it was fitted", models.of_estimator, linear_model.Ridge())
         with tempfile.NamedTemporaryFile(buffering=0) as file:
             file.write(pickle.dumps(linear_model.Ridge())[:-9])
             self.assertRaisesRegex(Refusal, "cut short", models.read_estimator, pathlib.Path(file.name), "sklearn")
+
+
+class Schemas(unittest.TestCase):
+    @staticmethod
+    def of(function, wanted="DataFrame"):
+        return models.Model(Inputs(wanted), {"predict": function})
+
+    def test_the_example_decides_a_type_and_the_recorded_schema_keeps_it(self):
+        for example, function, values, answers in (
+                ("1.0,a1.0", lambda x: "a" + x.map(str), [2, 2.0], ["a2.0", "a2.0"]), ("1,a1.0", lambda x: "a" + x.map(str), [2], ["a2.0"]),
+                ("1,a1", lambda x: "a" + x.map(str), [2.0, None, 2.5, 3], ["a2", "anan", "a2.5", "a3"]),
+                ("10115,5", lambda x: x.str.len(), ["007"], [3]), ("true,aTrue", lambda x: "a" + x.map(str), [0, None], ["aFalse", "anan"]),
+                ("2024-01-01T10:00:00+02:00,10", lambda x: x.dt.hour, ["2024-01-01T10:00:00Z", "2024-01-01 07:00"], [12, 7]),
+                ("2024-01-01,10", lambda x: x.str.len(), ["soon"], [4]), ("a,0\nb,1", lambda x: x.astype("category").cat.codes, ["b"], [1])):
+            first = proven(self.of(lambda rows: function(rows.x)), "x,expected\n" + example)
+            for server in (first, proven(self.of(lambda rows: function(rows.x)), schema=first.report["schema"])):
+                self.assertEqual(server.answers([{"x": value} for value in values]), answers, example)
+                self.assertEqual([server.answers([{"x": value}])[0] for value in values], answers, example)
+                self.assertEqual(server.report["schema"], first.report["schema"])
+
+    def test_an_unknown_type_asks_for_an_example(self):
+        model = preprocessing.FunctionTransformer(lambda rows: rows).fit(pandas.DataFrame({"x": [1]}))
+        self.assertRaisesRegex(Refusal, "type of column 'x'.*--example", proven, models.of_estimator(model))
+        self.assertRaisesRegex(Refusal, "--example", proven, self.of(len))
+
+    def test_an_image_is_scaled_only_as_the_schema_says(self):
+        inputs = Tensors({"x": (numpy.dtype("float32"), [-1, 3, 1, 1])})
+        self.assertRaisesRegex(BadInput, "divisor", inputs.from_rows, [images.sample(0)])
+        inputs = inputs.with_schema({"inputs": [{"name": "x", "type": "number", "image": {"divisor": 2, "mean": [1, 0, 0]}}]})
+        self.assertEqual(inputs.from_rows([images.sample(4)])["x"].ravel().tolist(), [1, 125.5, 64])
+        self.assertRaisesRegex(BadInput, "whole PNG", inputs.from_rows, [b"\x89PNG"])
+
+    def test_a_parameter_or_a_setting_is_used_or_named(self):
+        model = models.Model(Inputs("list"), {"predict": lambda rows, by=1: [row * by for row in rows]}, parameters=["by"])
+        self.assertEqual(protocols.predict(model, {"instances": [2], "parameters": {"by": 3}}, False)["predictions"], [6])
+        self.assertRaisesRegex(BadInput, "'times'", protocols.predict, model, {"instances": [2], "params": {"times": 3}}, False)
+        with mock.patch.dict(os.environ, MLSERVER_PARALLEL_WORKERS="3", MLSERVER_MODEL_EXTRA="{}", MLSERVER_SERVICE_HOST="a", MLSERVER_PORT="b"):
+            self.assertEqual(settings.workers(), 3)
+            self.assertRaisesRegex(Refusal, r"support MLSERVER_MODEL_EXTRA\.", settings.check, [])
+
+
+class Workers(unittest.IsolatedAsyncioTestCase):
+    async def test_abandoned_requests_are_dropped_and_a_dead_worker_is_replaced(self):
+        with tempfile.NamedTemporaryFile(buffering=0) as file, mock.patch.dict(os.environ, MODEL_PATH=file.name, KEELSON_FORMAT="python", PYTHONPATH=str(pathlib.Path(pool.__file__).parent.parent),
+                                                                              PYTHONDONTWRITEBYTECODE="1"):
+            # The connection works only on the thread that has opened it.
+            file.write(b"import os, sqlite3\ndb, seen = sqlite3.connect(':memory:'), []\n"
+                       b"def predict(rows):\n db.execute('select 1'); seen.extend(rows); return [seen] if rows[0] else os._exit(7)")
+            workers = pool.Pool({"example": {}, "schema": {}, "baseline": {}, "is_proven": False, "versions": ""})
+            await workers.start(1)
+            requests = [workers.submit(pool.Request("", b"[%d]" % number)) for number in (1, 2, 3, 0, 4)]
+            requests.pop(1).cancel()
+            _, third, crash, last = await asyncio.gather(*requests)
+        self.assertEqual([json.loads(body)["predictions"] for _, body in (third, last)], [[[1, 3]], [[4]]])
+        self.assertEqual((crash, workers.queued_bytes), ((500, "the model's process ended with exit code 7"), 0))
+
+
+class Indexes(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch.dict(os.environ, KEELSON_PACKAGES="", PATH=f"{releases.UV.parent}:{os.defpath}"))
+        self.enterContext(mock.patch.object(Installer, "complete"))
+        for index, *package in (("main", "torch", "2.0", "nvidia-cudnn-cu12"), ("main", "nvidia_cudnn_cu12", 9), ("main", "fees", 2),
+                                ("own", "torch", "2.0+cpu"), ("own", "fees", 1)):
+            wheel(self.root / index, *package)
+        self.main, self.own = (Index("127.0.0.1", directory=self.root / name).url for name in ("main", "own"))
+
+    def install(self, module, name, text, **variables):
+        """Returns the module's version, and the lock."""
+        home = pathlib.Path(tempfile.mkdtemp(dir=self.root))
+        (home / "predict.py").touch()
+        (home / name).write_text(text)
+        installer = Installer(home, home, Requirements(home, "python"), {**os.environ, "UV_INDEX_URL": self.main, **variables})
+        lock = installer.resolve("{}.{}".format(*sys.version_info), False)
+        self.assertNotIn("hunter2", lock)
+        return subprocess.check_output([installer.install(lock)[0], "-c", f"import {module}; print({module}.VERSION, end='')"], text=True), lock
+
+    def test_pytorch_comes_without_cuda_unless_that_is_accepted(self):
+        frozen = ("torch", "requirements.txt", "torch==2.0\nnvidia-cudnn-cu12==9")
+        for name in ("torchvision", "torchaudio"):
+            wheel(self.root / "own", name, 1)
+        version, lock = self.install(*frozen, TORCH_CPU_INDEX=self.own)
+        self.assertEqual((version, "nvidia" in lock), ("2.0+cpu", False))
+        self.assertRaisesRegex(Refusal, "3 GB of CUDA", self.install, *frozen, TORCH_CPU_INDEX=self.main)
+        self.assertEqual(self.install(*frozen, TORCH_CPU_INDEX="none")[0], "2.0")
+
+    def test_each_package_comes_from_its_own_index(self):
+        url = self.own.replace("team:hunter2@", "")
+        project = f"""[project]\nname = "m"\nversion = "1"\ndependencies = ["fees"]\n[tool.uv.sources]\nfees = {{ index = "own" }}
+[[tool.uv.index]]\nname = "own"\nurl = "{url}"\nexplicit = true"""
+        version, lock = self.install("fees", "pyproject.toml", project, UV_INDEX_OWN_USERNAME="team", UV_INDEX_OWN_PASSWORD="hunter2")
+        self.assertEqual((version, lock.split(" # ")[-1]), ("1", f"index {url[:-1]}\n"))
+        self.assertEqual(self.install("fees", "requirements.txt", f"--extra-index-url {self.own}\nfees>=2")[0], "2")
 
 
 class Versions(unittest.TestCase):
@@ -93,6 +199,14 @@ class Versions(unittest.TestCase):
     def test_parts_of_two_versions_are_refused(self):
         files = {name + ".pkl": pickle.dumps({"_sklearn_version": name}) for name in ("1.3.2", "1.9.1")}
         self.assertRaisesRegex(Refusal, "1.9.1.*1.3.2", requirements, {"predict.py": b"", **files}, "python")
+
+    def test_bytecode_names_its_release(self):
+        """`lambda x: abs(x)`, as each release compiles it."""
+        for names, code in (("3.9 3.10", "74007c0083015300"),
+                            ("3.11", "97007401000000000000000000007c00a6010000ab0100000000000000005300"),
+                            ("3.12", "9700740100000000000000007c00ab010000000000005300"),
+                            ("3.13", "95005b010000000000000000550035010000000000002400")):
+            self.assertEqual(bytecode.releases(pickle.dumps((1, 0, 0, 1, 3, 3, bytes.fromhex(code), ()), 4)), [set(names.split())])
 
     def test_an_unknown_module_installs_nothing(self):
         self.assertEqual(requirements({"predict.py": b"import helpers, PIL.Image\n"}, "python")[0], ["pillow"])

@@ -1,7 +1,9 @@
 """python3 training.py LIBRARY DIRECTORY [FORM...]: trains models in the forms in which people save them. Each gets a
 directory with its files, and beside it FORM.json with 200 rows and the library's own answers to them."""
 
+import base64
 import importlib
+import io
 import json
 import os
 import pickle
@@ -26,7 +28,11 @@ def data(seed, count):
     score = array[:, 0] + array[:, 1] / 12 - array[:, 2] / 2 + 2 * (mixed.plan == "pro").to_numpy() + (mixed.zone == 20).to_numpy()
     holes = mixed.assign(size=mixed["size"].mask(random.rand(count) < 0.1), plan=mixed.plan.mask(random.rand(count) < 0.1))
     kind = numpy.digitize(score, [10, 11.5])
+    orders = holes[["size", "plan", "zone"]].assign(
+        day=pandas.Timestamp("2024-01-01") + pandas.to_timedelta(kind * 100 + random.randint(0, 99, count), "D"),
+        store=numpy.where(random.rand(count) < 0.1, numpy.nan, kind), postcode=random.choice(["10115", "80331"], count))
     return types.SimpleNamespace(
+        orders=orders, zones=named.assign(zone=mixed.zone.astype("category")),
         array=array, named=named, mixed=mixed, holes=holes, categories=holes.astype({"plan": "category", "zone": "category"}),
         price=score * 25_000, kind=kind, flag=(score > 11).astype(int), label=numpy.array(["low", "médium", "high"])[kind],
         texts=[" ".join([WORDS[k], *random.choice(WORDS, 4)]) for k in kind])
@@ -64,7 +70,8 @@ def plain(value):
 
 def note(source, rows, predictions, probabilities=None, **more):
     write(os.getcwd() + ".json", json.dumps({
-        "source": source, "rows": plain(rows), "predictions": plain(predictions), "probabilities": plain(probabilities), **more}))
+        "source": source, "rows": plain(rows), "predictions": plain(predictions), "probabilities": plain(probabilities), **more},
+        default=pandas.Timestamp.isoformat))
 
 
 def dump(model, name):
@@ -72,7 +79,7 @@ def dump(model, name):
 
     if name.endswith(".pkl"):
         write(name, pickle.dumps(model))
-    elif name.endswith((".json", ".ubj")):
+    elif name.endswith((".json", ".ubj", ".cbm")):
         model.save_model(name)
     else:
         joblib.dump(model, name, compress=3 if name.startswith("small") else 0)
@@ -98,7 +105,7 @@ def prepared(last):
 
 
 def sklearn():
-    from sklearn import ensemble, feature_extraction, linear_model, model_selection, neural_network, pipeline
+    from sklearn import ensemble, feature_extraction, linear_model, model_selection, neural_network, pipeline, preprocessing
 
     def own():
         write("units.py", "MONTHS = 12\n")
@@ -112,6 +119,15 @@ class Months(TransformerMixin, BaseEstimator):
         return rows.assign(months=rows["age in years"] * units.MONTHS)
 """).Months(), linear_model.Ridge())
 
+    def typed():
+        """Each line gives another answer, or fails, if its column has another type than in training."""
+        clean = module("cleaning", """
+def clean(rows):
+    return rows[[]].assign(month=rows.day.dt.month, store=rows.store.map(str), zone=rows.zone.map(str), area=rows.postcode.str[:2],
+                           plan=rows.plan.str.upper().fillna("none"), large=rows["size"] > 5)
+""").clean
+        return pipeline.make_pipeline(preprocessing.FunctionTransformer(clean), preprocessing.OneHotEncoder(handle_unknown="ignore"), linear_model.Ridge())
+
     logistic = linear_model.LogisticRegression
     fit("linear", "m.pkl", linear_model.LinearRegression(), "array", "price")
     fit("forest", "m.joblib", ensemble.RandomForestClassifier(10), "array", "kind")
@@ -120,7 +136,8 @@ class Months(TransformerMixin, BaseEstimator):
     fit("search", "small.joblib", model_selection.GridSearchCV(prepared(logistic()), {"logisticregression__C": [0.1, 1]}, cv=2), "holes", "flag")
     fit("columns", "m.joblib", prepared(ensemble.RandomForestClassifier(10)), "holes", "label")
     fit("text", "m.joblib", pipeline.make_pipeline(feature_extraction.text.TfidfVectorizer(), logistic()), "texts", "label")
-    fit("module", "m.joblib", own, "named", "price")
+    fit("module", "m.joblib", own, "named", "price", more={"needs_example": True})
+    fit("types", "m.joblib", typed, "orders", "price", more={"needs_example": True})
 
 
 def xgboost():
@@ -150,6 +167,7 @@ def lightgbm():
 
     fit("regressor", "m.pkl", lightgbm.LGBMRegressor(n_estimators=8, verbose=-1), "array", "price")
     fit("classifier", "small.joblib", lightgbm.LGBMClassifier(n_estimators=8, verbose=-1), "categories", "label")
+    fit("zones", "m.pkl", lightgbm.LGBMRegressor(n_estimators=8, verbose=-1), "zones", "price")
     if form("text"):
         booster = lightgbm.train({"objective": "binary", "verbose": -1}, lightgbm.Dataset(train.categories, train.flag), 8)
         booster.save_model("m.txt")
@@ -215,6 +233,13 @@ def mlflow():
 
         mlflow.pyfunc.save_model("m", python_model=Fee(), signature=infer_signature(train.mixed), pip_requirements=pins)
         note("m", test.mixed, Fee().predict(None, test.mixed))
+    if form("params"):
+        class Scaled(mlflow.pyfunc.PythonModel):
+            def predict(self, context, model_input, params=None):
+                return model_input["size"].to_numpy() * params["factor"]
+
+        mlflow.pyfunc.save_model("m", python_model=Scaled(), signature=infer_signature(train.named, params={"factor": 1.0}), pip_requirements=pins)
+        note("m", test.named, test.named["size"] * 3, parameters={"factor": 3})
     if form("onnx"):
         import onnx.parser
 
@@ -247,6 +272,40 @@ def predict_proba(rows: pandas.DataFrame):
         note(".", test.named, model.predict(rows), model.predict_proba(rows), needs_example=True)
 
 
+def others():
+    import catboost
+    import cloudpickle
+    import skops.io
+    import statsmodels.api
+    from sklearn import linear_model, pipeline, preprocessing
+
+    quiet = {"iterations": 8, "verbose": 0, "allow_writing_files": False}
+    fit("catboost", "m.cbm", catboost.CatBoostClassifier(cat_features=["plan", "zone"], **quiet), "mixed", "flag")
+    fit("catregressor", "m.cbm", catboost.CatBoostRegressor(**quiet), "array", "price")
+    fit("skops", "m.skops", prepared(linear_model.LogisticRegression()), "holes", "label", skops.io.dump)
+    fit("bytecode", "m.pkl", pipeline.make_pipeline(preprocessing.FunctionTransformer(lambda rows: numpy.round(rows)), linear_model.Ridge()),
+        "array", "price", lambda model, name: write(name, cloudpickle.dumps(model)))
+    if form("logit"):
+        model = statsmodels.api.Logit(train.flag, statsmodels.api.add_constant(train.named)).fit(disp=0)
+        model.save("m.pkl")
+        note("m.pkl", test.named, model.predict(statsmodels.api.add_constant(test.named)))
+    if form("formula"):
+        model = statsmodels.api.formula.ols("price ~ size + plan + C(zone)", train.mixed.assign(price=train.price)).fit()
+        model.save("m.pkl")
+        note("m.pkl", test.mixed[["size", "plan", "zone"]], model.predict(test.mixed))
+
+
+def pictures():
+    """As PIL has them, and as the rows of a request."""
+    import PIL.Image
+
+    images = [PIL.Image.fromarray(pixels) for pixels in numpy.random.RandomState(0).randint(0, 256, (200, 8, 8, 3), "uint8")]
+    files = [io.BytesIO() for _ in images]
+    for image, file in zip(images, files):
+        image.save(file, "PNG")
+    return images, [{"b64": base64.b64encode(file.getvalue()).decode()} for file in files]
+
+
 def torch():
     import sentence_transformers
     import torch
@@ -272,6 +331,36 @@ def predict(rows):
         transformers.AutoTokenizer.from_pretrained(".").save_pretrained(".")
         write("requirements.txt", pin + "\n")
         note(".", test.texts, sentence_transformers.SentenceTransformer(".").encode(test.texts), embeds=True)
+    if form("script"):
+        net = torch.jit.script(torch.nn.Sequential(torch.nn.Linear(4, 8), torch.nn.Dropout(), torch.nn.Linear(8, 2)))
+        net.save("m.pt")
+        write("requirements.txt", pin + "\n")
+        note("m.pt", test.array, net.eval()(torch.tensor(test.array, dtype=torch.float32)), needs_example=True)
+    images, rows = pictures()
+    if form("pixels"):
+        pixels = (torch.tensor(numpy.stack(images)).permute(0, 3, 1, 2) / 255 - 0.5) / 0.25
+        net = torch.jit.trace(torch.nn.Sequential(torch.nn.Conv2d(3, 2, 8), torch.nn.Flatten()), pixels)
+        net.save("m.pt")
+        write("requirements.txt", pin + "\n")
+        note("m.pt", rows, net(pixels), schema={"inputs": [
+            {"name": "input", "type": "number", "shape": [3, 8, 8], "image": {"divisor": 255, "mean": [0.5], "std": [0.25]}}]})
+
+    def classified(task, inputs, rows):
+        write("requirements.txt", pin + "\n")
+        scores = [{item["label"]: item["score"] for item in row} for row in transformers.pipeline(task, ".")(inputs, top_k=2)]
+        note(".", rows, [max(row, key=row.get) for row in scores], [[row["no"], row["yes"]] for row in scores])
+
+    small = {"hidden_size": 16, "num_hidden_layers": 1, "num_attention_heads": 2, "intermediate_size": 16, "initializer_range": 0.3,
+             "id2label": {0: "no", 1: "yes"}}
+    if form("sentiment"):
+        write("vocab.txt", "\n".join(["[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]", *WORDS]))
+        transformers.BertForSequenceClassification(transformers.BertConfig(vocab_size=15, **small)).save_pretrained(".")
+        transformers.AutoTokenizer.from_pretrained(".").save_pretrained(".")
+        classified("text-classification", test.texts, test.texts)
+    if form("vision"):
+        transformers.ViTForImageClassification(transformers.ViTConfig(image_size=8, patch_size=4, **small)).save_pretrained(".")
+        write("preprocessor_config.json", json.dumps({"image_processor_type": "ViTImageProcessor", "size": 8}))
+        classified("image-classification", images, rows)
 
 
 globals()[LIBRARY]()

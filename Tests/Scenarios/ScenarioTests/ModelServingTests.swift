@@ -19,6 +19,17 @@ struct ModelServingTests {
         try Scenario.run("Models/run", "containerd", "judging")
     }
 
+    @Test func `one command uploads, serves and rolls back a local model`() throws {
+        try Scenario.run("Models/run", "process", "serve")
+    }
+
+    @Test func `Python models get their own packages, inputs and examples`() throws {
+        try Scenario.run("Models/run", "process", "environments")
+    }
+}
+
+@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullModelServingTests {
     @Test func `KServe's kinds, MLflow's registry and cloud sources work with mocks`() throws {
         try Scenario.run("Models/run", "containerd", "migration")
     }
@@ -29,14 +40,6 @@ struct ModelServingTests {
 
     @Test func `the LLM gateway checks keys, counts tokens and routes by prefix`() throws {
         try Scenario.run("Models/run", "process", "llm")
-    }
-
-    @Test func `one command uploads, serves and rolls back a local model`() throws {
-        try Scenario.run("Models/run", "process", "serve")
-    }
-
-    @Test func `Python models get their own packages, inputs and examples`() throws {
-        try Scenario.run("Models/run", "process", "environments")
     }
 
     @Test func `a server on all addresses does not answer for its successor`() throws {
@@ -50,10 +53,14 @@ struct ModelServingTests {
     @Test func `a device plugin's devices reach one container each`() throws {
         try Scenario.run("Models/run", "containerd", "devices")
     }
-}
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
-struct FullModelServingTests {
+    @Test(arguments: ["process", "tenant", "stock"])
+    func `a model keeps its answers through git, a second cluster and a restore`(cluster: String)
+        throws
+    {
+        try Scenario.run("Models/git", cluster)
+    }
+
     @Test(arguments: ["cases", "devices", "ingress"])
     func `the scenario passes on the process runtime too`(script: String) throws {
         try Scenario.run("Models/run", "process", script)

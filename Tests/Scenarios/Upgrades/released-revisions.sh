@@ -10,6 +10,7 @@ must k scale modeldeployment/m --replicas 2
 eventually says '^2$' field replicasets ..spec.replicas
 must diff names.txt <(k get controllerrevisions,deployments,replicasets -o name)
 must diff lock.txt <(field configmaps ..KEELSON_LOCK)
+eventually says scikit-learn==1.3.2 field model/m-1 .status.python.lock
 
 step "the restore point"
 must says '^red$' field configmap/settings .data.colour

@@ -19,8 +19,12 @@ eventually k up --runtime process
 must k patch modeldeployment m --type merge -p '{"spec": {"rollout": {"verifySeconds": 0}}}'
 must says 'keelson model call m -d .\{' k model serve "$TRAINED/sklearn-$NUMBER/forest/m.joblib"
 must test -n "$before" -a "$before" = "$(containers)"
+must diff "$T/before" <(response)
 must k rollout restart modeldeployment/m
 must k rollout status modeldeployment/m
 eventually says "scikit-learn ${VERSIONS[NUMBER]}" k model call m --path /keelson/example
 must diff "$T/before" <(response)
+must says "scikit-learn==${VERSIONS[NUMBER]}" field model/m-1 .status.python.lock
+must k patch modeldeployment m --type merge -p '{"spec": {"env": [{"name": "MLSERVER_MODEL_EXTRA", "value": "{}"}]}}'
+must fails_with 'rolled back: .*does not support MLSERVER_MODEL_EXTRA' k rollout status modeldeployment/m
 passed

@@ -55,12 +55,12 @@ final class ControllerComponent: ComponentWork {
             async let kserve: Void = KServeController(
                 api, instance: instance, clockwork: clockwork, log: log
             ).run(mayWrite: mayWrite)
-            async let locks: Void = LockRecorder(api, clockwork: clockwork, log: log).run(
+            async let replicas: Void = ReplicaInspector(api, clockwork: clockwork, log: log).run(
                 mayWrite: mayWrite)
             await RegistryFollower(outbound, instance: instance, clockwork: clockwork, log: log)
                 .run(mayWrite: mayWrite)
             await kserve
-            await locks
+            await replicas
             await sync
         }
         let directory = ManifestsDirectory(api, server: context.machine.nodeName, log: log)

@@ -9,6 +9,8 @@ from typing import NoReturn
 
 # The server's exit code when other package versions might load the model.
 LOAD_FAILED = 3
+# Its exit code when another attempt would fail too. The controller rolls a new revision back after either.
+REFUSED = 4
 
 
 class Refusal(Exception):

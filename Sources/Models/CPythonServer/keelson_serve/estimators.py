@@ -1,4 +1,4 @@
-"""Reads the inputs of a fitted estimator of scikit-learn, XGBoost or LightGBM from its attributes."""
+"""Reads the inputs of a fitted estimator of scikit-learn, XGBoost, LightGBM, CatBoost or statsmodels from its attributes."""
 
 from __future__ import annotations
 
@@ -10,8 +10,9 @@ from typing import Any
 
 import numpy
 
+from .columns import Column
 from .errors import Refusal, listed
-from .inputs import Column, Inputs, Table, Texts
+from .inputs import Inputs, Table, Texts
 from .requirements import first, text_of
 
 # The element types of XGBoost's stored categories.
@@ -36,6 +37,8 @@ def steps_of(estimator: Any) -> list[Any]:
     if name.startswith(("Voting", "Stacking", "MultiOutput", "OneVsRest")):
         # The boosters are the strictest about dtypes.
         return max(map(steps_of, estimator.estimators_), key=lambda steps: {"xgboost": 2, "lightgbm": 1}.get(library(steps[0]), 0))
+    if name == "FrozenEstimator":
+        return steps_of(estimator.estimator)
     if name == "CalibratedClassifierCV":
         return steps_of(getattr(estimator.calibrated_classifiers_[0], "estimator", None)) or [estimator]
     for attribute in ("best_estimator_", "regressor_", "estimator_" if "ThresholdClassifier" in name else ""):
@@ -51,15 +54,19 @@ def columns_of(step: Any) -> tuple[list[Column], bool]:
     elif library(step) == "lightgbm":
         names, count = booster_of(step).feature_name(), booster_of(step).num_feature()
         names = None if names[0] == "Column_0" else names
+    elif library(step) == "catboost":
+        names, count = None if step.feature_names_[0] == "0" else step.feature_names_, len(step.feature_names_)
     else:
         names, count = getattr(step, "feature_names_in_", getattr(step, "feature_names_", None)), getattr(step, "n_features_in_", 0)
     return [Column(str(name)) for name in (range(count) if names is None else names)], names is not None
 
 
 def inputs_of(estimator: Any) -> Inputs:
+    if library(estimator) == "statsmodels":
+        return inputs_of_statsmodels(estimator.model)
     steps = steps_of(estimator)
     head = steps[0]
-    if library(steps[-1]) == "sklearn" and hasattr(steps[-1], "predict") and type(steps[-1]).__name__ != "FrozenEstimator":
+    if library(steps[-1]) == "sklearn" and hasattr(steps[-1], "predict"):
         if not any(name.endswith("_") for name in vars(steps[-1])):
             raise Refusal(f"the {type(steps[-1]).__name__} was saved before it was fitted")
     while hasattr(head, "transformer_list"):
@@ -68,10 +75,10 @@ def inputs_of(estimator: Any) -> Inputs:
         return Texts(itertools.islice(getattr(head, "vocabulary_", ()), 200))
     if type(head).__name__ == "DictVectorizer":
         pairs = [name.partition(head.separator) for name in head.feature_names_]
-        return Inputs("list", {name: Column(name, categories=[value] if value else []) for name, _, value in pairs}.values())
+        return Inputs("list", {name: Column(name, "any", missing=None, categories=[value] if value else []) for name, _, value in pairs}.values())
     columns, is_named = columns_of(head)
     if not columns:
-        # The user's own transformer comes first. What a later step has seen is the best guess.
+        # The user's own transformer comes first. What a later step has seen helps to read the example.
         for index, step in enumerate(steps):
             columns, is_named = columns_of(step)
             if is_named:
@@ -83,6 +90,26 @@ def inputs_of(estimator: Any) -> Inputs:
     # K-means takes only the precision that it was fitted with.
     table.dtype = next((step.cluster_centers_.dtype for step in steps if hasattr(step, "cluster_centers_")), None)
     return table
+
+
+def inputs_of_statsmodels(model: Any) -> Inputs:
+    if formula := getattr(model, "formula", ""):
+        frame: Any = getattr(model.data, "frame", None)
+        if not hasattr(frame, "dtypes"):
+            return Inputs("DataFrame")
+        kinds = {"f": "number", "i": "number", "u": "number", "b": "boolean", "M": "datetime"}
+        columns = [Column(name, kinds.get(dtype.kind, ""), is_nullable=False) for name, dtype in frame.dtypes.items()
+                   if re.search(rf"(?<![\w.]){re.escape(name)}(?![\w(])", formula.partition("~")[2])]
+        for column in columns:
+            if not column.kind or re.search(rf"\bC\({re.escape(column.name)}\b", formula):
+                set_categories(column, frame[column.name].drop_duplicates().tolist(), True)
+        return Table(columns, True)
+    if not getattr(model, "exog_names", None):
+        raise Refusal(f"a {type(model).__name__} takes no rows: serve a predict.py that loads it")
+    names = model.exog_names[:len(model.exog_names) - getattr(model, "k_extra", 0)]
+    # `add_constant` has added the column const, which clients need not send.
+    return Table([Column(name, "number", is_required=False, missing=1.0) if name == "const" else Column(name, "number") for name in names],
+                 type(model.data).__name__ == "PandasData")
 
 
 def describe(steps: list[Any], columns: list[Column]) -> None:
@@ -105,8 +132,14 @@ def describe(steps: list[Any], columns: list[Column]) -> None:
         texts = {*step.get_cat_feature_indices(), *step.get_text_feature_indices()}
         for index, column in enumerate(columns):
             column.kind, column.categories = ("any", ["text"]) if index in texts else ("number", [])
-    elif library(step) != "sklearn" or type(step).__name__ in ("FunctionTransformer", "FrozenEstimator"):
+    elif library(step) == "sklearn" and getattr(step, "func", "") is None:
+        describe(rest, columns)
+    elif library(step) == "sklearn" and isinstance(getattr(step, "func", None), numpy.ufunc):
+        describe_numbers(step, columns)
+    elif library(step) != "sklearn" or type(step).__name__ == "FunctionTransformer":
         # It may turn anything into anything, so later steps only suggest values.
+        for column in columns:
+            column.is_opaque = True
         for column, later in later_columns(rest, columns):
             column.categories, column.span = later.categories, later.span
     elif hasattr(step, "categories_"):
@@ -119,10 +152,10 @@ def describe(steps: list[Any], columns: list[Column]) -> None:
             # An encoder has learned None if that was what the data had, and the imputer let it pass.
             column.missing = None if column.missing is None else step.missing_values
             column.is_closed = column.is_closed and not isinstance(step.missing_values, (str, int))
-            if column.kind == "any" and step.statistics_.dtype.kind == "f":
+            if not column.kind and step.statistics_.dtype.kind == "f":
                 column.kind, column.span = "number", (0, 2 * value if value == value else 1)
-            elif column.kind == "any" and isinstance(value, str):
-                column.categories = column.categories or [value]
+            elif not column.kind and isinstance(value, str):
+                column.kind, column.categories = "string", column.categories or [value]
     else:
         describe_numbers(step, columns)
 
@@ -133,6 +166,12 @@ def later_columns(steps: list[Any], columns: list[Column]) -> list[tuple[Column,
         describe(steps, later)
     by_name = {column.name.split("__")[-1]: column for column in later if is_named}
     return [(column, by_name[column.name]) for column in columns if column.name in by_name]
+
+
+def takes_numbers(step: Any) -> bool:
+    if hasattr(step, "statistics_"):
+        return bool(step.statistics_.dtype.kind == "f")
+    return library(step) in ("sklearn", "xgboost", "lightgbm") and not any(hasattr(step, name) for name in ("func", "categories_", "transformers_"))
 
 
 def describe_selection(step: Any, rest: list[Any], columns: list[Column]) -> None:
@@ -147,8 +186,8 @@ def describe_selection(step: Any, rest: list[Any], columns: list[Column]) -> Non
         used |= {column.name for column in chosen}
         describe(steps_of(transformer), chosen)
         if transformer == "passthrough" or getattr(transformer, "func", "") is None:
-            for column in chosen if rest and not columns_of(rest[0])[1] and hasattr(rest[0], "predict") else []:
-                column.kind = "number" if column.kind == "any" and library(rest[0]) != "catboost" else column.kind
+            for column in chosen if rest and not columns_of(rest[0])[1] and takes_numbers(rest[0]) else []:
+                column.kind = column.kind or "number"
             for column, later in later_columns(rest, chosen):
                 vars(column).update(vars(later), name=column.name)
     for column in columns:
@@ -181,6 +220,8 @@ def set_categories(column: Column, categories: list[Any], is_closed: bool) -> No
     column.categories = [value for value in categories if isinstance(value, (str, int, float)) and value == value]
     types = {type(value) for value in column.categories}
     column.kind = "string" if types == {str} else "boolean" if types == {bool} else "number" if types and str not in types else "any"
+    if types == {int}:
+        column.kind = "integer"
     column.is_closed = is_closed and bool(types)
     if any(value is None for value in categories):
         column.missing = None

@@ -12,7 +12,7 @@ import unicodedata
 from typing import Any
 
 from .errors import BadInput, listed, shown
-from .inputs import Inputs, Texts
+from .inputs import Inputs, Tensors, Texts
 from .protocols import ROW_KEYS, rows_in
 
 ANSWER = re.compile(r"(expected|predictions?|predicted|pred|y_pred)(_\d+|_(answer|output|label|value|prediction)s?)?")
@@ -27,6 +27,7 @@ class Example:
     rows: list[Any]
     expected: list[Any] | None = None
     ignored: list[str] = dataclasses.field(default_factory=list)
+    is_csv: bool = False
 
 
 def key(name: str) -> str:
@@ -36,7 +37,7 @@ def key(name: str) -> str:
 def read(text: str, answer_column: str, inputs: Inputs, has_text_labels: bool = False) -> Example:
     text = re.sub(r"\A(\ufeff|\s*(```|//).*\n)+|```\s*\Z", "", text)
     is_json = text.lstrip()[:1] in ("[", "{")
-    example = read_json(text, inputs) if is_json else Example(read_csv(text, answer_column, inputs))
+    example = read_json(text, inputs) if is_json else Example(read_csv(text, answer_column, inputs), is_csv=True)
     if not example.rows:
         raise BadInput("it has no rows")
     if all(isinstance(row, dict) for row in example.rows):
@@ -72,7 +73,7 @@ def read_json(text: str, inputs: Inputs) -> Example:
 def read_csv(text: str, answer_column: str, inputs: Inputs) -> list[Any]:
     csv.field_size_limit(1 << 24)
     text = re.sub(r"\Asep=.\r?\n", "", text)
-    known = {key(name) for name in [*inputs.order, answer_column] if name}
+    known = {key(name) for name in [*inputs.order, *inputs.hints, answer_column] if name}
 
     def parse(delimiter: str) -> tuple[tuple[int, int], list[list[str]], int]:
         lines = [line for line in csv.reader(io.StringIO(text, newline=""), delimiter=delimiter, skipinitialspace=True) if "".join(line).strip()]
@@ -126,9 +127,13 @@ def split_columns(example: Example, answer_column: str, inputs: Inputs) -> None:
     example.rows = [{new: row[name] for name, new in kept.items() if name in row} for row in example.rows]
     if not inputs.is_named and len(kept) == 1 and (inputs.is_fixed and isinstance(example.rows[0].get(rest[0]), list) or rest == ["input"]):
         example.rows = [row.get(rest[0]) for row in example.rows]
-    elif inputs.is_fixed and not inputs.is_named and len(kept) != len(inputs.columns):
-        raise BadInput(f"the model takes {len(inputs.columns)} columns, but it has {len(kept)}: {listed(kept)}. "
+    elif inputs.is_fixed and not inputs.is_named and list(kept) != ["b64"] and (width := width_of(inputs)) not in (-1, len(kept)):
+        raise BadInput(f"the model takes {width} columns, but it has {len(kept)}: {listed(kept)}. "
                        "If one has the expected answers, add --expected COLUMN")
+
+
+def width_of(inputs: Inputs) -> int:
+    return (inputs.columns[0].shape or [-1])[0] if isinstance(inputs, Tensors) else len(inputs.columns)
 
 
 def convert_cells(example: Example, inputs: Inputs, has_text_labels: bool) -> None:
@@ -153,12 +158,13 @@ def convert_cells(example: Example, inputs: Inputs, has_text_labels: bool) -> No
     if len({len(row) for row in rows}) > 1:
         raise BadInput("its rows differ in their number of values: " + listed(sorted({len(row) for row in rows})))
     places: list[Any] = list(rows[0]) if isinstance(rows[0], dict) else list(range(len(rows[0])))
-    by_place = dict(zip(places, inputs.columns)) if inputs.is_fixed else {}
-    by_place.update({column.name: column for column in inputs.columns if inputs.is_named or not inputs.is_fixed})
+    by_place = dict(zip(places, inputs.columns)) if len(inputs.columns) != 1 else dict.fromkeys(places, inputs.columns[0])
+    if isinstance(rows[0], dict) and (inputs.is_named or not inputs.is_fixed and inputs.order):
+        by_place = {column.name: column for column in inputs.columns}
     for place in places:
         column = by_place.get(place)
-        kind = column.kind if column and inputs.is_fixed else "any"
-        for row, value in zip(rows, convert(place, [row[place] for row in rows], kind, column.categories if column else [])):
+        kind = column.kind or "any" if column and (inputs.is_named or column.kind != "number" or not column.is_opaque) else "any"
+        for row, value in zip(rows, convert(place, [row[place] for row in rows], kind, column.categories if column and not column.is_opaque else [])):
             row[place] = value
     if isinstance(example.rows[0], str):
         example.rows = [row[0] for row in rows]

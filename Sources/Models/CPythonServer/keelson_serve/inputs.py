@@ -1,59 +1,19 @@
-"""What a model takes: checks a client's rows or tensors, and converts them to what the library expects."""
+"""What a model takes. Each class converts a client's rows or tensors, by the version's schema, to what the library expects."""
 
 from __future__ import annotations
 
+import copy
 import dataclasses
-import math
+import functools
 import random
 from collections.abc import Iterable
 from typing import Any
 
 import numpy
 
-from .errors import BadInput, listed, shown
-
-# By kind of column: the JSON types, their name in messages, and the datatype in Open Inference.
-KINDS: dict[str, tuple[tuple[type, ...], str, str]] = {
-    "number": ((float, int), "a number", "FP64"), "integer": ((float, int), "an integer", "INT64"), "boolean": ((int,), "true or false", "BOOL"),
-    "string": ((str,), "a string", "BYTES"), "datetime": ((str,), "a date", "BYTES"), "any": ((object,), "", "BYTES"),
-}
-
-
-@dataclasses.dataclass
-class Column:
-    name: str
-    kind: str = "any"
-    categories: list[Any] = dataclasses.field(default_factory=list)
-    # Whether the model refuses other categories.
-    is_closed: bool = False
-    is_required: bool = True
-    # Of pandas, where the library insists on one.
-    dtype: Any = None
-    missing: Any = math.nan
-    # The range of generated values.
-    span: tuple[float, float] = (0, 5)
-    # Why no value can be converted.
-    defect: str = ""
-
-    def check(self, value: Any, row: int) -> Any:
-        if self.defect:
-            raise BadInput(self.defect)
-        if value is None or value != value:
-            return self.missing
-        types, expected, _ = KINDS[self.kind]
-        fits = isinstance(value, types)
-        fits = fits and (self.kind != "integer" or value % 1 == 0) and (self.kind != "boolean" or value in (0, 1))
-        if fits and self.is_closed and value not in self.categories:
-            fits, expected = False, "one of " + listed(self.categories)
-        if not fits:
-            raise BadInput(f"column {shown(self.name)} of row {row + 1} must be {expected}, not {shown(value)}")
-        return value
-
-    def sample(self, source: random.Random) -> Any:
-        if self.categories:
-            return source.choice(self.categories)
-        number = float(f"{source.uniform(*self.span):.4g}")
-        return {"string": "text", "boolean": source.random() < 0.5, "datetime": "2024-01-01", "integer": round(number)}.get(self.kind, number)
+from . import images
+from .columns import TYPES, Column, is_null
+from .errors import BadInput, Refusal, listed, shown
 
 
 def check_names(given: Iterable[str], known: list[str], required: list[str], what: str, place: str = "") -> None:
@@ -92,69 +52,155 @@ def rows_of(tensors: dict[str, Any]) -> list[Any]:
     return [dict(zip(tensors, row)) for row in zip(*columns)]
 
 
-class Inputs:
-    """Of a model that does not say what it takes. `wanted` is list, DataFrame, ndarray, or empty for what fits the rows."""
+@functools.cache
+def pandas_dtype(kind: str, time_zone: str) -> Any:
+    """What the installed pandas gives such a column when it reads a file."""
+    import pandas
 
-    def __init__(self, wanted: str = "", hints: Iterable[Column] = ()) -> None:
-        self.wanted = wanted
-        self.columns = list(hints)
+    if kind == "datetime":
+        return pandas.to_datetime(["2024-01-01"]).tz_localize(time_zone or None).dtype
+    return {"number": "float64", "integer": "int64", "boolean": "bool", "string": pandas.Series(["text"]).dtype}.get(kind, object)
+
+
+@dataclasses.dataclass
+class Parts:
+    """Rows that cannot share a batch: each batch with the positions of its rows. A batch may end with a row of padding."""
+
+    batches: list[tuple[list[int], Any]]
+
+
+class Inputs:
+    """Of a model that does not say what it takes. `wanted` is list, DataFrame, ndarray, or empty if that is unknown too."""
+
+    def __init__(self, wanted: str = "", columns: Iterable[Column] = (), hints: Iterable[Column] = ()) -> None:
+        self.wanted, self.columns = wanted, list(columns)
+        # What later steps of a pipeline have seen.
+        self.hints = {column.name: column for column in hints}
         # Whether the columns have the model's own names, and whether the model takes exactly that many.
         self.is_named = self.is_fixed = False
+        # The names by which clients may send columns.
         self.order = [column.name for column in self.columns]
 
-    def adopt(self, names: list[str]) -> None:
-        """Takes the names and the order of columns from an example."""
-        if not self.is_named and (not self.is_fixed or len(names) == len(self.columns)):
-            self.order = names
-            for column, name in zip(self.columns if self.is_fixed else [], names):
-                column.name = name
+    @property
+    def unknown(self) -> str:
+        """What only an example or a schema can tell; empty if the model can be served as it is."""
+        return "the model's inputs" if self.wanted in ("", "DataFrame") and not self.columns else ""
+
+    def schema(self) -> dict[str, Any]:
+        layout = "Records" if self.order else "Values"
+        return {"layout": layout, "inputs": [column.spec() for column in self.columns]} if self.columns else {}
+
+    def with_schema(self, schema: dict[str, Any]) -> Inputs:
+        layout, known = schema.get("layout", "Records"), {**self.hints, **{column.name: column for column in self.columns}}
+        columns = []
+        for spec in schema["inputs"]:
+            hint = known.get(spec["name"], Column(""))
+            columns.append(Column("", categories=hint.categories, span=hint.span, is_opaque=True).with_spec(spec))
+        if columns[0].kind == "image":
+            return Images().with_schema(schema)
+        if self.wanted != "list" and layout != "Values":
+            is_frame = self.wanted == "DataFrame" or not self.wanted and layout == "Records"
+            return Table(columns, layout == "Records", is_frame=is_frame)
+        typed = Inputs(self.wanted or ("ndarray" if columns[0].shape and columns[0].kind != "string" else "list"), columns)
+        typed.order = typed.order if layout == "Records" else []
+        for column in columns if typed.wanted == "list" else []:
+            column.missing = None
+        return typed
+
+    def overlaid(self, schema: dict[str, Any]) -> list[Column]:
+        """The model's own columns with a schema's entries: by name if the model has names, and else by position."""
+        specs, names = schema["inputs"], [column.name for column in self.columns]
+        if not self.is_named:
+            if len(specs) != len(names):
+                raise Refusal(f"the schema has {len(specs)} inputs, but the model takes {len(names)}")
+            return [column.with_spec(spec) for column, spec in zip(self.columns, specs)]
+        by_name = {spec["name"]: spec for spec in specs}
+        if unknown := by_name.keys() - names:
+            raise Refusal(f"the schema has the input {listed(sorted(unknown))}, but the model takes {listed(names)}")
+        return [column.with_spec(by_name[column.name]) if column.name in by_name else column for column in self.columns]
 
     def positional(self, rows: list[Any]) -> list[Any]:
         for index, row in enumerate(rows):
             if isinstance(row, dict):
                 if not self.order:
-                    count = f"{len(self.columns)} " if self.columns else ""
-                    raise BadInput(f"the model has no column names: send each row as a list of {count}values, or name them in an --example")
+                    raise BadInput("the model has no column names: send each row as a list of values, or name them in an example")
                 check_names(row, self.order, self.order, "column", f"row {index + 1}: ")
         return [[row[name] for name in self.order] if isinstance(row, dict) else row for row in rows]
 
-    def from_rows(self, rows: list[Any]) -> Any:
-        are_records = all(isinstance(row, dict) for row in rows)
-        if self.wanted == "ndarray" or not self.wanted and (isinstance(rows[0], list) or are_records and not self.order):
-            return numpy.asarray(self.positional(rows))
-        if are_records:
-            rows = [{**{name: row[name] for name in self.order if name in row}, **row} for row in rows]
-        if self.wanted == "list" or not self.wanted and not are_records:
-            return rows
-        import pandas
+    def convert(self, row: Any, index: int) -> Any:
+        if not self.columns or isinstance(row, bytes):
+            return row
+        if not self.order and len(self.columns) == 1:
+            return self.columns[0].convert(row, index)
+        if isinstance(row, dict) and self.order:
+            # The user's code may take more keys than the example shows, or fewer.
+            typed = {column.name: column.convert(row[column.name], index) for column in self.columns if column.name in row}
+            return {**typed, **{name: value for name, value in row.items() if name not in typed}}
+        if not isinstance(row, list) or len(row) != len(self.columns):
+            raise BadInput(f"row {index + 1} must have the columns {listed(column.name for column in self.columns)}, but is {shown(row)}")
+        values = [column.convert(value, index) for column, value in zip(self.columns, row)]
+        return dict(zip(self.order, values)) if self.order else values
 
-        frame = pandas.DataFrame([{name: math.nan if value is None else value for name, value in row.items()} for row in rows] if are_records else rows)
-        for index, row in enumerate(rows if are_records else []):
-            check_names(row, list(frame), list(frame), "column", f"row {index + 1}: ")
-        return frame
+    def from_rows(self, rows: list[Any]) -> Any:
+        rows = [self.convert(row, index) for index, row in enumerate(rows)]
+        if self.wanted == "list":
+            return rows
+        kind = self.columns[0].kind if self.columns else "number"
+        return as_array(self.positional(rows), numpy.dtype({"number": float, "integer": int, "boolean": bool}.get(kind, object)), "the rows")
 
     def from_tensors(self, tensors: dict[str, Any]) -> Any:
         (name, array), *others = tensors.items()
-        return self.from_rows(rows_of(tensors) if others or name in self.order else numpy.atleast_1d(array).tolist())
+        if others or name in self.order:
+            return self.from_rows(rows_of(tensors) if self.order or not self.columns else [list(row.values()) for row in rows_of(tensors)])
+        is_column = len(self.columns) == 1 and not self.order and not self.columns[0].shape and array.shape[1:] == (1,)
+        return self.from_rows(numpy.atleast_1d(array[:, 0] if is_column else array).tolist())
 
     def sample(self, source: random.Random) -> Any:
         """None if there is nothing to go by."""
-        return {column.name: column.sample(source) for column in self.columns} or None
+        return {column.name: column.sample(source) for column in self.columns} if self.order else None
 
     def describe(self) -> list[dict[str, Any]]:
-        return []
+        """As Open Inference's metadata."""
+        return [{"name": column.name, "datatype": TYPES[column.kind][1], "shape": [-1, *(column.shape or [1] * (len(self.columns) > 1))],
+                 "parameters": {**{name: value for name, value in column.spec().items() if name not in ("name", "shape")},
+                                **({"categories": column.categories} if column.categories and not column.is_opaque else {})}}
+                for column in self.columns]
 
 
 class Table(Inputs):
-    def __init__(self, columns: list[Column], is_named: bool, takes_codes: bool = False) -> None:
-        super().__init__(hints=columns)
+    def __init__(self, columns: list[Column], is_named: bool, takes_codes: bool = False, is_frame: bool | None = None) -> None:
+        super().__init__(columns=columns)
         self.is_named, self.is_fixed, self.takes_codes = is_named, True, takes_codes
+        self.is_frame = is_named if is_frame is None else is_frame
         self.order = self.order if is_named else []
         self.dtype: Any = None
+        # By column name: a string that the model is known to take.
+        self.padding: dict[str, str] = {}
+        for column in columns:
+            # Without names the model was fitted on one array, which holds numbers unless a step says otherwise.
+            if not column.kind and not (is_named and column.is_required):
+                column.kind, column.is_opaque = "any" if is_named else "number", column.is_required
         self.required = [column.name for column in columns if column.is_required]
-        self.is_numeric = all(column.kind == "number" and column.dtype is None and not column.categories for column in columns)
+        self.is_numeric = all(column.kind == "number" and column.dtype is None and not column.categories and not column.shape for column in columns)
 
-    def values(self, row: Any, index: int) -> list[Any]:
+    @property
+    def unknown(self) -> str:
+        names = [column.name for column in self.columns if not column.kind]
+        return f"the type of column {listed(names)}" if names else ""
+
+    def schema(self) -> dict[str, Any]:
+        if self.is_numeric and not self.order and len(self.columns) > 100:
+            return {"layout": "Values", "inputs": [{"name": "input", "type": "number", "shape": [len(self.columns)]}]}
+        return {"layout": "Records" if self.order else "Lists", "inputs": [column.spec() for column in self.columns]}
+
+    def with_schema(self, schema: dict[str, Any]) -> Inputs:
+        if not self.is_named and [spec.get("shape") for spec in schema["inputs"]] == [[len(self.columns)]]:
+            schema = {"layout": "Lists", "inputs": [{**schema["inputs"][0], "name": column.name, "shape": []} for column in self.columns]}
+        typed = Table(self.overlaid(schema), self.is_named or schema.get("layout", "Records") == "Records", self.takes_codes, self.is_frame)
+        typed.dtype = self.dtype
+        return typed
+
+    def convert(self, row: Any, index: int) -> list[Any]:
         if isinstance(row, dict):
             if row.keys() - self.order:
                 # LightGBM has replaced the spaces.
@@ -165,40 +211,64 @@ class Table(Inputs):
         if len(row) != len(self.columns):
             raise BadInput(f"row {index + 1} has {len(row)} values, but the model takes the shape [-1, {len(self.columns)}]"
                            + (f": {listed(self.order)}" if self.order else ""))
-        return [column.check(value, index) for column, value in zip(self.columns, row)]
+        return [column.convert(value, index) for column, value in zip(self.columns, row)]
 
     def from_rows(self, rows: list[Any]) -> Any:
         if len(self.columns) > 1 and not isinstance(rows[0], (list, dict)):
             rows = [rows]
-        table = [self.values(row, index) for index, row in enumerate(rows if self.is_named else self.positional(rows))]
-        if self.is_numeric or not self.is_named:
-            has_text = not self.is_numeric and any(isinstance(value, str) for row in table for value in row)
-            return self.framed(numpy.array(table, dtype=object if has_text else float))
+        table = [self.convert(row, index) for index, row in enumerate(rows if self.is_named else self.positional(rows))]
+        if self.is_numeric:
+            return self.framed(numpy.array(table, dtype=float))
+        if not self.is_frame:
+            kinds = {column.kind for column in self.columns}
+            if kinds == {"integer"} and any(column.is_opaque for column in self.columns):
+                return as_array(table, numpy.dtype(int), "the rows")
+            return numpy.array(table, dtype=float if kinds <= {"number", "integer", "boolean"} else object)
+        # A null turns a column of integers into floats. That must not happen to the rows beside it.
+        groups: dict[tuple[bool, ...], list[int]] = {}
+        for index, row in enumerate(table):
+            groups.setdefault(tuple(map(self.changes_dtype, self.columns, row)), []).append(index)
+        batches = [(indices, self.frame([table[index] for index in indices])) for indices in groups.values()]
+        return batches[0][1] if len(batches) == 1 and len(batches[0][1]) == len(rows) else Parts(batches)
+
+    @staticmethod
+    def changes_dtype(column: Column, value: Any) -> bool:
+        if column.is_categorical:
+            return False
+        return column.kind in ("integer", "boolean") and not isinstance(value, int) or column.dtype is not None and not column.is_required and is_null(value)
+
+    def frame(self, table: list[list[Any]]) -> Any:
         import pandas
 
+        # Before pandas 3, a column is one of strings only if it holds a string.
+        if empty := {index: self.padding[column.name] for index, column in enumerate(self.columns)
+                     if column.name in self.padding and all(is_null(row[index]) for row in table)}:
+            table = [*table, [empty.get(index, value) for index, value in enumerate(table[0])]]
         series = {}
-        for column, values in zip(self.columns, zip(*table)):
-            if isinstance(column.dtype, pandas.CategoricalDtype):
+        for index, (column, values) in enumerate(zip(self.columns, zip(*table))):
+            dtype = pandas_dtype(column.kind, column.time_zone) if column.dtype is None else column.dtype
+            if column.is_categorical:
                 values = tuple(value if value in column.categories else None for value in values)
-            elif column.dtype is not None and any(absent := [value is None or value != value for value in values]):
-                if not column.is_required and all(absent):
+            elif column.shape or column.kind == "string" and not column.is_opaque:
+                dtype = object
+            if self.changes_dtype(column, values[0]):
+                # MLflow expects an optional column to be left out.
+                if column.dtype is not None and not column.is_required:
                     continue
-                if column.kind in ("integer", "boolean"):
-                    raise BadInput(f"column {shown(column.name)} cannot be null")
+                dtype = "float64" if column.kind == "integer" and not column.shape else object
             try:
-                series[column.name] = pandas.Series(values, dtype=object if column.kind == "string" and column.dtype is None else column.dtype)
+                series[column.name if self.order else index] = pandas.Series(values, dtype=dtype)
             except (ValueError, TypeError, OverflowError) as error:
                 raise BadInput(f"column {shown(column.name)}: {error}") from None
         return pandas.DataFrame(series)
 
     def framed(self, array: Any) -> Any:
-        if self.is_numeric and self.dtype is not None:
-            array = array.astype(self.dtype)
-        if not self.is_named:
+        array = array.astype(self.dtype or float, copy=False)
+        if not self.is_frame:
             return array
         import pandas
 
-        return pandas.DataFrame(array, columns=self.order)
+        return pandas.DataFrame(array, columns=self.order or None)
 
     def from_tensors(self, tensors: dict[str, Any]) -> Any:
         (name, array), *others = tensors.items()
@@ -207,50 +277,96 @@ class Table(Inputs):
             return self.from_rows(rows if self.order else [list(row.values()) for row in rows])
         if array.shape[1:] != (len(self.columns),):
             raise BadInput(f"input {shown(name)} has the shape {list(array.shape)}, but the model takes [-1, {len(self.columns)}]")
-        if array.dtype.kind == "O" or not (self.is_numeric or self.takes_codes):
+        if array.dtype.kind == "O":
             return self.from_rows(array.tolist())
-        return self.framed(array) if self.is_numeric else array
+        if self.is_numeric and not numpy.isnan(array).any():
+            return self.framed(array)
+        # A booster takes the codes of categories, as long as no code can be mistaken for a category.
+        kinds = {"string" if column.defect else column.kind for column in self.columns if column.is_categorical or column.defect}
+        return array.astype(float) if self.takes_codes and kinds == {"string"} else self.from_rows(array.tolist())
 
     def sample(self, source: random.Random) -> Any:
         return super().sample(source) if self.order else [column.sample(source) for column in self.columns]
 
     def describe(self) -> list[dict[str, Any]]:
-        if self.is_numeric or not self.order:
+        if self.is_numeric:
             return [{"name": "input", "datatype": "FP64", "shape": [-1, len(self.columns)], "parameters": {"columns": self.order} if self.order else {}}]
-        return [{"name": column.name, "datatype": KINDS[column.kind][2], "shape": [-1, 1],
-                 "parameters": {"categories": column.categories} if column.categories else {}} for column in self.columns]
+        return super().describe()
 
 
 class Texts(Inputs):
-    def __init__(self, words: Iterable[str] = ()) -> None:
-        super().__init__(hints=[Column("text", "string")])
-        self.is_fixed, self.words = True, list(words) or "the a model reads this short text today".split()
+    def __init__(self, words: Iterable[str] = (), takes_pairs: bool = False) -> None:
+        super().__init__(columns=[Column("text", "string", is_nullable=False)])
+        self.is_fixed, self.takes_pairs = True, takes_pairs
+        self.words = list(words) or "the a model reads this short text today".split()
+
+    def with_schema(self, schema: dict[str, Any]) -> Inputs:
+        typed = copy.copy(self)
+        typed.columns = self.overlaid(schema)
+        typed.order = [typed.columns[0].name]
+        return typed
+
+    def convert(self, row: Any, index: int) -> Any:
+        is_pair = self.takes_pairs and isinstance(row, list) and len(row) == 2
+        if not all(isinstance(text, str) for text in (row if is_pair else [row])):
+            raise BadInput(f"row {index + 1} must be one text, not {shown(row)}")
+        return row
 
     def from_rows(self, rows: list[Any]) -> Any:
-        texts = [row[0] if isinstance(row, list) and len(row) == 1 else row for row in self.positional(rows)]
-        for index, text in enumerate(texts):
-            if not isinstance(text, str):
-                raise BadInput(f"row {index + 1} must be one text, not {shown(text)}")
-        return texts
+        rows = self.positional([[row] if images.is_image(row) else row for row in rows])
+        return [self.convert(row[0] if isinstance(row, list) and len(row) == 1 else row, index) for index, row in enumerate(rows)]
 
     def sample(self, source: random.Random) -> Any:
         return " ".join(source.choices(self.words, k=4))
 
-    def describe(self) -> list[dict[str, Any]]:
-        return [{"name": "text", "datatype": "BYTES", "shape": [-1]}]
+
+class Images(Texts):
+    """Like texts, they are one value for each row."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.columns, self.order = [Column("image", "image", is_nullable=False)], ["image"]
+
+    def convert(self, row: Any, index: int) -> Any:
+        return images.decode(row, index)
+
+    def sample(self, source: random.Random) -> Any:
+        return images.sample(source.randrange(256))
 
 
 class Tensors(Inputs):
-    """By name, each one's dtype and shape. The first dimension counts the rows, and -1 is any size."""
+    """By name, each one's dtype and shape. The first dimension counts the rows, -1 is any size, and an empty shape is unknown."""
 
-    def __init__(self, specs: dict[str, tuple[Any, list[int]]]) -> None:
+    def __init__(self, specs: dict[str, tuple[Any, list[int]]], is_opaque: bool = False) -> None:
         super().__init__()
         self.specs, self.is_fixed, self.is_named = specs, True, len(specs) > 1
-        for name, (dtype, shape) in specs.items():
-            kind = "string" if dtype.kind in "OU" else "number"
-            count = shape[1] if not self.is_named and len(shape) == 2 else 1
-            self.columns += [Column(name, kind) for _ in range(count)]
+        kinds = {"f": "number", "i": "integer", "u": "integer", "b": "boolean"}
+        self.columns = [Column(name, kinds.get(dtype.kind, "string"), shape=shape[1:], dtype=dtype, is_opaque=is_opaque)
+                        for name, (dtype, shape) in specs.items()]
         self.order = list(specs) if self.is_named else []
+
+    def schema(self) -> dict[str, Any]:
+        if self.order and not self.is_named:
+            return {"layout": "Records", "inputs": [{"name": name, "type": self.columns[0].kind} for name in self.order]}
+        return super().schema()
+
+    def with_schema(self, schema: dict[str, Any]) -> Inputs:
+        typed, (first, *others), specs = copy.copy(self), self.columns, schema["inputs"]
+        if not others and (len(specs) > 1 or schema.get("layout") == "Records" and specs[0]["name"] != first.name):
+            # The schema names the columns of one matrix.
+            typed.order = [spec["name"] for spec in specs]
+            specs = [{"name": first.name, "type": specs[0]["type"], "shape": [len(specs)] if self.specs[first.name][1] != [-1] else []}]
+        typed.columns, typed.specs = self.overlaid({"inputs": specs}), {}
+        for column, (name, (dtype, shape)) in zip(typed.columns, self.specs.items()):
+            if shape and not self.fits([-1, *column.shape], shape):
+                raise Refusal(f"the schema gives each row of input {shown(name)} the shape {column.shape}, but the model takes {shape[1:]}")
+            dtype = numpy.dtype({"integer": int, "boolean": bool}.get(column.kind, dtype)) if column.is_opaque else dtype
+            column.name, typed.specs[name] = name, (dtype, [-1, *column.shape] if column.shape else shape)
+        return typed
+
+    @staticmethod
+    def fits(found: list[int], shape: list[int]) -> bool:
+        return len(found) == len(shape) and all(size in (-1, other) for size, other in zip(shape[1:], found[1:]))
 
     def from_rows(self, rows: list[Any]) -> Any:
         names = list(self.specs)
@@ -259,10 +375,11 @@ class Tensors(Inputs):
                 check_names(row if isinstance(row, dict) else [], names, names, "input", f"row {index + 1}: ")
             given = {name: [row[name] for row in rows] for name in names}
         else:
-            given = {names[0]: self.positional(rows)}
+            given = {names[0]: rows if images.is_image(rows[0]) else self.positional(rows)}
         arrays = {}
-        for name, (dtype, shape) in self.specs.items():
-            array = as_array(given[name], dtype, f"input {shown(name)}")
+        for column, (name, (dtype, shape)) in zip(self.columns, self.specs.items()):
+            values = [images.pixels(value, index, column) if images.is_image(value) else value for index, value in enumerate(given[name])]
+            array = as_array(values, dtype, f"input {shown(name)}")
             if array.ndim == len(shape) - 1:
                 array = array[..., None] if array.ndim == 1 and shape[1] == 1 else array[None]
             arrays[name] = array[:, 0] if len(shape) == 1 and array.shape[1:] == (1,) else array
@@ -272,16 +389,19 @@ class Tensors(Inputs):
         names = list(self.specs)
         if len(tensors) == len(names) == 1:
             tensors = dict(zip(names, tensors.values()))
+        if self.order and len(tensors) > len(names) == 1 or any(images.is_image(array.flat[0]) for array in tensors.values() if array.size):
+            return self.from_rows(rows_of(tensors))
         check_names(tensors, names, names, "input")
         for name, (_, shape) in self.specs.items():
-            found = list(tensors[name].shape)
-            if shape and (len(found) != len(shape) or any(size not in (-1, other) for size, other in zip(shape[1:], found[1:]))):
-                raise BadInput(f"input {shown(name)} has the shape {found}, but the model takes {shape}")
+            if shape and not self.fits(list(tensors[name].shape), shape):
+                raise BadInput(f"input {shown(name)} has the shape {list(tensors[name].shape)}, but the model takes {shape}")
         return {name: as_array(tensors[name], dtype, f"input {shown(name)}") for name, (dtype, _) in self.specs.items()}
 
     def sample(self, source: random.Random) -> Any:
         row = {}
         for name, (dtype, shape) in self.specs.items():
+            if self.columns[0].is_opaque and (not shape or -1 in shape[1:]):
+                return None
             sizes = [size if size > 0 else 32 if len(shape) > 3 else 1 for size in shape[1:]]
             values = numpy.full(sizes, {"O": "text", "U": "text", "b": True}.get(dtype.kind, 1))
             if dtype.kind == "f":

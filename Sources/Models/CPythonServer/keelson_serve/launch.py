@@ -1,8 +1,9 @@
-"""Starts the server in the revision's environment. A revision's first pod has no lock yet, and looks for one that loads the model."""
+"""Starts the server in the revision's environment. Where the Model has no lock yet, the first pod looks for one that loads it."""
 
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import signal
 import subprocess
@@ -11,16 +12,49 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from . import bundle, bytecode, settings
 from .environment import Installer
-from .errors import LOAD_FAILED, Refusal, fail
-from .requirements import Requirements, first
+from .errors import LOAD_FAILED, REFUSED, Refusal, fail
+from .requirements import PYTHONS, Requirements, first
 
-PYTHONS = ("3.12", "3.11", "3.13", "3.10", "3.14", "3.9")
 # The keys of the Secret python-index have it, so that the model's own code does not get them.
 INDEX_PREFIX = "KEELSON_INDEX_"
 
 
+def check_bytecode(needs: Requirements, python: str) -> None:
+    """`python` is empty if the model names no release."""
+    if needs.runs_on and (python not in needs.runs_on and python in PYTHONS or not python and needs.runs_on & bytecode.EARLY):
+        fail(f"the model holds functions as bytecode of Python {' or '.join(sorted(needs.runs_on))}"
+             + (f", which Python {python} cannot run" if python else ", and does not record which")
+             + ". Name the release that saved it in a .python-version file beside it, or in the Model's spec.python.version", REFUSED)
+
+
+def deployment_mark() -> str:
+    """A line of the lock for what a deployment adds to its Model's requirements; empty if it adds nothing."""
+    added = [os.environ.get("MODEL_REQUIREMENTS"), os.environ.get("MODEL_PYTHON"), "KEELSON_GPUS" in os.environ]
+    return f"# deployment {hashlib.sha256(repr(added).encode()).hexdigest()[:24]}\n" if any(added) else ""
+
+
+def lock_of_model(needs: Requirements) -> str:
+    """Empty if the Model has none, or if it was resolved without what this deployment adds."""
+    lock: str = needs.spec.get("lock", "")
+    digest = first(r"^# requirements (\S+)", lock)
+    is_overridden = digest or os.environ.keys() & {"MODEL_REQUIREMENTS", "MODEL_PYTHON"}
+    if lock and is_overridden and deployment_mark() not in lock:
+        # An earlier release wrote no mark.
+        if digest == Requirements(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"]).digest:
+            return lock
+        os.environ["KEELSON_WARNINGS"] = "the Model's lock is not used, because it lacks this deployment's GPUs, MODEL_REQUIREMENTS or MODEL_PYTHON\n"
+        return ""
+    return lock if not lock or first(r"^# python (\S+)", lock) == needs.spec["version"] else f"# python {needs.spec['version']}\n{lock}"
+
+
 def pythons(installer: Installer) -> list[str]:
+    runs_on = installer.needs.runs_on
+    # Bytecode says more than a range of releases does.
+    if runs_on and not installer.needs.python[:1].isdigit():
+        check_bytecode(installer.needs, "")
+        return [python for python in dict.fromkeys(["{}.{}".format(*sys.version_info), *PYTHONS]) if python in runs_on]
     if installer.needs.python:
         try:
             return [installer.version_of(installer.needs.python)]
@@ -38,6 +72,7 @@ def newest_lock(installer: Installer) -> tuple[str, str, bool]:
                 lock = installer.resolve(python, slim)
             except Refusal as error:
                 saved = "".join(f"\nThe model was saved with {name} {version}." for name, version in needs.saved.items())
+                saved += f"\nIt holds bytecode of Python {python}, so it needs that release and packages for it." if needs.runs_on else ""
                 problem = f"cannot resolve the model's packages for Python {python}:\n{error}{saved}"
                 if "No solution found" not in problem:
                     raise Refusal(problem) from None
@@ -65,29 +100,38 @@ def candidates(installer: Installer, previous: str) -> Iterator[str]:
 
 
 def prepare(installer: Installer, lock: str) -> tuple[list[str], dict[str, str], int]:
+    needs, release = installer.needs, first(r"^# python (\S+)", lock)
+    check_bytecode(needs, release)
     python, use = installer.install(lock)
     os.set_inheritable(use, True)
     variables = {
         "MLFLOW_DISABLE_TELEMETRY": "true", "USER": "model", "PYTHONUTF8": "1", **os.environ, "KEELSON_LOCK": lock,
         "KEELSON_OVERRIDES": "; ".join(installer.needs.overrides), "PYTHONPATH": str(Path(__file__).parent.parent),
         "PATH": f"{python.parent}:{os.environ.get('PATH', os.defpath)}"}
-    if not installer.needs.needs_that_python:
-        variables["KEELSON_SAVED_PYTHON"] = installer.needs.python
+    if not needs.needs_that_python and needs.python not in ("", release):
+        warning = f"the model was saved with Python {needs.python}, which is not available; it runs on {release}"
+        variables["KEELSON_WARNINGS"] = variables.get("KEELSON_WARNINGS", "") + warning
     return [str(python), "-u", "-m", "keelson_serve.server"], variables, use
 
 
 def main(cache: Path, of_node: dict[str, str]) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    if unused := sys.argv[1:]:
-        fail(f"this runtime takes no arguments, but got {' '.join(unused)}")
+    is_bundling = sys.argv[1:] == ["--bundle"]
     lock, previous = os.environ.pop("KEELSON_LOCK", ""), os.environ.pop("KEELSON_PREVIOUS_LOCK", "")
     index = {name[len(INDEX_PREFIX):]: os.environ.pop(name).strip() for name in list(os.environ) if name.startswith(INDEX_PREFIX)}
     try:
+        settings.check([] if is_bundling else sys.argv[1:])
         if "MODEL_PATH" not in os.environ:
             raise Refusal("this runtime needs a model: give spec.model a name or a uri")
-        needs = Requirements(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"])
+        needs = Requirements(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"], settings.document("PYTHON"))
+    except (Refusal, OSError) as error:
+        fail(str(error), REFUSED)
+    try:
         with tempfile.TemporaryDirectory(dir=cache) as scratch:
             installer = Installer(cache, Path(scratch), needs, {**of_node, **index, **os.environ})
+            if is_bundling:
+                return bundle.write(installer)
+            lock = lock or lock_of_model(needs)
             if not lock:
                 sys.exit(try_each(installer, previous))
             command, variables, _ = prepare(installer, lock)
@@ -104,7 +148,7 @@ def try_each(installer: Installer, previous: str) -> int:
         for lock in candidates(installer, previous):
             if lock in tried:
                 continue
-            command, variables, use = prepare(installer, lock)
+            command, variables, use = prepare(installer, lock if deployment_mark() in lock else lock + deployment_mark())
             tried.add(lock)
             server = subprocess.Popen(command, env=variables, pass_fds=[use])
             before = signal.signal(signal.SIGTERM, lambda *_: server.terminate())

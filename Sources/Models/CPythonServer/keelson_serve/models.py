@@ -19,9 +19,10 @@ from typing import Any, Callable
 import numpy
 
 from . import estimators
+from .columns import Column
 from .errors import BadInput, Refusal, listed, shown
-from .inputs import Column, Inputs, Table, Tensors, Texts
-from .requirements import main_file, pieces
+from .inputs import Images, Inputs, Parts, Table, Tensors, Texts
+from .requirements import SKOPS_MARK, main_file, pieces
 
 METHODS = ("predict", "predict_proba", "transform", "decision_function")
 
@@ -30,7 +31,7 @@ METHODS = ("predict", "predict_proba", "transform", "decision_function")
 class Model:
     inputs: Inputs
     # The first gives the predictions.
-    methods: dict[str, Callable[[Any], Any]]
+    methods: dict[str, Callable[..., Any]]
     classes: Any = None
     # Rows that were saved with it.
     example: list[Any] = dataclasses.field(default_factory=list)
@@ -39,44 +40,35 @@ class Model:
     # The library's object, for the routes of its own protocol.
     pyfunc: Any = None
     encoder: Any = None
+    # The names of those that a request may have; None for any.
+    parameters: list[str] | None = dataclasses.field(default_factory=list)
 
-    def call(self, method: str, batch: Any) -> Any:
+    def call(self, method: str, batch: Any, parameters: dict[str, Any]) -> Any:
         if method and method not in self.methods:
             raise BadInput(f"the model has no {'probabilities' if method == 'predict_proba' else 'output ' + shown(method)}, "
                            f"only {listed(self.methods)}")
+        if isinstance(batch, Parts):
+            return self.call_each(method, batch, parameters)
         try:
-            return self.methods[method or next(iter(self.methods))](batch)
-        except AttributeError as error:
-            # JSON has no dates, and only the model's code knows that it wants them.
-            if ".dt accessor" in str(error) and parse_dates(batch):
-                return self.call(method, batch)
-            raise
+            return self.methods[method or next(iter(self.methods))](batch, **parameters)
         except KeyError as error:
             raise BadInput(f"missing column or unknown value {error}") from error
         except ValueError as error:
-            message = " ".join(str(error).split("Stack trace")[0].split())[:400]
-            if "nan" in message.lower() and getattr(batch, "ndim", 0) == 2:
-                nulls = numpy.asarray(batch != batch).any(axis=0)
-                if names := [column.name for column, is_null in zip(self.inputs.columns, nulls) if is_null and column.is_required]:
-                    message = f"the model takes no null in column {listed(names)}"
-            raise BadInput(message) from error
+            raise BadInput(" ".join(str(error).split("Stack trace")[0].split())[:400]) from error
 
-    def answer(self, rows: list[Any], method: str = "") -> Any:
-        return plain(self.call(method, self.inputs.from_rows(rows)))
+    def call_each(self, method: str, parts: Parts, parameters: dict[str, Any]) -> Any:
+        answers: dict[int, Any] = {}
+        for indices, batch in parts.batches:
+            count, result = len(batch), self.call(method, batch, parameters)
+            result = numpy.atleast_1d(result) if isinstance(result, numpy.ndarray) else plain(result)
+            if not isinstance(result, (list, numpy.ndarray)) or len(result) != count:
+                raise TypeError(f"the model must give one answer for each of {count} rows, but gave {shown(result)}")
+            answers.update(zip(indices, result))
+        ordered = [answers[index] for index in range(len(answers))]
+        return numpy.array(ordered) if isinstance(result, numpy.ndarray) and result.dtype.kind != "O" else ordered
 
-
-def parse_dates(batch: Any) -> bool:
-    """Converts the columns of ISO dates, and tells whether there were any."""
-    import pandas
-
-    names = [name for name in getattr(batch, "columns", []) if batch[name].dtype.kind == "O"
-             and all(re.match(r"\d{4}-\d\d-\d\d", value) for value in batch[name].dropna().astype(str))]
-    for name in names:
-        try:
-            batch[name] = pandas.to_datetime(batch[name])
-        except ValueError as error:
-            raise BadInput(f"column {shown(name)}: {error}") from None
-    return any(batch[name].dtype.kind == "M" for name in names)
+    def answer(self, rows: list[Any], method: str = "", parameters: dict[str, Any] | None = None) -> Any:
+        return plain(self.call(method, self.inputs.from_rows(rows), parameters or {}))
 
 
 def plain(value: Any) -> Any:
@@ -111,12 +103,23 @@ def load(path: Path, form: str) -> Model:
     main = main_file(path, form)
     os.chdir(main.parent)
     sys.path[1:1] = [str(main.parent), str(path), str(path / "src")]
-    loaders = {"onnx": load_onnx, "mlflow": load_mlflow, "python": load_python, "embeddings": load_encoder}
+    loaders = {"onnx": load_onnx, "mlflow": load_mlflow, "python": load_python, "embeddings": load_encoder,
+               "torchscript": load_torchscript, "classifier": load_classifier}
     return loaders[form](main) if form in loaders else of_estimator(read_estimator(main, form))
 
 
 def read_estimator(file: Path, form: str) -> Any:
     start = next(pieces(file), b"")
+    if start.startswith(b"CBM1"):
+        import catboost
+
+        is_classifier = len(catboost.CatBoost().load_model(str(file)).classes_) > 0
+        return (catboost.CatBoostClassifier if is_classifier else catboost.CatBoost)().load_model(str(file))
+    if start.startswith(SKOPS_MARK):
+        import skops.io
+
+        # The pod runs its owner's code anyway, as it does for a pickle.
+        return skops.io.load(file, trusted=skops.io.get_untrusted_types(file=file))
     if start.startswith(b"tree"):
         import lightgbm
 
@@ -214,28 +217,40 @@ def load_mlflow(file: Path) -> Model:
     wrapper, schema = pyfunc._model_impl, pyfunc.metadata.get_input_schema()
     raw = next((getattr(wrapper, name) for name in ("sklearn_model", "xgb_model", "lgb_model") if hasattr(wrapper, name)), wrapper)
     model = of_estimator(raw) if raw is not wrapper or estimators.library(raw) == "sklearn" else Model(Inputs("DataFrame"), {})
+    kinds = {"double": "number", "float": "number", "long": "integer", **{name: name for name in ("integer", "boolean", "string", "datetime")}}
     if schema is not None and schema.is_tensor_spec():
         if not isinstance(model.inputs, Texts):
             model.inputs = Tensors({spec.name or "input": (spec.type, list(spec.shape)) for spec in schema.inputs})
     elif schema is not None and schema.has_input_names():
         known = {column.name: column for column in model.inputs.columns}
-        kinds = {"double": "number", "float": "number", "long": "integer", **{name: name for name in ("integer", "boolean", "string", "datetime")}}
         columns = [known.get(spec.name, Column(spec.name)) for spec in schema.inputs]
         for column, spec in zip(columns, schema.inputs):
             column.kind, column.is_required = kinds.get(getattr(spec.type, "name", ""), "any"), getattr(spec, "required", True)
             column.dtype = object if column.kind in ("any", "string") else spec.type.to_numpy()
+            column.is_opaque, column.is_nullable = False, False if column.kind in ("integer", "boolean") and column.is_required else None
         model.inputs = Table(columns, True)
+    elif schema is not None and model.inputs.unknown:
+        model.inputs = Table([Column(str(index), kinds.get(getattr(spec.type, "name", ""), "any")) for index, spec in enumerate(schema.inputs)],
+                             False, is_frame=True)
+    declared = {spec.name: spec for spec in getattr(getattr(pyfunc.metadata.signature, "params", None), "params", [])}
+    model.parameters = list(declared)
 
-    def guarded(method: Callable[[Any], Any]) -> Callable[[Any], Any]:
-        def call(batch: Any) -> Any:
+    def predict(batch: Any, **given: Any) -> Any:
+        for name, value in given.items():
+            given[name] = Column(name, kinds.get(getattr(declared[name].dtype, "name", ""), "any"), shape=[-1]).convert(value, 0)
+        return pyfunc.predict(batch, **({"params": given} if given else {}))
+
+    def guarded(method: Callable[..., Any]) -> Callable[..., Any]:
+        def call(batch: Any, **given: Any) -> Any:
             try:
-                return by_row(method(batch["input"] if isinstance(batch, dict) and not schema.has_input_names() else batch))
+                return by_row(method(batch["input"] if isinstance(batch, dict) and not schema.has_input_names() else batch, **given))
             except mlflow.exceptions.MlflowException as error:
-                raise BadInput(error.message[-400:]) if "schema" in error.message else error
+                raise BadInput(error.message[-400:]) if error.get_http_status_code() == 400 else error
 
         return call
 
-    model.methods = {name: guarded(method) for name, method in {**model.methods, "predict": pyfunc.predict}.items()}
+    model.methods["predict"] = predict
+    model.methods = {name: guarded(method) for name, method in model.methods.items()}
     if pyfunc.metadata.saved_input_example_info:
         saved = plain(by_row(pyfunc.metadata.load_input_example(str(file.parent))))
         model.example = saved if isinstance(saved, list) else [saved]
@@ -264,7 +279,9 @@ def load_python(file: Path) -> Model:
         raise Refusal("predict.py must load the model at its top level, and have `def predict(rows)`, which returns one answer for each row") from None
     annotation = str(next(iter(signature.parameters.values())).annotation).lower()
     wanted = next((name for name in ("DataFrame", "ndarray") if name.lower() in annotation), "list")
-    return Model(Inputs(wanted), {name: getattr(module, name) for name in METHODS[:2] if hasattr(module, name)})
+    keywords = list(signature.parameters.values())[1:]
+    return Model(Images() if re.search(r"\bimage\b", annotation) else Inputs(wanted), {name: getattr(module, name) for name in METHODS[:2] if hasattr(module, name)},
+                 parameters=None if any(word.kind == word.VAR_KEYWORD for word in keywords) else [word.name for word in keywords])
 
 
 def load_encoder(file: Path) -> Model:
@@ -273,3 +290,59 @@ def load_encoder(file: Path) -> Model:
 
     encoder = sentence_transformers.SentenceTransformer(str(file.parent))
     return Model(Texts(), {"predict": lambda texts: encoder.encode(texts, show_progress_bar=False)}, encoder=encoder)
+
+
+def load_torchscript(file: Path) -> Model:
+    import torch
+
+    torch.set_grad_enabled(False)
+    device = "cuda" if torch.cuda.is_available() else "cpu"
+    module = torch.jit.load(str(file), map_location=device).eval()
+    arguments = [argument for argument in module.forward.schema.arguments[1:] if not argument.has_default_value()]
+    if not arguments or any(str(argument.type) != "Tensor" for argument in arguments):
+        raise Refusal("the module's `forward` takes more than tensors: serve a predict.py that calls it")
+    dtype = next((weights.flatten()[:1].cpu().numpy().dtype for weights in module.parameters()), numpy.dtype("float32"))
+
+    def run(feed: dict[str, Any]) -> dict[str, Any]:
+        try:
+            result = module(*(torch.tensor(array, device=device) for array in feed.values()))
+        except (RuntimeError, torch.jit.Error) as error:
+            # The file records no shapes, so only the module can refuse one.
+            raise BadInput(str(error).strip().splitlines()[-1]) from error
+        if isinstance(result, (list, tuple)):
+            result = {f"output_{index}": tensor for index, tensor in enumerate(result)}
+        return {name: tensor.cpu().numpy() for name, tensor in (result if isinstance(result, dict) else {"predict": result}).items()}
+
+    def predict(feed: dict[str, Any]) -> Any:
+        outputs = run(feed)
+        return by_row(outputs) if len(outputs) > 1 else outputs.popitem()[1]
+
+    return Model(Tensors({argument.name: (dtype, []) for argument in arguments}, is_opaque=True), {"predict": predict}, tensors=run)
+
+
+def load_classifier(file: Path) -> Model:
+    """Rows go through the pipeline one by one, since padding to a common length changes the last digits."""
+    os.environ["HF_HUB_OFFLINE"] = "1"
+    import transformers
+
+    architecture = (json.loads(file.read_bytes()).get("architectures") or [""])[0]
+    task = next((task for part, task in (("Sequence", "text"), ("Image", "image"), ("Token", "token")) if f"For{part}Classification" in architecture), "")
+    if not task:
+        raise Refusal(f"{architecture or 'the model'} classifies neither texts, tokens nor images: serve a predict.py that loads it")
+    pipeline = transformers.pipeline(task + "-classification", str(file.parent))
+    if task == "token":
+        return Model(Texts(), {"predict": lambda texts, **given: [pipeline(text, **given) for text in texts]}, parameters=["aggregation_strategy"])
+    config = pipeline.model.config
+    labels = [label for _, label in sorted(config.id2label.items())]
+    limits = {"truncation": True, "max_length": min(pipeline.tokenizer.model_max_length, getattr(config, "max_position_embeddings", 512))} if task == "text" else {}
+
+    def scores(rows: list[Any]) -> Any:
+        found = pipeline([dict(zip(("text", "text_pair"), row)) if isinstance(row, list) else row for row in rows], top_k=len(labels), **limits)
+        # Where two classes share a label, the higher score counts.
+        by_label = [{item["label"]: item["score"] for item in reversed(items)} for items in found]
+        return numpy.array([[row[label] for label in labels] for row in by_label])
+
+    inputs = Texts(takes_pairs=True) if task == "text" else Images()
+    if len(labels) == 1:
+        return Model(inputs, {"predict": lambda rows: scores(rows)[:, 0]})
+    return Model(inputs, {"predict": lambda rows: [labels[index] for index in scores(rows).argmax(axis=1)], "predict_proba": scores}, labels)

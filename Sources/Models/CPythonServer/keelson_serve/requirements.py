@@ -13,14 +13,20 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from . import bytecode
 from .errors import Refusal, listed
 
+PYTHONS = ("3.12", "3.11", "3.13", "3.10", "3.14", "3.9")
 PIECE_BYTES = 1 << 20
 PICKLES = (".joblib", ".pkl", ".pickle", ".sav")
 SUFFIXES = {
-    "sklearn": PICKLES, "xgboost": (".ubj", ".bst", ".xgb", *PICKLES, ".json"), "lightgbm": (".bst", ".lgb", *PICKLES, ".txt"),
+    "sklearn": (*PICKLES, ".skops"), "xgboost": (".ubj", ".bst", ".xgb", *PICKLES, ".json"), "lightgbm": (".bst", ".lgb", *PICKLES, ".txt"),
     "onnx": (".onnx",), "python": ("predict.py",), "mlflow": ("MLmodel",), "embeddings": ("config.json",),
+    "catboost": (".cbm", *PICKLES), "torchscript": (".pt", ".pth", ".ts", ".torchscript"), "classifier": ("config.json",),
 }
+SKOPS_MARK = b"{ skops.io "
+# What PyPI's build of PyTorch brings with it on Linux.
+CUDA = r"(?:nvidia-(?!ml)|cuda-|triton\b)"
 COMPANIONS = ("requirements.txt", "categories.json", "pyproject.toml", "uv.lock", ".python-version")
 # Only these are installed for their module's name alone: any other name may belong to a stranger on the index.
 PACKAGES = {
@@ -63,8 +69,8 @@ def pieces(path: Path) -> Iterator[bytes]:
         elif piece.startswith(b'\x04"M\x18'):
             raise Refusal("the library versions in an LZ4 file cannot be read: save the model with another compression, such as compress=3")
         try:
-            if path.suffix == ".skops":
-                yield b"{ skops.io " + zipfile.ZipFile(path).read("schema.json")
+            if piece.startswith(b"PK") and "schema.json" in zipfile.ZipFile(path).namelist():
+                yield SKOPS_MARK + zipfile.ZipFile(path).read("schema.json")
                 return
             while piece:
                 yield decoder.decompress(piece) if decoder else piece
@@ -90,27 +96,35 @@ def first(pattern: str, text: str) -> str:
 
 
 class Requirements:
-    def __init__(self, path: Path, form: str) -> None:
+    def __init__(self, path: Path, form: str, spec: dict[str, Any] | None = None) -> None:
+        """`spec` is the Model's `spec.python`."""
+        self.spec = spec or {}
         main = main_file(path, form)
         self.directory = main.parent if path.is_file() or form in ("mlflow", "python") else path
         self.packages = set(os.environ["KEELSON_PACKAGES"].split())
         # The versions that wrote the files, and the ranges that their bytes imply.
         self.saved: dict[str, str] = {}
         self.ranges: dict[str, str] = {}
-        self.has_bytecode = False
+        # The Python releases that can run the functions in its pickles; None if they have none.
+        self.runs_on: set[str] | None = None
         files = files_of(path)
         modules = [file for file in files if file.suffix == ".py" or file == main and form == "python"]
-        for file in files if form in ("python", "mlflow") else [main] if form not in ("onnx", "embeddings") else []:
+        for file in files if form in ("python", "mlflow") else [main] if form not in ("onnx", "embeddings", "classifier", "torchscript") else []:
             if file not in modules:
                 self.scan(file)
-        for file in modules if form != "embeddings" else []:
+        for file in modules if form not in ("embeddings", "classifier") else []:
             for line in re.findall(r"^\s*(?:from\s+(\w+)|import\s+([\w., ]+))", text_of(file), re.M):
                 self.packages.update(PACKAGES[name] for name in re.findall(r"\w+", " ".join(line)) if name in PACKAGES)
         self.project = text_of(self.directory / "pyproject.toml")
         self.stated = self.read_stated()
-        self.python = (os.environ.get("MODEL_PYTHON") or first(r"(\d+\.\d+)", text_of(self.directory / ".python-version"))
+        # transformers leaves the choice of a framework to its user.
+        if "transformers" in self.packages and not re.search("onnx|tensorflow|jax", " ".join([*self.packages, *self.stated, self.project])):
+            self.packages.add("torch")
+        if form == "classifier" and (main.parent / "preprocessor_config.json").exists():
+            self.packages.add("pillow")
+        self.python = (os.environ.get("MODEL_PYTHON") or self.spec.get("version") or first(r"(\d+\.\d+)", text_of(self.directory / ".python-version"))
                        or first(r"""^requires-python\s*=\s*["']([^"']+)""", self.project))
-        self.needs_that_python = bool(self.python) or self.has_bytecode
+        self.needs_that_python = bool(self.python) or self.runs_on is not None
         if form == "mlflow":
             self.python = self.python or first(r"""python_version: *["']?(\d+\.\d+)""", text_of(main))
             if version := first(r"""^mlflow_version: *["']?([\d.]+)["']?\s*$""", text_of(main)):
@@ -123,6 +137,7 @@ class Requirements:
         for piece in pieces(file):
             if not window:
                 is_pickle = bool(re.match(rb"\x80[\2-\5]|c[\w.]+\n", piece))
+                self.packages |= {"catboost"} if piece.startswith(b"CBM1") else set()
                 if not is_pickle and not re.match(rb"\s*\{.{0,60}(learner|Config|skops)", piece, re.S):
                     return
             window = window[-400:] + piece
@@ -140,7 +155,10 @@ class Requirements:
             if is_booster and (match := re.search(rb"\x07version\[#L\0{7}\x03i(.)i(.)i(.)", window, re.S)):
                 self.note("xgboost", ".".join(str(part[0]) for part in match.groups()), file)
             if is_pickle:
-                self.has_bytecode = self.has_bytecode or b"CodeType" in window
+                if self.runs_on is not None or b"CodeType" in window or b"_create_code" in window:
+                    self.runs_on = set(self.runs_on or PYTHONS)
+                    for releases in bytecode.releases(window):
+                        self.runs_on = self.runs_on & releases or self.runs_on
                 for mark, package, versions in ((b"tree\nversion=v3", "lightgbm", "<4"), (b"numpy.core.", "numpy", "<2"), (b"numpy._core.", "numpy", ">=2")):
                     if mark in window and self.ranges.get(package) != ">=2":
                         self.ranges[package] = versions
@@ -164,9 +182,11 @@ class Requirements:
                 elif line not in ("", ".", "-e ."):
                     yield line
 
-        lines = list(read(os.environ.get("MODEL_REQUIREMENTS", ""), self.directory))
-        replaced = {name_of(line) for line in lines}
-        return lines + [line for line in read(text_of(self.directory / "requirements.txt"), self.directory) if name_of(line) not in replaced]
+        lines: list[str] = []
+        for text in (os.environ.get("MODEL_REQUIREMENTS", ""), "\n".join(self.spec.get("requirements", [])), text_of(self.directory / "requirements.txt")):
+            replaced = {name_of(line) for line in lines}
+            lines += [line for line in read(text, self.directory) if name_of(line) not in replaced]
+        return lines
 
     @property
     def options(self) -> list[str]:

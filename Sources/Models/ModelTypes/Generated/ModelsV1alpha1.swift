@@ -5,6 +5,84 @@ package import Objects
 package import ResourceModel
 
 package enum ModelsV1alpha1 {
+    package struct ModelQuery: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Its answers for a new revision, the state of its workers, or what it found at its start.
+        package var type: String { get { json[string: "type"] } set { json[string: "type"] = newValue } }
+        /// The revision whose ConfigMap gets the response.
+        package var revision: String { get { json[string: "revision"] } set { json[string: "revision"] = newValue } }
+        /// The pod that is asked.
+        package var pod: String { get { json[string: "pod"] } set { json[string: "pod"] = newValue } }
+    }
+
+    package struct ModelRows: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// CSV, JSON or JSON Lines, with or without expected answers.
+        package var data: String { get { json[string: "data"] } set { json[string: "data"] = newValue } }
+        /// The column with the expected answers, or `none`.
+        package var expectedColumn: String { get { json[string: "expectedColumn"] } set { json[string: "expectedColumn"] = newValue } }
+    }
+
+    package struct ModelImage: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Defaults to 1. Use 255 for values from 0 to 1.
+        package var divisor: Double? { get { json[number: "divisor"] } set { json[number: "divisor"] = newValue } }
+        /// One value, or one for each channel. Defaults to 0.
+        package var mean: [JSON] { get { json[items: "mean"] } set { json[items: "mean"] = newValue } }
+        /// One value, or one for each channel. Defaults to 1.
+        package var std: [JSON] { get { json[items: "std"] } set { json[items: "std"] = newValue } }
+    }
+
+    package struct ModelInput: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Its name.
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        /// The type to which every request's values are converted.
+        package var type: String { get { json[string: "type"] } set { json[string: "type"] = newValue } }
+        /// The shape of one row's value, if that is an array. -1 is any size.
+        package var shape: [Int] { get { json[ints: "shape"] } set { json[ints: "shape"] = newValue } }
+        /// The values that the model knows, in the order of its training data.
+        package var categories: [String] { get { json[strings: "categories"] } set { json[strings: "categories"] = newValue } }
+        /// The model gets it as a pandas `category` column.
+        package var categorical: Bool { get { json[bool: "categorical"] } set { json[bool: "categorical"] = newValue } }
+        /// A value that is not among the categories is refused.
+        package var closed: Bool { get { json[bool: "closed"] } set { json[bool: "closed"] = newValue } }
+        /// Whether a null is accepted. By default the model decides.
+        package var nullable: Bool? { get { json[boolOrNil: "nullable"] } set { json[boolOrNil: "nullable"] = newValue } }
+        /// A record may leave it out.
+        package var optional: Bool { get { json[bool: "optional"] } set { json[bool: "optional"] = newValue } }
+        /// A value of an integer column that has a fraction is passed on as a float.
+        package var allowFractions: Bool { get { json[bool: "allowFractions"] } set { json[bool: "allowFractions"] = newValue } }
+        /// The time zone to which dates are converted. By default they have none.
+        package var timeZone: String { get { json[string: "timeZone"] } set { json[string: "timeZone"] = newValue } }
+        /// Lets clients send an image for this tensor.
+        package var image: ModelsV1alpha1.ModelImage { get { json[view: "image"] } set { json[view: "image"] = newValue } }
+    }
+
+    package struct ModelSchema: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Whether a row has named columns (the default), unnamed columns, or is one value.
+        package var layout: String { get { json[string: "layout"] } set { json[string: "layout"] = newValue } }
+        /// The columns or tensors, in the model's order.
+        package var inputs: [ModelsV1alpha1.ModelInput] { get { json[views: "inputs"] } set { json[views: "inputs"] = newValue } }
+    }
+
+    package struct ModelPython: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The release of Python, as in `3.12`.
+        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
+        /// Lines of a requirements.txt, from which the lock is resolved.
+        package var requirements: [String] { get { json[strings: "requirements"] } set { json[strings: "requirements"] = newValue } }
+        /// Every package with its version, hashes and index, as a requirements file.
+        package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
+    }
+
     package struct ClusterServingRuntime: JSONView, BuiltInKind {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
@@ -158,6 +236,8 @@ package enum ModelsV1alpha1 {
     package struct ModelDeploymentSpec: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
+        /// Processes of each replica of a Python model. Each holds a copy of the model.
+        package var workers: Int? { get { json[intOrNil: "workers"] } set { json[intOrNil: "workers"] = newValue } }
         /// Merged over the runtime's pod. With containers and no format, no runtime is needed.
         package var template: ModelsV1alpha1.ModelPodTemplate { get { json[view: "template"] } set { json[view: "template"] = newValue } }
         /// Sends payloads to a sink, as CloudEvents.
@@ -219,6 +299,8 @@ package enum ModelsV1alpha1 {
     package struct ModelDeploymentStatus: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
+        /// What the controller is asking the replicas of a Python model.
+        package var queries: [ModelsV1alpha1.ModelQuery] { get { json[views: "queries"] } set { json[views: "queries"] = newValue } }
         /// The generation that this status describes.
         package var observedGeneration: Int { get { json[int: "observedGeneration"] } set { json[int: "observedGeneration"] = newValue } }
         /// The endpoint URL.
@@ -480,6 +562,10 @@ package enum ModelsV1alpha1 {
     package struct ModelRollout: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
+        /// True refuses a Python model that fails the serving version's rows; false skips the comparison.
+        package var compare: Bool? { get { json[boolOrNil: "compare"] } set { json[boolOrNil: "compare"] = newValue } }
+        /// The share of the example's answers that may differ from the serving version's.
+        package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
         /// Progressive (the default) starts the new revision first; Recreate stops the old first.
         package var strategy: String { get { json[string: "strategy"] } set { json[string: "strategy"] = newValue } }
         /// Shares of requests that the new revision gets in turn, before it gets all.
@@ -561,6 +647,12 @@ package enum ModelsV1alpha1 {
     package struct ModelSpec: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
+        /// Its Python and packages. By default they are read from its files.
+        package var python: ModelsV1alpha1.ModelPython { get { json[view: "python"] } set { json[view: "python"] = newValue } }
+        /// Its inputs. By default they are read from its files and its example.
+        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
+        /// Rows that a replica must answer to become ready.
+        package var example: ModelsV1alpha1.ModelRows { get { json[view: "example"] } set { json[view: "example"] = newValue } }
         /// The format of its files.
         package var format: ModelsV1alpha1.ModelFormat { get { json[view: "format"] } set { json[view: "format"] = newValue } }
         /// Its version, as in `1` or `2026-05-01`.
@@ -605,6 +697,10 @@ package enum ModelsV1alpha1 {
     package struct ModelStatus: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
+        /// The Python and the lock of its first start, unless the spec has them.
+        package var python: ModelsV1alpha1.ModelPython { get { json[view: "python"] } set { json[view: "python"] = newValue } }
+        /// The schema of its first start, unless the spec has one.
+        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
         /// The generation that this status describes.
         package var observedGeneration: Int { get { json[int: "observedGeneration"] } set { json[int: "observedGeneration"] = newValue } }
         /// Pending, Ready or Failed.

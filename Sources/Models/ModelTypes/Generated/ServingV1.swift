@@ -173,6 +173,28 @@ package enum ServingV1 {
         package var runtime: RuntimeRecord? { get { json[viewOrNil: "runtime"] } set { json[viewOrNil: "runtime"] = newValue } }
     }
 
+    package struct ReplicaReport: JSONView, Equatable {
+ package var json: JSON
+ package init(_ json: JSON) { self.json = json }
+package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
+package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
+package var comparison: Comparison { get { json[view: "comparison"] } set { json[view: "comparison"] = newValue } }
+}
+    package struct Comparison: JSONView, Equatable {
+ package var json: JSON
+ package init(_ json: JSON) { self.json = json }
+package var rows: Int { get { json[int: "rows"] } set { json[int: "rows"] = newValue } }
+package var changed: Int { get { json[int: "changed"] } set { json[int: "changed"] = newValue } }
+package var generated: Bool { get { json[bool: "generated"] } set { json[bool: "generated"] = newValue } }
+package var fails: Bool { get { json[bool: "fails"] } set { json[bool: "fails"] = newValue } }
+package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+package var table: String { get { json[string: "table"] } set { json[string: "table"] = newValue } }
+}
+    package struct ReplicaProblem: JSONView, Equatable {
+ package var json: JSON
+ package init(_ json: JSON) { self.json = json }
+package var problem: String { get { json[string: "problem"] } set { json[string: "problem"] = newValue } }
+}
     /// The runtime that a revision was made with.
     package struct RuntimeRecord: JSONView, ObjectView {
         package var json: JSON

@@ -1,5 +1,5 @@
 """python_server.py PREVIOUS: a scikit-learn model's first start beside that release's, its second version, and its requests
-beside plain MLServer. Both releases install from one index on this machine."""
+beside plain MLServer; then two workers beside one. Both releases install from one index on this machine."""
 
 import os
 import subprocess
@@ -10,7 +10,7 @@ import urllib.request
 import releases
 from measuring import row, wrk
 from package_index import Index
-from serving import KEELSON, ROOT, SCRATCH, get, k, patch, until
+from serving import KEELSON, ROOT, SCRATCH, get, k, patch, until, write
 
 REQUEST = '{"inputs":[{"name":"x","shape":[1,4],"datatype":"FP64","data":[5.1,3.5,1.4,0.2]}]}'
 MODELS = releases.TRAINED / "sklearn-3"
@@ -28,13 +28,13 @@ def first_start(program: str) -> float:
     return time.monotonic() - start
 
 
-def rate(address: str) -> float:
-    return float(wrk(f"http://{address}/v2/models/m/infer", REQUEST, 8, SECONDS)[0] / SECONDS)
+def rate(address: str, name: str = "m") -> float:
+    return float(wrk(f"http://{address}/v2/models/{name}/infer", REQUEST, 8, SECONDS)[0] / SECONDS)
 
 
 index = Index("127.0.0.1")
 theirs, ours = zip(*[(first_start(sys.argv[1]), first_start(KEELSON)) for _ in range(ROUNDS)])
-row("first start; the last release's (target 0.5)", ours, theirs, "s")
+row("first start; the last release's", ours, theirs, "s")
 
 index.requests.clear()
 patch("modeldeployment/m", {"spec": {"rollout": {"verifySeconds": 0, "fallbackSeconds": 0}}})
@@ -56,4 +56,10 @@ with subprocess.Popen([ROOT + "/.build/tools/mlserver/bin/python3", "-c", "from 
         theirs, ours = zip(*[(rate("127.0.0.2:8080"), rate(service)) for _ in range(ROUNDS)])
     finally:
         peer.kill()
-row("one-row requests through the gateway; MLServer (target 1)", ours, theirs, "1/s")
+row("one-row requests through the gateway; MLServer (target 1.5)", ours, theirs, "1/s")
+
+busy = write("busy/predict.py", "def predict(rows):\n    return [sum(number * number for number in range(200_000)) for row in rows]\n")
+for workers in "12":
+    k("model", "serve", busy, "--name", "busy" + workers, "--workers", workers)
+one, two = zip(*[[rate(get("service", name)["spec"]["clusterIP"], name) for name in ("busy1", "busy2")] for _ in range(ROUNDS)])
+row("a model bound by the processor: two workers; one (target 1.6)", two, one, "1/s")

@@ -29,6 +29,12 @@ extension MessageSchema {
               spec:ModelsV1alpha1.ModelDeploymentSpec runtime:RuntimeRecord?
             RuntimeRecord: The runtime that a revision was made with.
               metadata builtIn:Bool runsImages:Bool?
+            ReplicaReport: What the Python server has found at its start.
+              lock schema:ModelsV1alpha1.ModelSchema comparison:Comparison
+            Comparison: A revision's answers beside the serving one's. Without rows, the message says why.
+              rows:Int changed:Int generated:Bool fails:Bool message table
+            ReplicaProblem: Why there is no baseline, or why a worker was replaced.
+              problem
 
             # Containers on Kubernetes. These are part of pod templates, so a change rolls pods.
             ControllerSettings: The settings of `keelson model install`.

@@ -1,27 +1,27 @@
-internal import CommandSupport
 internal import HostSystem
 internal import ModelRouting
+internal import ModelSources
 internal import ModelStorage
 internal import ObjectStorage
 internal import Primitives
 
 /// The files beside a model's file that it needs: requirements, the modules that a pickle names, an ONNX file's
 /// external data, and what a predict.py imports or opens.
-struct CompanionFiles {
+package struct CompanionFiles {
     private static let known: [String] = [
         "requirements.txt", "pyproject.toml", "uv.lock", ".python-version", "categories.json",
         "wheels",
     ]
     private static let overlapBytes: Int = 256
 
-    let directory: String
+    package let directory: String
     /// Relative to the directory, with the model's own file first.
-    private(set) var names: [String]
+    package private(set) var names: [String]
     private let siblings: [String]
     /// By module name: its file or directory.
     private var modules: [String: String] = [:]
 
-    init(of path: String, format: String) throws {
+    package init(of path: String, format: String) throws {
         directory = BytePath(path).parent.map { $0.isEmpty ? "/" : $0 } ?? "."
         names = [BytePath(path).name]
         siblings = HostFiles.names(in: directory).sorted()
@@ -35,7 +35,7 @@ struct CompanionFiles {
         if format == "onnx" {
             for name in Self.externalData(of: path) {
                 guard BytePath(name).isLocal, HostFiles.status(directory + "/" + name) != nil else {
-                    throw CommandFailure(
+                    throw ModelFailure.invalid(
                         "\(path) keeps its weights in \(name), which is not beside it")
                 }
                 try add(name)

@@ -1,40 +1,32 @@
-internal import ClusterAccess
-internal import CommandSupport
 internal import ModelKinds
 internal import ModelPlanning
 internal import Planning
-internal import ResourceModel
+package import ResourceModel
 
 /// What the cluster would make of a ModelDeployment, as far as the user may read its runtimes and nodes.
-struct ServePreflight {
-    let usesPythonServer: Bool
-    let isBuiltIn: Bool
+package struct ServePreflight {
+    package let usesPythonServer: Bool
+    package let isBuiltIn: Bool
     /// Why no node can run it.
-    let problem: String?
+    package let problem: String?
 
-    init(_ deployment: JSON, format: String, _ session: Session) throws {
-        /// Nil if that is forbidden.
-        func list(_ name: String, in namespace: String = "") throws -> [JSON]? {
-            do {
-                return try session.list(
-                    try session.directory.kind(named: name), namespace: namespace
-                ).items
-            } catch let failure as APIFailure where failure.code == 403 {
-                return nil
-            }
-        }
-        let own: [JSON]? = try list("servingruntimes.models.keelson.dev", in: session.namespace)
-        let shared: [JSON]? = try list("clusterservingruntimes.models.keelson.dev")
+    /// Each list is nil if the user may not read it.
+    package init(
+        _ deployment: JSON, format: String, namespace: String, runtimes own: [JSON]?,
+        clusterRuntimes shared: [JSON]?, nodes: [JSON]?
+    ) {
         var observed = Observed()
         _ = observed[.servingRuntime].replace(with: own ?? [], resourceVersion: 0)
         _ = observed[.clusterServingRuntime].replace(with: shared ?? [], resourceVersion: 0)
         var draft = ModelsV1alpha1.ModelDeployment(deployment)
-        draft.metadata.namespace = session.namespace
+        draft.metadata.namespace = namespace
         draft.spec.model = ModelsV1alpha1.ModelDeploymentModel.with {
             $0.uri = "data:,"
             $0.format.name = format
         }
         draft.spec.example = .absent
+        draft.spec.workers = nil
+        draft.spec.rollout = .absent
         let found: (pod: JSON?, isBuiltIn: Bool, problem: String?) = ModelDeploymentPlanner.preview(
             draft.json, in: observed)
         let server: Container = PodSpec(found.pod ?? .null).containers.first ?? .absent
@@ -45,8 +37,8 @@ struct ServePreflight {
             return
         }
         problem =
-            try found.problem
-            ?? Self.shortage(of: server.resources.json, on: try list("nodes") ?? [], format)
+            found.problem
+            ?? Self.shortage(of: server.resources.json, on: nodes ?? [], format)
     }
 
     private static func shortage(of resources: JSON?, on nodes: [JSON], _ format: String) -> String?

@@ -1,39 +1,35 @@
-internal import ClusterAccess
-internal import CommandSupport
 internal import Glibc
-internal import HTTPClient
 internal import HostSystem
 internal import Manifests
-internal import Messages
-internal import ModelKinds
-internal import ModelSources
-internal import Primitives
+package import ModelKinds
+package import ModelSources
+package import Primitives
 internal import ResourceModel
 internal import VolumeProtocol
 
 /// A file or directory of the client's machine, as the bytes that are uploaded. A directory becomes a tar
 /// archive while it is read.
-struct LocalModel {
+package struct LocalModel {
     private enum Part {
         case bytes(Bytes)
         case file(String)
     }
 
-    let path: String
+    package let path: String
     /// Relative to the path; nil for a file.
-    let names: [String]?
-    private(set) var sizeBytes: Int64 = 0
+    package let names: [String]?
+    package private(set) var sizeBytes: Int64 = 0
     private var parts: [(start: Int64, part: Part)] = []
 
-    init(_ path: String, include: [String]) throws {
+    package init(_ path: String, include: [String]) throws {
         self.path = path
         guard HostFiles.isFolder(path) else {
             guard include.isEmpty else {
-                throw CommandFailure("--include needs a directory, not one file")
+                throw ModelFailure.invalid("--include needs a directory, not one file")
             }
             names = nil
             add(.file(path), try Self.size(of: path))
-            guard sizeBytes > 0 else { throw CommandFailure("\(path) is empty") }
+            guard sizeBytes > 0 else { throw ModelFailure.invalid("\(path) is empty") }
             return
         }
         var found: [String] = []
@@ -43,7 +39,7 @@ struct LocalModel {
         try addArchive(of: chosen)
     }
 
-    init(_ files: CompanionFiles) throws {
+    package init(_ files: CompanionFiles) throws {
         (path, names) = (files.directory, files.names.sorted())
         try addArchive(of: files.names.sorted())
     }
@@ -70,7 +66,7 @@ struct LocalModel {
         let file: Descriptor = try HostFiles.open(path, O_RDONLY | O_NONBLOCK)
         defer { withExtendedLifetime(file) {} }
         guard let status = HostFiles.status(of: file.number), status.st_mode.kind == S_IFREG else {
-            throw CommandFailure("\(path) is not a regular file")
+            throw ModelFailure.invalid("\(path) is not a regular file")
         }
         return Int64(status.st_size)
     }
@@ -78,7 +74,7 @@ struct LocalModel {
     /// Follows links, as in the hub's cache, and leaves out hidden names, bytecode and virtual environments.
     static func list(_ root: String, _ prefix: String, into found: inout [String]) throws {
         guard BytePath(prefix).components.count < 32, found.count <= ModelFiles.countMax else {
-            throw CommandFailure("\(root) has too many files or levels, or a loop of links")
+            throw ModelFailure.invalid("\(root) has too many files or levels, or a loop of links")
         }
         _ = try HostFiles.open(root + "/" + prefix, O_RDONLY)
         for name in HostFiles.names(in: root + "/" + prefix)
@@ -94,7 +90,7 @@ struct LocalModel {
         }
     }
 
-    func format() throws -> String {
+    package func format() throws -> String {
         guard let names else {
             return try FormatDetection.format(ofFile: path, head: try Self.head(of: path))
         }
@@ -102,11 +98,25 @@ struct LocalModel {
     }
 
     private static func head(of path: String) throws -> Bytes {
-        try HostFiles.read(path, bytesMax: FormatDetection.headBytes)
+        let count: Int = FormatDetection.headBytes
+        let head: Bytes = try HostFiles.read(path, bytesMax: count)
+        guard head.starts(with: "PK".utf8), head.count == count else { return head }
+        let file = try LocalModel(path, include: [])
+        return try head + file.piece(at: file.sizeBytes - Int64(count))
+    }
+
+    /// Makes it the source of a Model, as `VersionChoice` takes it.
+    package func describe(in spec: inout ModelsV1alpha1.ModelSpec, showing show: (String) -> Void)
+        throws
+    {
+        spec.uri = fileName
+        spec.sha256 = try digest(showing: show)
+        spec.sizeBytes = Int(sizeBytes)
+        if names != nil { spec.unpack = true }
     }
 
     /// The last part of its URI.
-    var fileName: String {
+    private var fileName: String {
         guard names == nil else { return "model.tar" }
         return String(
             BytePath(path).name.suffix(100).map {
@@ -115,7 +125,7 @@ struct LocalModel {
     }
 
     /// What an MLflow model says of its input. One that says nothing readable has no example.
-    var examples: [ExampleRequest] {
+    package var examples: [ExampleRequest] {
         let given: JSON? = try? JSON(
             parsing: HostFiles.read(path + "/serving_input_example.json", bytesMax: 48 << 10))
         let model: JSON? = try? Manifest.documents(in: HostFiles.read(path + "/MLmodel")).first?
@@ -130,7 +140,7 @@ struct LocalModel {
     }
 
     /// The bytes of one request, from an offset.
-    private func piece(at offset: Int64, bytesMax: Int = ModelUpload.pieceBytes) throws -> Bytes {
+    package func piece(at offset: Int64, bytesMax: Int = ModelUpload.pieceBytes) throws -> Bytes {
         let end: Int64 = min(sizeBytes, offset + Int64(bytesMax))
         var index: Int = parts.lastIndex { $0.start <= offset } ?? 0
         var piece: Bytes = []
@@ -148,7 +158,7 @@ struct LocalModel {
                 _ = try HostCalls.check("lseek", place) { lseek(file.number, skipped, SEEK_SET) }
                 next = try HostFiles.read(from: file.number, path: place, bytesMax: count)
                 guard !next.isEmpty else {
-                    throw CommandFailure("\(place) has changed while it was read")
+                    throw ModelFailure.invalid("\(place) has changed while it was read")
                 }
             }
             if piece.isEmpty { piece = next } else { piece += next }
@@ -157,10 +167,10 @@ struct LocalModel {
         return piece
     }
 
-    func digest(_ line: LiveLine?) throws -> String {
+    package func digest(showing show: (String) -> Void) throws -> String {
         var (digest, offset): (Digest, Int64) = (Digest(), 0)
         while offset < sizeBytes {
-            line?.show("Reading \(progress(offset))")
+            show("Reading \(progress(offset))")
             let bytes: Bytes = try piece(at: offset, bytesMax: 1 << 20)
             digest.update(bytes)
             offset += Int64(bytes.count)
@@ -168,46 +178,7 @@ struct LocalModel {
         return digest.text
     }
 
-    private func progress(_ offset: Int64) -> String {
+    package func progress(_ offset: Int64) -> String {
         "\(path): \(offset * 100 / sizeBytes)% of \(VolumeKeys.size(sizeBytes))"
-    }
-
-    /// Sends what the server lacks. The server names each offset, so an upload continues after a lost
-    /// connection or an interrupt.
-    /// - Returns: whether the server lacked anything.
-    func upload(to route: String, _ session: Session, _ line: LiveLine) throws -> Bool {
-        var offset: Int64?
-        var (furthest, lastGain): (Int64, ContinuousClock.Instant) = (0, .now)
-        var hasSent: Bool = false
-        while offset != sizeBytes {
-            var request: ClusterClient.Request = ClusterClient.Request("GET", route)
-            if let offset {
-                line.show("Uploading \(progress(offset))")
-                request = ClusterClient.Request("PUT", route + "/content?offset=\(offset)")
-                (request.contentType, request.body) = (
-                    "application/octet-stream", try piece(at: offset)
-                )
-                hasSent = true
-            }
-            let isPatient: Bool = lastGain.duration(to: .now) < .seconds(300)
-            do {
-                offset = try KeelsonV1.UploadState(session.client.json(request)).offset
-            } catch {
-                let code: Int? = (error as? APIFailure)?.code
-                guard isPatient, hasSent, error is HTTPFailure || [409, 429, 503].contains(code)
-                else { throw error }
-                line.show("Waiting for the server: \(session.text(error))")
-                Standard.pause(.seconds(1))
-                offset = nil
-                continue
-            }
-            guard let reached = offset, (0...sizeBytes).contains(reached),
-                isPatient || reached > furthest
-            else {
-                throw CommandFailure("the upload makes no progress: use the address of one server")
-            }
-            if reached > furthest { (furthest, lastGain) = (reached, .now) }
-        }
-        return hasSent
     }
 }

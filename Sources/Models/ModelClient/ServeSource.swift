@@ -1,5 +1,4 @@
 internal import APIClient
-internal import CommandSupport
 internal import HTTPClient
 internal import HostSystem
 internal import ModelKinds
@@ -8,12 +7,12 @@ internal import Primitives
 internal import ResourceModel
 
 /// What the SOURCE of `model serve` turns out to be.
-struct ServeSource {
-    var format: String
+package struct ServeSource {
+    package var format: String
     /// Nil for a URI.
-    var local: LocalModel?
+    package var local: LocalModel?
 
-    init(_ text: String, format given: String?, include: [String]) throws {
+    package init(_ text: String, format given: String?, include: [String]) throws {
         guard HostFiles.status(text) != nil || !ModelVolume.isFetched(text) else {
             local = nil
             switch try ModelPlace(ModelVolume(uri: text)) {
@@ -42,7 +41,7 @@ struct ServeSource {
             return
         }
         guard HostFiles.status(text) != nil || !text.contains("://") else {
-            throw CommandFailure(
+            throw ModelFailure.invalid(
                 "\(ModelVolume.redacted(text)) is not a file, and has none of the schemes "
                     + ModelVolume.schemes.joined(separator: ", "))
         }
@@ -70,7 +69,7 @@ struct ServeSource {
             problem = "\(error)"
         }
         guard status == 200 else {
-            throw CommandFailure(
+            throw ModelFailure.invalid(
                 "cannot list the files of \(repository): \(problem ?? ModelFailure.answer(status: status).description). "
                     + "Check its name, set HF_TOKEN, or give --format")
         }

@@ -1,0 +1,164 @@
+"""The queue of requests, and the worker processes that take them one at a time."""
+
+from __future__ import annotations
+
+import asyncio
+import collections
+import dataclasses
+import os
+import pickle
+import socket
+import subprocess
+import sys
+import time
+from typing import Any
+
+QUEUED_REQUESTS_MAX = 10_000
+QUEUED_BYTES_MAX = 256 << 20
+# The least time for which a prediction may go on after its client has left.
+GRACE_SECONDS = 10
+
+
+@dataclasses.dataclass
+class Request:
+    path: str
+    content: bytes
+    query: str = ""
+    content_type: str = "application/json"
+
+
+# The status, with the body of a response or the message of an error.
+Response = tuple[int, Any]
+
+
+def framed(message: Any) -> bytes:
+    content = pickle.dumps(message)
+    return len(content).to_bytes(8, "big") + content
+
+
+class WorkerEnded(Exception):
+    def __init__(self, code: int) -> None:
+        self.code = code if code >= 0 else 128 - code
+
+
+class Worker(asyncio.Protocol):
+    def __init__(self) -> None:
+        self.socket, theirs = socket.socketpair()
+        with theirs:
+            self.process = subprocess.Popen([sys.executable, "-u", "-m", "keelson_serve.worker", str(theirs.fileno())], pass_fds=[theirs.fileno()])
+        self.buffer = bytearray()
+        self.reply: asyncio.Future[Any] = asyncio.Future()
+
+    async def start(self, settings: dict[str, Any]) -> Any:
+        """Returns once the model is loaded and proven."""
+        self.transport, _ = await asyncio.get_running_loop().create_unix_connection(lambda: self, sock=self.socket)
+        return await self.ask(settings)
+
+    def ask(self, message: Any) -> asyncio.Future[Any]:
+        if self.transport.is_closing():
+            raise WorkerEnded(self.process.wait())
+        self.reply = asyncio.Future()
+        self.transport.write(framed(message))
+        return self.reply
+
+    def data_received(self, data: bytes) -> None:
+        self.buffer += data
+        if len(self.buffer) >= 8 + int.from_bytes(self.buffer[:8], "big") and not self.reply.done():
+            self.reply.set_result(pickle.loads(self.buffer[8:]))
+            self.buffer.clear()
+
+    def kill(self) -> None:
+        # A child of the worker may hold the socket open.
+        self.process.kill()
+        self.transport.abort()
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self.process.kill()
+        if not self.reply.done():
+            self.reply.set_exception(WorkerEnded(self.process.wait()))
+
+
+class Pool:
+    """A client that leaves, or whose deadline passes, cancels the future that `submit` has returned."""
+
+    def __init__(self, settings: dict[str, Any]) -> None:
+        self.settings = settings
+        self.queue: collections.OrderedDict[asyncio.Future[Response], Request] = collections.OrderedDict()
+        self.queued_bytes = 0
+        self.has_work = asyncio.Event()
+        self.running: dict[asyncio.Future[Response], Worker] = {}
+        self.overdue: set[Worker] = set()
+        self.tasks: list[asyncio.Task[None]] = []
+        self.ready = 0
+        self.grace: float = GRACE_SECONDS
+        self.replacements = 0
+        self.last_replacement: tuple[float, str] | None = None
+
+    async def start(self, count: int) -> Any:
+        """The first worker finds the schema, and all later ones get it. Returns what that worker has found."""
+        workers = [Worker()]
+        found = await workers[0].start(self.settings)
+        self.settings = {**self.settings, "schema": found["report"].get("schema", {}), "is_proven": True}
+        workers += [Worker() for _ in range(count - 1)]
+        await asyncio.gather(*(worker.start(self.settings) for worker in workers[1:]))
+        self.ready, self.tasks = count, [asyncio.ensure_future(self.feed(worker)) for worker in workers]
+        return found
+
+    def submit(self, request: Request) -> asyncio.Future[Response]:
+        future: asyncio.Future[Response] = asyncio.Future()
+        if len(self.queue) >= QUEUED_REQUESTS_MAX or self.queued_bytes > QUEUED_BYTES_MAX:
+            future.set_result((503, "the replica's queue is full: try again later"))
+            return future
+        self.queue[future] = request
+        self.queued_bytes += len(request.content)
+        future.add_done_callback(self.forget)
+        self.has_work.set()
+        return future
+
+    def forget(self, future: asyncio.Future[Response]) -> None:
+        if future in self.queue:
+            self.queued_bytes -= len(self.queue.pop(future).content)
+        elif future in self.running:
+            asyncio.get_running_loop().call_later(self.grace, self.interrupt, future)
+
+    def interrupt(self, future: asyncio.Future[Response]) -> None:
+        if worker := self.running.get(future):
+            self.overdue.add(worker)
+            worker.kill()
+
+    async def feed(self, worker: Worker) -> None:
+        while True:
+            while not self.queue:
+                self.has_work.clear()
+                await self.has_work.wait()
+            future, request = self.queue.popitem(last=False)
+            self.queued_bytes -= len(request.content)
+            self.running[future], start, problem = worker, time.monotonic(), ""
+            try:
+                response = await worker.ask(request)
+                # An impatient client must not cost a slow model its worker.
+                self.grace = max(self.grace, 2 * (time.monotonic() - start))
+            except WorkerEnded as end:
+                problem = (f"a prediction still ran {self.grace:.0f} s after its request had timed out or its client had left"
+                           if worker in self.overdue else f"the model's process ended with exit code {end.code}")
+                response = (500, problem)
+            del self.running[future]
+            if not future.done():
+                future.set_result(response)
+            if problem:
+                self.overdue.discard(worker)
+                worker = await self.replacement(problem)
+
+    async def replacement(self, problem: str) -> Worker:
+        print("replacing a worker, because", problem, file=sys.stderr)
+        self.replacements += 1
+        self.last_replacement = (time.monotonic(), problem)
+        self.ready -= 1
+        try:
+            worker = Worker()
+            await worker.start(self.settings)
+        except (WorkerEnded, OSError) as error:
+            # The node restarts the container, and reports why.
+            os._exit(getattr(error, "code", 1) or 1)
+        self.ready += 1
+        return worker

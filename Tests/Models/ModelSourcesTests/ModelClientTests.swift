@@ -1,0 +1,53 @@
+import ModelClient
+import ModelKinds
+import Objects
+import ResourceModel
+import Testing
+
+@Suite struct ModelClientTests {
+    private let source: JSON = [
+        "modelName": "m", "format": ["name": "python"], "uri": "f", "sizeBytes": 1,
+        "sha256": .string(String(repeating: "a", count: 64)),
+    ]
+
+    @Test(arguments: [
+        ("a", true, "m-1"), ("b", true, "m-2"), (nil, true, "m-1"), (nil, false, "m-2"),
+    ])
+    func `another example makes another version`(example: String?, hasServed: Bool, name: String) {
+        var spec = ModelsV1alpha1.ModelSpec(source)
+        spec.example.data = "a"
+        var first = VersionChoice(spec, among: [], for: .absent).model
+        if hasServed { first.json["status"] = ["firstServedTime": "2026-01-01T00:00:00Z"] }
+        spec.json["example"] = example.map { ["data": .string($0)] }
+        #expect(VersionChoice(spec, among: [first], for: .absent).model.name == name)
+    }
+
+    @Test func `the limit of the flag holds for one version, and that of a manifest stays`() {
+        var draft = DeploymentDraft(name: "m", format: "python")
+        draft.changeLimit = 5
+        var object = ModelsV1alpha1.ModelDeployment(draft.applied(to: .absent, now: ""))
+        #expect(object.spec.rollout.maxChangedPercent == 5)
+        draft.changeLimit = nil
+        #expect(draft.applied(to: object, now: "")["spec"]["rollout"]["maxChangedPercent"] == nil)
+        object.spec.rollout.maxChangedPercent = 7
+        #expect(draft.applied(to: object, now: "")["spec"]["rollout"]["maxChangedPercent"] == 7)
+    }
+
+    @Test func `an export has the serving revision, with its commit and its lock`() throws {
+        let export = try ModelExport(
+            .init([
+                "metadata": ["name": "m"], "spec": ["replicas": 2, "model": ["uri": "hf://o/bad"]],
+            ]),
+            revision: .init([
+                "spec": ["model": ["uri": "hf://o/good", "format": ["name": "classifier"]]]
+            ]), model: .absent,
+            environment: RevisionEnvironment(["data": ["KEELSON_LOCK": "# python 3.12\na==1"]]),
+            template: .init(["spec": ["volumes": [ModelVolume(uri: "hf://o/good:c1").json]]]),
+            pods: [])
+        #expect(
+            export.model.spec.uri == "hf://o/good:c1" && export.model.spec.python.version == "3.12")
+        #expect(KindDefinition.model.strategy.validate(export.model.json, nil).isEmpty)
+        #expect(
+            export.deployment.spec.json == ["replicas": 2, "model": ["name": "m", "version": "1"]])
+    }
+}
