@@ -147,6 +147,10 @@ extension ObjectSchema {
             Field(
                 2, "inputs", .list(.object(.modelInput)),
                 "The columns or tensors, in the model's order."),
+            Field(
+                3, "argument", .oneOf("Array", "List", "Series"),
+                "What a pipeline's own first step takes in place of a DataFrame: an array, or texts."
+            ),
         ])
 
     static let modelInput = ObjectSchema(

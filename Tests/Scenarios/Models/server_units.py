@@ -110,6 +110,11 @@ class Schemas(unittest.TestCase):
                 self.assertEqual([server.answers([{"x": value}])[0] for value in values], answers, example)
                 self.assertEqual(server.report["schema"], first.report["schema"])
 
+    def test_the_example_shows_what_a_first_step_takes(self):
+        for function, example, row in ((lambda rows: rows[:, 1], "a,b,expected\n1,2,2", [0, 3]), (lambda texts: texts.str.len(), "t,expected\nab,2", "abc")):
+            recorded = proven(self.of(function, ""), example).report["schema"]
+            self.assertEqual(proven(self.of(function, ""), schema=recorded).answers([row]), [3])
+
     def test_an_unknown_type_asks_for_an_example(self):
         model = preprocessing.FunctionTransformer(lambda rows: rows).fit(pandas.DataFrame({"x": [1]}))
         self.assertRaisesRegex(Refusal, "type of column 'x'.*--example", proven, models.of_estimator(model))

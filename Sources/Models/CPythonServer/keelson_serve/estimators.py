@@ -86,6 +86,9 @@ def inputs_of(estimator: Any) -> Inputs:
                 return Inputs(hints=columns)
         return Inputs()
     describe(steps, columns)
+    for column in columns:
+        # A scaler takes integers and floats alike, but the user's code beside it may not.
+        column.kind = "" if column.is_opaque and column.kind == "number" else column.kind
     table = Table(columns, is_named, takes_codes=library(head) in ("xgboost", "lightgbm"))
     # K-means takes only the precision that it was fitted with.
     table.dtype = next((step.cluster_centers_.dtype for step in steps if hasattr(step, "cluster_centers_")), None)
@@ -145,9 +148,15 @@ def describe(steps: list[Any], columns: list[Column]) -> None:
     elif hasattr(step, "categories_"):
         for column, categories in zip(columns, step.categories_):
             set_categories(column, categories.tolist(), getattr(step, "handle_unknown", "") == "error")
+            if categories.dtype.kind == "M":
+                column.kind, column.categories, column.is_closed, column.is_opaque = "datetime", [], False, True
     elif hasattr(step, "statistics_"):
+        were_opaque = [column.is_opaque for column in columns]
         if all(value == value for value in step.statistics_):
             describe(rest, columns)
+        # Later steps get floats, whatever a client has sent.
+        for column, was_opaque in zip(columns, were_opaque if step.strategy in ("mean", "median") else []):
+            column.is_opaque = was_opaque
         for column, value in zip(columns, step.statistics_):
             # An encoder has learned None if that was what the data had, and the imputer let it pass.
             column.missing = None if column.missing is None else step.missing_values

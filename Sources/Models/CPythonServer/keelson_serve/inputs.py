@@ -80,6 +80,8 @@ class Inputs:
         self.is_named = self.is_fixed = False
         # The names by which clients may send columns.
         self.order = [column.name for column in self.columns]
+        # The schema's field of that name.
+        self.argument = ""
 
     @property
     def unknown(self) -> str:
@@ -88,7 +90,8 @@ class Inputs:
 
     def schema(self) -> dict[str, Any]:
         layout = "Records" if self.order else "Values"
-        return {"layout": layout, "inputs": [column.spec() for column in self.columns]} if self.columns else {}
+        argument = {"argument": self.argument} if self.argument else {}
+        return {"layout": layout, "inputs": [column.spec() for column in self.columns], **argument} if self.columns else {}
 
     def with_schema(self, schema: dict[str, Any]) -> Inputs:
         layout, known = schema.get("layout", "Records"), {**self.hints, **{column.name: column for column in self.columns}}
@@ -98,6 +101,10 @@ class Inputs:
             columns.append(Column("", categories=hint.categories, span=hint.span, is_opaque=True).with_spec(spec))
         if columns[0].kind == "image":
             return Images().with_schema(schema)
+        if argument := schema.get("argument"):
+            typed = Table(columns, layout == "Records", is_frame=False) if argument == "Array" else Texts().with_schema(schema)
+            typed.argument = argument
+            return typed
         if self.wanted != "list" and layout != "Values":
             is_frame = self.wanted == "DataFrame" or not self.wanted and layout == "Records"
             return Table(columns, layout == "Records", is_frame=is_frame)
@@ -191,7 +198,7 @@ class Table(Inputs):
     def schema(self) -> dict[str, Any]:
         if self.is_numeric and not self.order and len(self.columns) > 100:
             return {"layout": "Values", "inputs": [{"name": "input", "type": "number", "shape": [len(self.columns)]}]}
-        return {"layout": "Records" if self.order else "Lists", "inputs": [column.spec() for column in self.columns]}
+        return {**super().schema(), "layout": "Records" if self.order else "Lists"}
 
     def with_schema(self, schema: dict[str, Any]) -> Inputs:
         if not self.is_named and [spec.get("shape") for spec in schema["inputs"]] == [[len(self.columns)]]:
@@ -314,7 +321,12 @@ class Texts(Inputs):
 
     def from_rows(self, rows: list[Any]) -> Any:
         rows = self.positional([[row] if images.is_image(row) else row for row in rows])
-        return [self.convert(row[0] if isinstance(row, list) and len(row) == 1 else row, index) for index, row in enumerate(rows)]
+        texts = [self.convert(row[0] if isinstance(row, list) and len(row) == 1 else row, index) for index, row in enumerate(rows)]
+        if self.argument != "Series":
+            return texts
+        import pandas
+
+        return pandas.Series(texts)
 
     def sample(self, source: random.Random) -> Any:
         return " ".join(source.choices(self.words, k=4))

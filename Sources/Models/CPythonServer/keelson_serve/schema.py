@@ -26,7 +26,7 @@ def flatten(values: list[Any]) -> tuple[list[Any], list[int]]:
 
 def readings(column: Column, values: list[Any], example: Example, wanted: str, hint: Column | None) -> list[Spec]:
     """The types that a column with these values may have had in training, the likeliest first."""
-    if column.kind and not column.is_opaque:
+    if column.kind and not (column.is_opaque and column.kind == "number"):
         return [column.spec()]
     present, shape = flatten(values)
     types = set(map(type, present))
@@ -46,7 +46,8 @@ def readings(column: Column, values: list[Any], example: Example, wanted: str, h
         found = [string]
         if wanted == "DataFrame" and all(dates := [DATE.fullmatch(value) for value in present]):
             zones = {(date[1] or "").replace("Z", "UTC").replace("+00:00", "UTC") for date in dates if date}
-            times = [{"type": "datetime", "timeZone": zone} for zone in ([*zones] if len(zones) == 1 else ["UTC"]) + [""] * (zones == {"UTC"})]
+            # Several offsets do not name a zone, so the user must.
+            times = [{"type": "datetime", "timeZone": zone} for zone in [*zones] * (len(zones) == 1) + [""] * (zones == {"UTC"})]
             # Only expected answers show that dates are not meant as labels.
             found = times + found if example.expected else found + times
     if wanted == "DataFrame" and types in ({str}, {int}) and not shape:
@@ -108,6 +109,16 @@ def candidates(inputs: Inputs, example: Example) -> Iterator[Inputs]:
             changed = dict(itertools.chain(*chosen))
             if len(changed) == sum(map(len, chosen)):
                 yield inputs.with_schema({"layout": layout, "inputs": [changed.get(index, specs[0]) for index, specs in enumerate(choices)]})
+        if count == 0 and not inputs.is_fixed and not inputs.wanted:
+            yield from (inputs.with_schema({"layout": layout, **other}) for other in other_arguments(layout, [specs[0] for specs in choices]))
+
+
+def other_arguments(layout: str, specs: list[Spec]) -> Iterator[Spec]:
+    """The header of a CSV file does not show that the user's transformer takes a DataFrame."""
+    if [(spec["type"], spec.get("shape")) for spec in specs] == [("string", None)]:
+        yield from ({"argument": argument, "inputs": specs} for argument in ("List", "Series"))
+    if layout == "Records":
+        yield {"argument": "Array", "inputs": [{"name": spec["name"], "type": "number"} if spec["type"] == "integer" else spec for spec in specs]}
 
 
 def json_schema(spec: Spec) -> Spec:

@@ -97,6 +97,8 @@ class Verification:
         self.rows: list[Any] = []
         self.is_generated = False
         spec, baseline = settings["example"], settings["baseline"]
+        if "argument" in settings["schema"] and (model.inputs.is_fixed or model.inputs.wanted):
+            raise Refusal("the model itself says what its argument is: remove `argument` from the schema")
         if settings["schema"]:
             model.inputs = model.inputs.with_schema(settings["schema"])
         if not settings["schema"] or model.inputs.unknown:
@@ -173,6 +175,8 @@ class Verification:
             if "data" in spec:
                 raise Refusal(f"the example fails: {error}") from None
         self.model.inputs = closest[1] if closest and ("data" in spec or not closest[0]) else own
+        if types := [f"{column.name}: {column.kind}" for column in self.model.inputs.columns if column.is_opaque and column.kind]:
+            self.notes.append(f"Types from the example, which --schema overrides: {listed(types)}.")
         if "data" not in spec and not self.model.example and self.model.inputs.order != own.order:
             self.notes.append(f"Its columns are taken to be those of the previous version: {listed(self.model.inputs.order)}.")
 

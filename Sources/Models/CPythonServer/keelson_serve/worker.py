@@ -47,6 +47,8 @@ def start(settings: dict[str, Any]) -> Verification:
             message += f"\nPut {error.name}.py beside the model, or name its package in a requirements.txt there."
         elif model is None:
             message += "\nIf it needs other versions, name them in a requirements.txt beside it."
+        elif any(column.is_opaque for column in model.inputs.columns):
+            message += "\nIf the example does not show a column's type or time zone, give that with --schema FILE (the Model's spec.schema)."
         fail(message, LOAD_FAILED)
 
 
