@@ -216,7 +216,7 @@ def describe_numbers(step: Any, columns: list[Column]) -> None:
             set_span(column, tree.threshold[tree.feature == index].tolist())
     # Histogram gradient boosting encodes categories by itself.
     if getattr(step, "_preprocessor", None) is not None:
-        describe([step._preprocessor], columns)
+        describe([step._preprocessor.named_transformers_["encoder"]], list(itertools.compress(columns, step.is_categorical_)))
 
 
 def set_span(column: Column, thresholds: list[float]) -> None:
