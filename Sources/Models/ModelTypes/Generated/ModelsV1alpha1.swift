@@ -5,84 +5,6 @@ package import Objects
 package import ResourceModel
 
 package enum ModelsV1alpha1 {
-    package struct ModelQuery: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// Its answers for a new revision, the state of its workers, or what it found at its start.
-        package var type: String { get { json[string: "type"] } set { json[string: "type"] = newValue } }
-        /// The revision whose ConfigMap gets the response.
-        package var revision: String { get { json[string: "revision"] } set { json[string: "revision"] = newValue } }
-        /// The pod that is asked.
-        package var pod: String { get { json[string: "pod"] } set { json[string: "pod"] = newValue } }
-    }
-
-    package struct ModelRows: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// CSV, JSON or JSON Lines, with or without expected answers.
-        package var data: String { get { json[string: "data"] } set { json[string: "data"] = newValue } }
-        /// The column with the expected answers, or `none`.
-        package var expectedColumn: String { get { json[string: "expectedColumn"] } set { json[string: "expectedColumn"] = newValue } }
-    }
-
-    package struct ModelImage: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// Defaults to 1. Use 255 for values from 0 to 1.
-        package var divisor: Double? { get { json[number: "divisor"] } set { json[number: "divisor"] = newValue } }
-        /// One value, or one for each channel. Defaults to 0.
-        package var mean: [JSON] { get { json[items: "mean"] } set { json[items: "mean"] = newValue } }
-        /// One value, or one for each channel. Defaults to 1.
-        package var std: [JSON] { get { json[items: "std"] } set { json[items: "std"] = newValue } }
-    }
-
-    package struct ModelInput: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// Its name.
-        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
-        /// The type to which every request's values are converted.
-        package var type: String { get { json[string: "type"] } set { json[string: "type"] = newValue } }
-        /// The shape of one row's value, if that is an array. -1 is any size.
-        package var shape: [Int] { get { json[ints: "shape"] } set { json[ints: "shape"] = newValue } }
-        /// The values that the model knows, in the order of its training data.
-        package var categories: [String] { get { json[strings: "categories"] } set { json[strings: "categories"] = newValue } }
-        /// The model gets it as a pandas `category` column.
-        package var categorical: Bool { get { json[bool: "categorical"] } set { json[bool: "categorical"] = newValue } }
-        /// A value that is not among the categories is refused.
-        package var closed: Bool { get { json[bool: "closed"] } set { json[bool: "closed"] = newValue } }
-        /// Whether a null is accepted. By default the model decides.
-        package var nullable: Bool? { get { json[boolOrNil: "nullable"] } set { json[boolOrNil: "nullable"] = newValue } }
-        /// A record may leave it out.
-        package var optional: Bool { get { json[bool: "optional"] } set { json[bool: "optional"] = newValue } }
-        /// A value of an integer column that has a fraction is passed on as a float.
-        package var allowFractions: Bool { get { json[bool: "allowFractions"] } set { json[bool: "allowFractions"] = newValue } }
-        /// The time zone to which dates are converted. By default they have none.
-        package var timeZone: String { get { json[string: "timeZone"] } set { json[string: "timeZone"] = newValue } }
-        /// Lets clients send an image for this tensor.
-        package var image: ModelsV1alpha1.ModelImage { get { json[view: "image"] } set { json[view: "image"] = newValue } }
-    }
-
-    package struct ModelSchema: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// Whether a row has named columns (the default), unnamed columns, or is one value.
-        package var layout: String { get { json[string: "layout"] } set { json[string: "layout"] = newValue } }
-        /// The columns or tensors, in the model's order.
-        package var inputs: [ModelsV1alpha1.ModelInput] { get { json[views: "inputs"] } set { json[views: "inputs"] = newValue } }
-    }
-
-    package struct ModelPython: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// The release of Python, as in `3.12`.
-        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
-        /// Lines of a requirements.txt, from which the lock is resolved.
-        package var requirements: [String] { get { json[strings: "requirements"] } set { json[strings: "requirements"] = newValue } }
-        /// Every package with its version, hashes and index, as a requirements file.
-        package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
-    }
-
     package struct ClusterServingRuntime: JSONView, BuiltInKind {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
@@ -236,8 +158,6 @@ package enum ModelsV1alpha1 {
     package struct ModelDeploymentSpec: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        /// Processes of each replica of a Python model. Each holds a copy of the model.
-        package var workers: Int? { get { json[intOrNil: "workers"] } set { json[intOrNil: "workers"] = newValue } }
         /// Merged over the runtime's pod. With containers and no format, no runtime is needed.
         package var template: ModelsV1alpha1.ModelPodTemplate { get { json[view: "template"] } set { json[view: "template"] = newValue } }
         /// Sends payloads to a sink, as CloudEvents.
@@ -290,17 +210,17 @@ package enum ModelsV1alpha1 {
         package var restartedAt: String { get { json[string: "restartedAt"] } set { json[string: "restartedAt"] = newValue } }
         /// The most requests that one replica gets at a time; others wait in the gateway.
         package var containerConcurrency: Int { get { json[int: "containerConcurrency"] } set { json[int: "containerConcurrency"] = newValue } }
-        /// Rows that a replica must answer to become ready.
+        /// The example of a model that has none of its own.
         package var example: ModelsV1alpha1.ModelExample { get { json[view: "example"] } set { json[view: "example"] = newValue } }
         /// Set by `rollout undo`.
         package var rollback: ModelsV1alpha1.ModelRollback { get { json[view: "rollback"] } set { json[view: "rollback"] = newValue } }
+        /// Processes of each replica of a Python model. Each holds a copy of the model.
+        package var workers: Int? { get { json[intOrNil: "workers"] } set { json[intOrNil: "workers"] = newValue } }
     }
 
     package struct ModelDeploymentStatus: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        /// What the controller is asking the replicas of a Python model.
-        package var queries: [ModelsV1alpha1.ModelQuery] { get { json[views: "queries"] } set { json[views: "queries"] = newValue } }
         /// The generation that this status describes.
         package var observedGeneration: Int { get { json[int: "observedGeneration"] } set { json[int: "observedGeneration"] = newValue } }
         /// The endpoint URL.
@@ -311,7 +231,7 @@ package enum ModelsV1alpha1 {
         package var readyReplicas: Int { get { json[int: "readyReplicas"] } set { json[int: "readyReplicas"] = newValue } }
         /// The label selector of the pods.
         package var selector: String { get { json[string: "selector"] } set { json[string: "selector"] = newValue } }
-        /// Ready, ModelLoaded, RuntimeReady, RoutesReady and LibraryMismatch.
+        /// Ready, ModelLoaded, RuntimeReady, RoutesReady, ReplicaProblem and LibraryMismatch.
         package var conditions: [MetaV1.Condition] { get { json[views: "conditions"] } set { json[views: "conditions"] = newValue } }
         /// The model's loading state.
         package var modelStatus: ModelsV1alpha1.ModelCopiesStatus { get { json[view: "modelStatus"] } set { json[view: "modelStatus"] = newValue } }
@@ -331,10 +251,10 @@ package enum ModelsV1alpha1 {
         package var fallback: ModelsV1alpha1.ModelFallbackStatus { get { json[view: "fallback"] } set { json[view: "fallback"] = newValue } }
         /// The model of the revision that was promoted last.
         package var servingModel: String { get { json[string: "servingModel"] } set { json[string: "servingModel"] = newValue } }
-        /// Locks that are being recorded.
-        package var locking: [ModelsV1alpha1.ModelLocking] { get { json[views: "locking"] } set { json[views: "locking"] = newValue } }
         /// Models whose deletion waits for it.
         package var deletedModels: [String] { get { json[strings: "deletedModels"] } set { json[strings: "deletedModels"] = newValue } }
+        /// What the controller is asking the replicas of a Python model.
+        package var queries: [ModelsV1alpha1.ModelQuery] { get { json[views: "queries"] } set { json[views: "queries"] = newValue } }
     }
 
     package struct ModelExample: JSONView {
@@ -344,9 +264,9 @@ package enum ModelsV1alpha1 {
         package var data: String { get { json[string: "data"] } set { json[string: "data"] = newValue } }
         /// The column with the expected answers, or `none`.
         package var expectedColumn: String { get { json[string: "expectedColumn"] } set { json[string: "expectedColumn"] = newValue } }
-        /// The previous version's answers. Set by `model serve`.
+        /// Deprecated: the controller asks the serving version.
         package var baseline: String { get { json[string: "baseline"] } set { json[string: "baseline"] = newValue } }
-        /// The share of those that may differ.
+        /// Deprecated: use spec.rollout.maxChangedPercent.
         package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
     }
 
@@ -372,6 +292,44 @@ package enum ModelsV1alpha1 {
         package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
     }
 
+    package struct ModelImage: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Defaults to 1. Use 255 for values from 0 to 1.
+        package var divisor: Double? { get { json[number: "divisor"] } set { json[number: "divisor"] = newValue } }
+        /// One value, or one for each channel. Defaults to 0.
+        package var mean: [JSON] { get { json[items: "mean"] } set { json[items: "mean"] = newValue } }
+        /// One value, or one for each channel. Defaults to 1.
+        package var std: [JSON] { get { json[items: "std"] } set { json[items: "std"] = newValue } }
+    }
+
+    package struct ModelInput: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Its name.
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        /// The type to which every request's values are converted.
+        package var type: String { get { json[string: "type"] } set { json[string: "type"] = newValue } }
+        /// The shape of one row's value, if that is an array. -1 is any size.
+        package var shape: [Int] { get { json[ints: "shape"] } set { json[ints: "shape"] = newValue } }
+        /// The values that the model knows, in the order of its training data.
+        package var categories: [String] { get { json[strings: "categories"] } set { json[strings: "categories"] = newValue } }
+        /// The model gets it as a pandas `category` column.
+        package var categorical: Bool { get { json[bool: "categorical"] } set { json[bool: "categorical"] = newValue } }
+        /// A value that is not among the categories is refused.
+        package var closed: Bool { get { json[bool: "closed"] } set { json[bool: "closed"] = newValue } }
+        /// Whether a null is accepted. By default the model decides.
+        package var nullable: Bool? { get { json[boolOrNil: "nullable"] } set { json[boolOrNil: "nullable"] = newValue } }
+        /// A record may leave it out.
+        package var optional: Bool { get { json[bool: "optional"] } set { json[bool: "optional"] = newValue } }
+        /// A value of an integer column that has a fraction is passed on as a float.
+        package var allowFractions: Bool { get { json[bool: "allowFractions"] } set { json[bool: "allowFractions"] = newValue } }
+        /// The time zone to which dates are converted. By default they have none.
+        package var timeZone: String { get { json[string: "timeZone"] } set { json[string: "timeZone"] = newValue } }
+        /// Lets clients send an image for this tensor.
+        package var image: ModelsV1alpha1.ModelImage { get { json[view: "image"] } set { json[view: "image"] = newValue } }
+    }
+
     package struct ModelLineage: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
@@ -389,17 +347,6 @@ package enum ModelsV1alpha1 {
         package var createdBy: String { get { json[string: "createdBy"] } set { json[string: "createdBy"] = newValue } }
         /// Its version in a registry, as in `models:/iris/3`.
         package var registryURI: String { get { json[string: "registryURI"] } set { json[string: "registryURI"] = newValue } }
-    }
-
-    package struct ModelLocking: JSONView {
-        package var json: JSON
-        package init(_ json: JSON) { self.json = json }
-        /// The revision, and its ConfigMap.
-        package var revision: String { get { json[string: "revision"] } set { json[string: "revision"] = newValue } }
-        /// The pod that has resolved it.
-        package var pod: String { get { json[string: "pod"] } set { json[string: "pod"] = newValue } }
-        /// The container whose log has it.
-        package var container: String { get { json[string: "container"] } set { json[string: "container"] = newValue } }
     }
 
     package struct ModelLogger: JSONView {
@@ -550,6 +497,28 @@ package enum ModelsV1alpha1 {
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
     }
 
+    package struct ModelPython: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The release of Python, as in `3.12`.
+        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
+        /// Lines of a requirements.txt, from which the lock is resolved.
+        package var requirements: [String] { get { json[strings: "requirements"] } set { json[strings: "requirements"] = newValue } }
+        /// Every package with its version, hashes and index, as a requirements file.
+        package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
+    }
+
+    package struct ModelQuery: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Its answers for a new revision, the state of its workers, or what it found at its start.
+        package var type: String { get { json[string: "type"] } set { json[string: "type"] = newValue } }
+        /// The revision whose ConfigMap gets the response.
+        package var revision: String { get { json[string: "revision"] } set { json[string: "revision"] = newValue } }
+        /// The pod that is asked.
+        package var pod: String { get { json[string: "pod"] } set { json[string: "pod"] = newValue } }
+    }
+
     package struct ModelRollback: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
@@ -562,10 +531,6 @@ package enum ModelsV1alpha1 {
     package struct ModelRollout: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        /// True refuses a Python model that fails the serving version's rows; false skips the comparison.
-        package var compare: Bool? { get { json[boolOrNil: "compare"] } set { json[boolOrNil: "compare"] = newValue } }
-        /// The share of the example's answers that may differ from the serving version's.
-        package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
         /// Progressive (the default) starts the new revision first; Recreate stops the old first.
         package var strategy: String { get { json[string: "strategy"] } set { json[string: "strategy"] = newValue } }
         /// Shares of requests that the new revision gets in turn, before it gets all.
@@ -586,6 +551,10 @@ package enum ModelsV1alpha1 {
         package var sessionHeader: String { get { json[string: "sessionHeader"] } set { json[string: "sessionHeader"] = newValue } }
         /// Is asked at the end of each step.
         package var webhook: ModelsV1alpha1.ModelWebhook { get { json[view: "webhook"] } set { json[view: "webhook"] = newValue } }
+        /// True refuses a Python model that fails the serving version's rows; false skips the comparison.
+        package var compare: Bool? { get { json[boolOrNil: "compare"] } set { json[boolOrNil: "compare"] = newValue } }
+        /// The share of the example's answers that may differ from the serving version's.
+        package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
     }
 
     package struct ModelRolloutStatus: JSONView {
@@ -624,6 +593,15 @@ package enum ModelsV1alpha1 {
         package var percent: Int { get { json[int: "percent"] } set { json[int: "percent"] = newValue } }
     }
 
+    package struct ModelRows: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// CSV, JSON or JSON Lines, with or without expected answers.
+        package var data: String { get { json[string: "data"] } set { json[string: "data"] = newValue } }
+        /// The column with the expected answers, or `none`.
+        package var expectedColumn: String { get { json[string: "expectedColumn"] } set { json[string: "expectedColumn"] = newValue } }
+    }
+
     package struct ModelScalingStatus: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
@@ -633,6 +611,17 @@ package enum ModelsV1alpha1 {
         package var lastNeededTime: WallTime? { get { json[time: "lastNeededTime"] } set { json[time: "lastNeededTime"] = newValue } }
         /// Why `scaleMetrics` are not followed.
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+    }
+
+    package struct ModelSchema: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Whether a row has named columns (the default), unnamed columns, or is one value.
+        package var layout: String { get { json[string: "layout"] } set { json[string: "layout"] = newValue } }
+        /// The columns or tensors, in the model's order.
+        package var inputs: [ModelsV1alpha1.ModelInput] { get { json[views: "inputs"] } set { json[views: "inputs"] = newValue } }
+        /// What a pipeline's own first step takes in place of a DataFrame: an array, or texts.
+        package var argument: String { get { json[string: "argument"] } set { json[string: "argument"] = newValue } }
     }
 
     package struct ModelShadow: JSONView {
@@ -647,12 +636,6 @@ package enum ModelsV1alpha1 {
     package struct ModelSpec: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        /// Its Python and packages. By default they are read from its files.
-        package var python: ModelsV1alpha1.ModelPython { get { json[view: "python"] } set { json[view: "python"] = newValue } }
-        /// Its inputs. By default they are read from its files and its example.
-        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
-        /// Rows that a replica must answer to become ready.
-        package var example: ModelsV1alpha1.ModelRows { get { json[view: "example"] } set { json[view: "example"] = newValue } }
         /// The format of its files.
         package var format: ModelsV1alpha1.ModelFormat { get { json[view: "format"] } set { json[view: "format"] = newValue } }
         /// Its version, as in `1` or `2026-05-01`.
@@ -677,6 +660,12 @@ package enum ModelsV1alpha1 {
         package var prefetch: ModelsV1alpha1.ModelPrefetch { get { json[view: "prefetch"] } set { json[view: "prefetch"] = newValue } }
         /// The size of an upload. It counts against the quota's requests.storage.
         package var sizeBytes: Int { get { json[int: "sizeBytes"] } set { json[int: "sizeBytes"] = newValue } }
+        /// Its Python and packages. By default they are read from its files.
+        package var python: ModelsV1alpha1.ModelPython { get { json[view: "python"] } set { json[view: "python"] = newValue } }
+        /// Its inputs. By default they are read from its files and its example.
+        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
+        /// Rows that a replica must answer to become ready.
+        package var example: ModelsV1alpha1.ModelRows { get { json[view: "example"] } set { json[view: "example"] = newValue } }
         /// The Secret with the source's credentials.
         package var secretName: String { get { json[string: "secretName"] } set { json[string: "secretName"] = newValue } }
         /// Shell patterns that select files of a directory, prefix or repository.
@@ -697,10 +686,6 @@ package enum ModelsV1alpha1 {
     package struct ModelStatus: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        /// The Python and the lock of its first start, unless the spec has them.
-        package var python: ModelsV1alpha1.ModelPython { get { json[view: "python"] } set { json[view: "python"] = newValue } }
-        /// The schema of its first start, unless the spec has one.
-        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
         /// The generation that this status describes.
         package var observedGeneration: Int { get { json[int: "observedGeneration"] } set { json[int: "observedGeneration"] = newValue } }
         /// Pending, Ready or Failed.
@@ -719,6 +704,10 @@ package enum ModelsV1alpha1 {
         package var prefetch: ModelsV1alpha1.ModelPrefetchStatus { get { json[view: "prefetch"] } set { json[view: "prefetch"] = newValue } }
         /// Set once a server has all of an upload, and again once the backups have it.
         package var upload: String { get { json[string: "upload"] } set { json[string: "upload"] = newValue } }
+        /// The Python and the lock of its first start, unless the spec has them.
+        package var python: ModelsV1alpha1.ModelPython { get { json[view: "python"] } set { json[view: "python"] = newValue } }
+        /// The schema of its first start, unless the spec has one.
+        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
     }
 
     package struct ModelWebhook: JSONView {

@@ -173,28 +173,6 @@ package enum ServingV1 {
         package var runtime: RuntimeRecord? { get { json[viewOrNil: "runtime"] } set { json[viewOrNil: "runtime"] = newValue } }
     }
 
-    package struct ReplicaReport: JSONView, Equatable {
- package var json: JSON
- package init(_ json: JSON) { self.json = json }
-package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
-package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
-package var comparison: Comparison { get { json[view: "comparison"] } set { json[view: "comparison"] = newValue } }
-}
-    package struct Comparison: JSONView, Equatable {
- package var json: JSON
- package init(_ json: JSON) { self.json = json }
-package var rows: Int { get { json[int: "rows"] } set { json[int: "rows"] = newValue } }
-package var changed: Int { get { json[int: "changed"] } set { json[int: "changed"] = newValue } }
-package var generated: Bool { get { json[bool: "generated"] } set { json[bool: "generated"] = newValue } }
-package var fails: Bool { get { json[bool: "fails"] } set { json[bool: "fails"] = newValue } }
-package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
-package var table: String { get { json[string: "table"] } set { json[string: "table"] = newValue } }
-}
-    package struct ReplicaProblem: JSONView, Equatable {
- package var json: JSON
- package init(_ json: JSON) { self.json = json }
-package var problem: String { get { json[string: "problem"] } set { json[string: "problem"] = newValue } }
-}
     /// The runtime that a revision was made with.
     package struct RuntimeRecord: JSONView, ObjectView {
         package var json: JSON
@@ -206,6 +184,53 @@ package var problem: String { get { json[string: "problem"] } set { json[string:
         }
         package var builtIn: Bool { get { json[bool: "builtIn"] } set { json[bool: "builtIn"] = newValue } }
         package var runsImages: Bool? { get { json[boolOrNil: "runsImages"] } set { json[boolOrNil: "runsImages"] = newValue } }
+    }
+
+    /// What the Python server has found at its start.
+    package struct ReplicaReport: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(lock: String? = nil, schema: ModelsV1alpha1.ModelSchema? = nil, comparison: Comparison? = nil) {
+            json = .emptyObject
+            if let lock { self.lock = lock }
+            if let schema { self.schema = schema }
+            if let comparison { self.comparison = comparison }
+        }
+        package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
+        package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
+        package var comparison: Comparison { get { json[view: "comparison"] } set { json[view: "comparison"] = newValue } }
+    }
+
+    /// A revision's answers beside the serving one's. Without rows, the message says why.
+    package struct Comparison: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(rows: Int? = nil, changed: Int? = nil, generated: Bool? = nil, fails: Bool? = nil, message: String? = nil, table: String? = nil) {
+            json = .emptyObject
+            if let rows { self.rows = rows }
+            if let changed { self.changed = changed }
+            if let generated { self.generated = generated }
+            if let fails { self.fails = fails }
+            if let message { self.message = message }
+            if let table { self.table = table }
+        }
+        package var rows: Int { get { json[int: "rows"] } set { json[int: "rows"] = newValue } }
+        package var changed: Int { get { json[int: "changed"] } set { json[int: "changed"] = newValue } }
+        package var generated: Bool { get { json[bool: "generated"] } set { json[bool: "generated"] = newValue } }
+        package var fails: Bool { get { json[bool: "fails"] } set { json[bool: "fails"] = newValue } }
+        package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        package var table: String { get { json[string: "table"] } set { json[string: "table"] = newValue } }
+    }
+
+    /// Why there is no baseline, or why a worker was replaced.
+    package struct ReplicaProblem: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(problem: String? = nil) {
+            json = .emptyObject
+            if let problem { self.problem = problem }
+        }
+        package var problem: String { get { json[string: "problem"] } set { json[string: "problem"] = newValue } }
     }
 
     /// The settings of `keelson model install`.
