@@ -114,8 +114,10 @@ struct ModelResolution {
             (!model.spec.python.isAbsent, "the Model's spec.python", "remove it"),
             (!model.spec.schema.isAbsent, "the Model's spec.schema", "remove it"),
             (spec.workers != nil, "spec.workers", "use the server's own arguments"),
-            (spec.rollout.compare == true, "spec.rollout.compare", "use spec.rollout.checks"),
-            (spec.rollout.maxChangedPercent != nil, "spec.rollout.maxChangedPercent", "use spec.rollout.shadow"),
+            (
+                spec.rollout.maxChangedPercent != nil && spec.rollback.isAbsent, "spec.rollout.maxChangedPercent",
+                "use spec.rollout.shadow"
+            ),
         ]
         return fields.first(where: \.isSet).map { "\($0.name) needs a built-in Python runtime; \($0.remedy)" }
     }

@@ -75,6 +75,10 @@ struct RevisionTests {
                 item(
                     "Secret",
                     "name: kept, namespace: marked, annotations: {helm.sh/resource-policy: keep}"),
+                item(
+                    "Model",
+                    "name: used, namespace: marked, finalizers: [models.keelson.dev/model-protection]"
+                ),
             ]
         let others = try [
             item("ServiceAccount", "name: default, namespace: empty"),

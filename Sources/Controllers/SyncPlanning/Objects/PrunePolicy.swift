@@ -21,6 +21,14 @@ package struct PrunePolicy: Sendable {
     package func exemption(_ item: PruneDecision.Item) -> String? {
         if set.spec.prune == "Never" { return "spec.prune is Never" }
         if let mark = Self.keepMark(of: item) { return "it has " + mark }
+        // Its deletion would wait for as long as it is needed, and no later commit could take that back.
+        if !item.id.holdsData,
+            Resource(item.json).finalizers.contains(where: {
+                $0.contains("keelson.dev/") && $0.hasSuffix("-protection")
+            })
+        {
+            return "it is still in use, or kept for a rollback"
+        }
         // A rollback could not bring back the contents, and would run a Job again.
         if !isReady,
             item.id.holdsData || item.id.isNamespace || item.id.isDefinition || item.id.isJob
