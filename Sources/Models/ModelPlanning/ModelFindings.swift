@@ -81,11 +81,16 @@ package enum ModelFindings {
         let failure: String = model.status.modelStatus.lastFailureInfo.message
         let ready = MetaV1.Condition(Conditions(model)["Ready"] ?? .null)
         if model.status.rollout.phase == "RolledBack" {
+            let cause: [String] = failure.split(separator: "\n").map(String.init)
             var finding = Finding(
                 id, "RolledBack",
-                "was rolled back, so it does not serve the requested version. Apply the previous version, or try again with: "
-                    + "keelson rollout restart " + id.arguments)
-            finding.evidence = failure.isEmpty ? [] : [failure]
+                "was rolled back"
+                    + (cause.first.map { ": " + $0.dropLast($0.hasSuffix(":") ? 1 : 0) } ?? ""))
+            finding.evidence =
+                cause.dropFirst() + [
+                    "it does not serve the requested version. Apply the previous one, or try again with: keelson rollout restart "
+                        + id.arguments
+                ]
             findings.append(finding)
         } else if !failure.isEmpty && model.status.modelStatus.transitionStatus != "UpToDate"
             || !hasRevision && ready.status != "True"

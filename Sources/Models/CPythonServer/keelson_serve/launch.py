@@ -54,7 +54,11 @@ def pythons(installer: Installer) -> list[str]:
     # Bytecode says more than a range of releases does.
     if runs_on and not installer.needs.python[:1].isdigit():
         check_bytecode(installer.needs, "")
-        return [python for python in dict.fromkeys(["{}.{}".format(*sys.version_info), *PYTHONS]) if python in runs_on]
+        python = next(python for python in ["{}.{}".format(*sys.version_info), *PYTHONS] if python in runs_on)
+        try:
+            return [installer.version_of(python)]
+        except Refusal as error:
+            raise Refusal(f"the pickle holds functions as bytecode, so {error}") from None
     if installer.needs.python:
         try:
             return [installer.version_of(installer.needs.python)]
