@@ -52,7 +52,8 @@ def source(path):
 def serve(name, path):
     """Returns whether it is served."""
     note = json.loads(path.read_text())
-    command = ["model", "serve", source(path), "--name", name, "--timeout=15m"]
+    # The second worker starts from the schema that the first has recorded, as a later replica does.
+    command = ["model", "serve", source(path), "--name", name, "--timeout=15m", "--workers=2"]
     if note.get("needs_example") or "remedy" in note:
         command += ["--example", write(name + ".example", example(note))]
     if "schema" in note:
