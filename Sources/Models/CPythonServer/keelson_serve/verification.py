@@ -167,7 +167,7 @@ class Verification:
                     found, field = self.batch(example)
                     wrong = self.wrong(example, found)[0]
                     faults = len(wrong) or 0.5 * bool(example.expected and self.alone(example.rows[:5], found, field)[0])
-                if closest is None or faults < closest[0]:
+                if closest is None or faults < closest[0] and faults < len(example.rows):
                     closest = (faults, inputs)
                 if not faults:
                     break
