@@ -111,7 +111,7 @@ application shop localhost/hello:1 /data 'sleep 10000'
 # Its name finds the earlier claim's backups, and a restore that leaves it empty fails.
 must says '^TIME' k volume list data-app-0 -n shop
 must says 'would be restored' k volume restore data-app-0 -n shop --overwrite --dry-run
-for _ in 1 2; do must fails_with 'it keeps the volume' k restore pvc/data-app-0 -n shop --to "$good" --yes; done
+for _ in 1 2; do must fails_with 'it keeps the volume' k restore database/db pvc/data-app-0 -n shop --to "$good" --yes; done
 must k restore -n shop --to "$good" --overwrite-volumes --yes
 write shop wrong
 must k volume restore data-app-0 -n shop --overwrite
