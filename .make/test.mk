@@ -16,7 +16,7 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-upgrade-earlier test-containment drill faults mutants fuzz
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-upgrade-recorder test-upgrade-earlier test-containment drill faults mutants fuzz
 # The subjects or test modules of `make check`.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -122,6 +122,9 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
+
+test-upgrade-recorder: tools seaweedfs $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades an installed recorder during a backup; as root (PREVIOUS=)
+	bash Tests/Scenarios/Upgrades/recorder-in-flight.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 test-upgrade-earlier: tools $(if $(KEELSON),,keelson) $(EARLIER) ## Upgrades the runtimes and pod routing of an earlier release; as root (EARLIER=)
 	bash Tests/Scenarios/Upgrades/upgrade-libraries.sh '$(PROGRAM)' '$(abspath $(EARLIER))'

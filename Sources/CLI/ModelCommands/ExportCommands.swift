@@ -63,9 +63,9 @@ private struct ServingRevision {
 struct ExportModelCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "export",
-        abstract: "Print manifests that give a model's answers in any cluster.",
+        abstract: "Print manifests that serve the same model in any cluster.",
         discussion: """
-            Prints the serving version's Model, with its digest, Python, lock, schema and example, and its
+            Prints the serving version's Model, with its digest, Python, lock, schema and example, and its \
             ModelDeployment. Comments at the top say where the files must be.
 
             keelson model export iris > iris.yaml
@@ -158,7 +158,7 @@ struct BundleModelCommand: ClusterCommand {
         commandName: "bundle",
         abstract: "Store a model with its wheels, so that a restore needs no package index.",
         discussion: """
-            A replica downloads the wheels of its lock. They are uploaded with the model's files as the next
+            A replica downloads the wheels of its lock. They are uploaded with the model's files as the next \
             version, which is backed up like any upload. You need permission to exec into the pod.
 
             keelson model bundle iris

@@ -12,7 +12,7 @@ struct InstallModelsCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "install", abstract: "Serve models on a stock Kubernetes.",
         discussion: """
-            Applies the CRDs, the controller and its roles, and waits. Run it again to upgrade. Settings
+            Applies the CRDs, the controller and its roles, and waits. Run it again to upgrade. Settings \
             that you do not pass keep their installed values.
 
             keelson model install --image registry.example.org/keelson:VERSION

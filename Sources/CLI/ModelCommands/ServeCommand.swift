@@ -14,7 +14,7 @@ struct ServeCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "serve", abstract: "Serve a model from a file, a directory or a URI.",
         discussion: """
-            Uploads a local model, picks a runtime for its format, and waits until it answers. If a deployment
+            Uploads a local model, picks a runtime for its format, and waits until it answers. If a deployment \
             of that name exists, the model becomes its next version, and is rolled back if it fails.
 
             keelson model serve iris.joblib

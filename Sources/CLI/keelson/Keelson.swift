@@ -104,14 +104,18 @@ struct Keelson: ParsableCommand {
         }
     }
 
-    /// The argument parser prints a command's own flags last in its help, so they are moved up.
+    /// The argument parser's help wraps examples, which then cannot be pasted, and lists a command's own flags last.
     private static func end(with error: any Error) -> Never {
-        var sections: [Substring] = exitCode(for: error) == .success ? fullMessage(for: error).split(separator: "\n\n") : []
-        guard let own = sections.firstIndex(where: { $0.hasPrefix("OPTIONS:") }),
+        guard exitCode(for: error) == .success, fullMessage(for: error).hasPrefix("OVERVIEW:") else { exit(withError: error) }
+        let unwrapped: [Substring] = fullMessage(for: error, columns: 1_000).split(separator: "\n\n")
+        var sections: [Substring] = fullMessage(for: error).split(separator: "\n\n")
+        for (index, text) in zip(sections.indices, unwrapped) where text.hasPrefix("keelson ") { sections[index] = text }
+        if let own = sections.firstIndex(where: { $0.hasPrefix("OPTIONS:") }),
             let shared = sections.firstIndex(where: { $0.hasPrefix("BACKUP:") || $0.hasPrefix("CONNECTION:") }), shared < own
-        else { exit(withError: error) }
-        let options: Substring = sections.remove(at: own)
-        sections.insert(options.hasSuffix("\n") ? options.dropLast() : options, at: shared)
+        {
+            let options: Substring = sections.remove(at: own)
+            sections.insert(options.hasSuffix("\n") ? options.dropLast() : options, at: shared)
+        }
         print(sections.joined(separator: "\n\n"))
         exit()
     }

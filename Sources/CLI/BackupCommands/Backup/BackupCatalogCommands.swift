@@ -96,8 +96,8 @@ struct BackupPruneCommand: LocationCommand {
     static let configuration = CommandConfiguration(
         commandName: "prune", abstract: "Remove the backups that retention does not keep.",
         discussion: """
-            Retention flags replace the cluster's retention for this run. The newest backup always stays. \
-            So does a named one, unless you give its name, which is then removed. The backups of volumes \
+            Retention flags replace all of the cluster's retention for this run, also that of daily backups. The newest backup always stays. \
+            A named backup stays too, unless you name it here. The backups of volumes \
             follow the cluster's retention at their next backup.
 
             keelson backup prune before-upgrade

@@ -15,8 +15,8 @@ struct BackupNowCommand: ClusterCommand {
         commandName: "now",
         abstract: "Back up the cluster's volumes and objects now, under a name.",
         discussion: """
-            Retention does not remove this backup before its time is over. Exits with 1 if a volume \
-            could not be backed up.
+            Retention does not remove this backup before its time is over. Exits with 1 if the backup of a volume \
+            fails. A volume whose backups are turned off only gets a warning.
 
             keelson backup now before-upgrade --keep-for 90d
             keelson restore -n shop --to before-upgrade

@@ -18,6 +18,7 @@ package struct RestoreCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "restore", abstract: "Restore objects and their volumes to an earlier moment.",
         discussion: """
+            Name objects, or give --namespace or --all. \
             The cluster reads its own history and backups. The command shows the plan, asks, \
             saves a restore point, prints the command that undoes the run, restores, waits until \
             the workloads are ready, and reads the result back. \

@@ -97,7 +97,7 @@ class Installer:
         # pip takes any version from any index. This looks further only if the first index has no version that fits.
         if "UV_EXTRA_INDEX_URL" in self.variables and "UV_EXTRA_INDEX_URL" not in variables or "--extra-index-url" in " ".join(needs.options):
             self.variables.setdefault("UV_INDEX_STRATEGY", "unsafe-first-match")
-        self.default_index = self.variables.get("UV_DEFAULT_INDEX") or self.variables.get("UV_INDEX_URL") or "https://pypi.org/simple"
+        self.default_index = self.variables.get("UV_DEFAULT_INDEX") or self.variables.get("UV_INDEX_URL") or ""
 
     def write(self, name: str, lines: list[str]) -> str:
         (self.scratch / name).write_text("\n".join(lines) + "\n")
@@ -124,7 +124,8 @@ class Installer:
             create = ["uv", "venv", "--seed", "--no-project", "--python", sys.executable, *self.sources] if shutil.which("uv") else [sys.executable, "-m", "venv"]
             if not os.path.exists(python):
                 self.run(*create, str(self.scratch / "pip"))
-        self.variables.setdefault("PIP_INDEX_URL", self.default_index)
+        if self.default_index:
+            self.variables.setdefault("PIP_INDEX_URL", self.default_index)
         # Unlike uv, pip ignores an index without TLS.
         plain = re.findall(r"http://(?:[^/\s]*@)?([^/\s]+)", " ".join([self.default_index, *self.sources, *self.needs.options, *arguments]))
         self.run(python, "-m", "pip", *arguments, "--quiet", "--no-cache-dir", "--disable-pip-version-check", "--retries=2",
@@ -183,7 +184,7 @@ class Installer:
         if re.search("^torch==", text, re.M) and re.search("^nvidia-cudnn", text, re.M) and not allows_cuda:
             text = self.without_cuda(self.needs.lines(slim), python, options) or text
         entries = [line.partition(" # from ") for line in re.sub(r"\s*\\\n\s*|\n\s+(?=# from)", " ", text).splitlines()]
-        pins = [pin for pin, _, url in entries if address(url) == address(self.default_index)]
+        pins = [pin for pin, _, url in entries if self.is_default(url)]
         usable = set(re.findall(r"[0-9a-f]{64}", self.files(pins, python, "x86_64") + self.files(pins, python, "aarch64"))) if pins else set()
         lines = [f"# python {python}", f"# requirements {self.needs.digest}"]
         for pin, _, url in entries:
@@ -229,13 +230,24 @@ class Installer:
             hashes.append(digest.hexdigest())
         return hashes
 
+    @property
+    def named_urls(self) -> list[str]:
+        known = [*self.sources, *self.torch_pages, *self.needs.options, self.needs.project, *(value for name, value in self.variables.items() if "INDEX" in name)]
+        return re.findall(r"https?://[^\s\"']+", " ".join(known))
+
+    def is_default(self, url: str) -> bool:
+        """Without a setting, the default index is the one that uv has used although nothing names it."""
+        if self.default_index:
+            return address(url) == address(self.default_index)
+        return url.startswith("http") and address(url) not in map(address, self.named_urls)
+
     def origin(self, url: str) -> str:
         """The comment of a line of the lock."""
         if url.startswith("file:"):
             return " # links " + url.replace(self.needs.directory.as_uri(), "file:.")
         links = " ".join([*self.sources, *self.torch_pages, *(line for line in self.needs.options if re.match("-f|--find", line))])
         kind = "links" if address(url) in map(address, re.findall(r"https?://\S+", links)) else "index"
-        return f" # {'default' if address(url) == address(self.default_index) else kind} {address(url)}" if url else ""
+        return f" # {'default' if self.is_default(url) else kind} {address(url)}" if url else ""
 
     def ways(self, origin: str) -> list[list[str]]:
         """uv's options for each place at which to look for locked packages. Their hashes make any mirror as good as their origin."""
@@ -244,8 +256,7 @@ class Installer:
         if not url.startswith("http") or "--no-index" in self.sources and kind != "links" or url == address(self.default_index):
             return [*own, []]
         # The lock has no credentials. They are in the URLs of the settings, or under an index's name.
-        known = [*self.sources, *self.torch_pages, *self.needs.options, self.needs.project, *(value for name, value in self.variables.items() if "INDEX" in name)]
-        given = next((other for other in re.findall(r"https?://[^\s\"']+", " ".join(known)) if address(other) == url), url)
+        given = next((other for other in self.named_urls if address(other) == url), url)
         given = re.sub(r"\$\{(\w+)\}", lambda variable: self.variables.get(variable[1], ""), given)
         name = next((first(r"^name\s*=\s*.([\w.-]+)", part) for part in self.needs.project.split("[[tool.uv.index]]")[1:] if url in part), "")
         named = ["--find-links=" + given] if kind == "links" else [f"--index={name}={given}" if name else "--index=" + given]

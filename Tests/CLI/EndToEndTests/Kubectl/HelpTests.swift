@@ -33,6 +33,10 @@ import Testing
                 $0.contains(name) && !$0.lowercased().hasPrefix("usage:")
             }
             #expect(!examples.isEmpty, "\(name) has no example")
+            let block = help.output.components(separatedBy: "\n\n").first {
+                $0.hasPrefix("keelson ")
+            }
+            #expect(block?.contains("\n-") != true, "an example of \(name) is wrapped")
             #expect(
                 help.lines.filter(["OPTIONS:", "CONNECTION:"].contains).first != "CONNECTION:",
                 "\(name)")
