@@ -1,5 +1,7 @@
 package import APIClient
 internal import ClusterAccess
+internal import NIOCore
+internal import Transport
 
 extension Session {
     /// Runs asynchronous requests, and blocks until they end.
@@ -7,7 +9,7 @@ extension Session {
         _ work: @escaping @Sendable (any APITransport) async throws -> Value
     ) throws -> Value {
         let transport = ClusterTransport(client.endpoint, timeout: client.requestTimeout)
-        return try Blocking.wait { try await work(transport) }
+        return try EventLoops.shared().makeFutureWithTask { try await work(transport) }.wait()
     }
 
     package func withClient<Value: Sendable>(
