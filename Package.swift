@@ -71,7 +71,7 @@ let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
 let optimisedForTests: Set<String> = [
     "Admission", "Environment", "JSONModel", "Kinds", "MVCC", "Primitives", "Raft", "ReplicatedStore",
     "ResourceModel", "SimulatedEnvironment", "Simulator", "Storage", "StoreModel", "TidyTests",
-    "Transport", "Verification", "Watching", "Wire", "WriteAheadLog",
+    "Transport", "Verification", "VolumeBackupsTests", "Watching", "Wire", "WriteAheadLog",
 ]
 
 /// With `KEELSON_TESTED=cluster`, for long runs of the cluster simulator, it optimises these too.
