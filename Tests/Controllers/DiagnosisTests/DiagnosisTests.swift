@@ -131,6 +131,9 @@ private let breakages: [(String, [String])] = [
 ]
 
 private let healthyStates: [[String]] = [
+    [
+        "Deployment/web: {spec: {template: {spec: {containers: [{name: c, args: ['upload://web-6', 'azblob://wbe']}]}}}}"
+    ],
     [], [creating, isNew], [unschedulable, isNew], [budget],
     [unready("web", "state: {running: {startedAt: NEW}}")],
     [unready("web", "started: false, state: {running: {startedAt: OLD}}")],

@@ -46,7 +46,7 @@ struct FullClusterScenarioTests {
         "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo", "Cluster/lost-servers",
         "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/components", "Cluster/rotation", "Cluster/copies", "Network/routing",
-        "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands",
+        "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands", "Packaging/archive",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -18,10 +18,6 @@ struct NodeScenarioTests {
         try Scenario.run("Node/ordinary-machines")
     }
 
-    @Test func `the archive is a node in a busybox root, and its image runs a store`() throws {
-        try Scenario.run("Packaging/archive")
-    }
-
     @Test func `a running pod is entered, debugged and resized`() throws {
         try Scenario.run("Node/running-pods")
     }

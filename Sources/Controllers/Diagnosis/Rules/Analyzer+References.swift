@@ -101,14 +101,21 @@ extension Analyzer {
         return settings
     }
 
+    /// Parts of the schemes whose URLs begin with a host. Others begin with a bucket, a claim or an upload.
+    private static let protocols: [String] = [
+        "amqp", "bolt", "cassandra", "clickhouse", "ftp", "grpc", "http", "jdbc", "kafka", "ldap",
+        "mariadb", "memcache", "mongo", "mqtt",
+        "nats", "neo4j", "plaintext", "postgres", "redis", "smtp", "sql", "tcp", "udp", "valkey",
+        "ws",
+    ]
+
     /// The Service in a URL, or in a variable such as `DB_HOST`.
     static func service(in value: String, key: String, from namespace: String) -> ObjectID? {
         var authority: Substring = value.prefix(1_000)
         if let colon = authority.firstIndex(of: ":"), authority[colon...].hasPrefix("://") {
-            guard
-                !["s3", "gs", "hf", "file", "unix", "pvc", "oci"].contains(
-                    where: authority[..<colon].hasSuffix)
-            else { return nil }
+            let scheme: String =
+                authority[..<colon].split { "= ".contains($0) }.last?.lowercased() ?? ""
+            guard protocols.contains(where: { scheme.contains($0) }) else { return nil }
             authority =
                 authority[colon...].dropFirst(3).prefix { !"/ \"'".contains($0) }.split(
                     separator: "@"
