@@ -127,7 +127,8 @@ def files_of_other_library_versions_draw_a_warning_or_are_refused():
     # The refused version explains the rollback. The one that serves is not a problem.
     report = attempt("status", "modeldeployment/prices")[1]
     wrong = [line.strip() for line in report.splitlines() if "predicts wrongly" in line]
-    assert len(wrong) == 1 and wrong[0].startswith("Evidence: ") and "xgboost 3.2.0" in wrong[0], report
+    assert "1 problem\n" in report, report
+    assert len(wrong) == 1 and wrong[0].startswith("modeldeployment/prices in default: was rolled back") and "xgboost 3.2.0" in wrong[0], report
     assert "Warning" not in k(*serve, booster(2, 1, 2))
     k("delete", "modeldeployment", "prices")
 
