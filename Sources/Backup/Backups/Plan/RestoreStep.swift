@@ -30,7 +30,7 @@ package struct RestoreStep: Sendable, Equatable {
     package var newAddress: String?
     /// The same for node ports.
     var newPorts: [Int64] = []
-    /// What will be other than in the backup, for whoever reads the plan; nil for nothing.
+    /// How the restored object will differ from the backup, as the plan shows it.
     package var note: String?
     package var caveats: [String] = []
     /// Whether the present object is deleted first.
