@@ -46,6 +46,19 @@ package struct PodNetworkHost: Sendable {
         }
     }
 
+    /// Disconnects all pods, if the bridge is this node's. A link can outlive its pod's processes:
+    /// a socket that is still closing keeps the network namespace, and with it the pod's address.
+    package func removePodLinks() throws(HostNetworkError) {
+        guard owner() == alias else { return }
+        let listing: String = try HostCommand.run(["ip", "-o", "link", "show", "type", "veth"])
+        for (link, namespace) in HostListings.podLinks(in: listing) {
+            // The kernel may be removing either at this moment.
+            _ = try? HostCommand.run(["ip", "link", "delete", link])
+            guard let namespace, namespace.hasPrefix("cni-") else { continue }
+            _ = try? HostCommand.run(["ip", "netns", "delete", namespace])
+        }
+    }
+
     /// The node directory of another cluster that has the bridge and still exists.
     private func otherOwner() -> String? {
         owner().flatMap { $0 != alias && FileManager.default.fileExists(atPath: $0) ? $0 : nil }
@@ -206,6 +219,7 @@ package struct PodNetworkHost: Sendable {
         if (try? HostCommand.run(["ip", "route", "show", "proto", proto]))?.isEmpty == false {
             try HostCommand.run(["ip", "route", "flush", "proto", proto])
         }
+        try removePodLinks()
         try removeProbeRoutes()
         try removeWireGuard()
         for link in [bridge, NodeNetwork.tunnel]

@@ -57,6 +57,13 @@ package enum HostListings {
         return links
     }
 
+    /// The links on the bridge, each with the name of the network namespace at its other end.
+    package static func podLinks(in listing: String) -> [(link: String, namespace: String?)] {
+        lines(listing).filter { value(of: "master", in: $0) == NodeNetwork.bridge }.map { words in
+            (String(words[1].prefix { $0 != "@" && $0 != ":" }), value(of: "link-netns", in: words))
+        }
+    }
+
     /// The word after `key` in the first line of a listing.
     package static func value(of key: String, in listing: String) -> String? {
         lines(listing).first.flatMap { value(of: key, in: $0) }

@@ -147,6 +147,9 @@ eventually web_answers
 step "the pods of a lost data directory do not keep their addresses"
 must k snapshot save "$T/pods.snapshot"
 old=$(pgrep --full 'http.server|/pause|dns-server')
+# An open descriptor keeps a pod's network namespace, as a socket that is still closing does.
+sleep 999 < "/proc/$(pgrep --oldest --exact pause)/ns/net" &
+holder=$!
 crash_server
 must rm -rf "$DATA"
 must k snapshot restore "$T/pods.snapshot" --data-dir "$DATA"
@@ -154,6 +157,7 @@ must k up
 eventually web_answers
 for process in $old; do eventually test ! -e "/proc/$process"; done
 eventually says '^2$' sh -c 'ip -o link | grep -c veth'
+kill $holder
 
 step "down --purge without a data directory"
 must k scale deployment web --replicas=1

@@ -1,3 +1,4 @@
+internal import HostNetwork
 internal import HostSystem
 internal import Primitives
 internal import ResourceModel
@@ -14,7 +15,15 @@ package enum OrphanedPods {
         let directory: String = resolved(nodeDirectory)
         return try await runBlocking { () throws(RuntimeFailure) in
             let count: Int = OrphanedProcesses.endAll(ofNode: [nodeDirectory, directory])
-            return try removeContainers(ContainerdPaths(nodeDirectory: directory)) || count > 0
+            guard try removeContainers(ContainerdPaths(nodeDirectory: directory)) else {
+                return count > 0
+            }
+            do throws(HostNetworkError) {
+                try PodNetworkHost(nodeDirectory: directory).removePodLinks()
+            } catch {
+                throw RuntimeFailure.unavailable("\(error)")
+            }
+            return true
         }
     }
 
@@ -49,7 +58,7 @@ package enum OrphanedPods {
         return !daemons.isEmpty || !ids.isEmpty
     }
 
-    /// A sandbox's veth pair goes with its network namespace; its host ports need the CNI plugin.
+    /// Removes a sandbox's network namespace, and its host ports through the CNI plugin.
     private static func removeNetwork(of id: String, bundle: String) throws(RuntimeFailure) {
         // containerd was killed before it wrote the file: nothing was started.
         let text: String = HostFiles.text(bundle + "/config.json") ?? ""
