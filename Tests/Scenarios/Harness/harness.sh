@@ -207,9 +207,10 @@ plug() {
     ip link add "to-$1" master "link$2" up type veth peer name eth0 netns "$1"
     on "$1" sh -c "ip address add 10.9.$2.$3/24 dev eth0; ip link set eth0 up; ip route add default via 10.9.$2.254"
 }
-# become NAME VERB FLAGS...: runs in the foreground, and replaces the shell.
+# become NAME VERB FLAGS...: runs in the foreground, and replaces the shell. Linux shares the processor between
+# sessions, so each machine gets one, as the server of `keelson up` does. Otherwise the scenarios of one node starve a cluster.
 become() {
-    exec nsenter --net="/run/netns/$1" unshare --uts sh -c 'hostname "$0" && exec "$@"' "$1" \
+    exec setsid nsenter --net="/run/netns/$1" unshare --uts sh -c 'hostname "$0" && exec "$@"' "$1" \
         "${PROGRAM:-$KEELSON}" "${@:2}" --data-dir "$T/$1"
 }
 launch() { : > "$T/$1.log"; become "$@" >> "$T/$1.log" 2>&1 & PIDS[$1]=$!; disown; }

@@ -14,7 +14,7 @@ struct ClusterScenarioTests {
     @Test(arguments: [
         "Cluster/cluster", "Cluster/joining", "API/guards",
         "API/roles",
-        "Cluster/identity", "API/node-powers", "Harness/harness-checks", "API/store-overrides",
+        "API/node-powers", "Harness/harness-checks", "API/store-overrides",
         "Cluster/outage",
         "Cluster/restart",
     ])
@@ -47,6 +47,7 @@ struct FullClusterScenarioTests {
         "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/components", "Cluster/rotation", "Cluster/copies", "Network/routing",
         "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands", "Packaging/archive",
+        "Cluster/identity",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

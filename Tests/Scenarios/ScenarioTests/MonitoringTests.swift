@@ -8,7 +8,7 @@ import Testing
     .enabled(
         if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/prometheus/bin"),
         "Prometheus is not installed"))
-struct MonitoringTests {
+struct FullMonitoringTests {
     @Test func `Prometheus scrapes all nodes and servers with the shipped files`() throws {
         try Scenario.run("Cluster/monitoring")
     }

@@ -6,6 +6,11 @@ import Testing
 /// route out, so nothing of the machine changes and no process outlives it.
 enum Scenario {
     static func run(_ name: String, _ arguments: String...) throws {
+        let slot = try takeSlot()
+        defer {
+            flock(slot, LOCK_UN)
+            close(slot)
+        }
         let log = NSTemporaryDirectory() + "keelson-scenario-" + UUID().uuidString
         _ = FileManager.default.createFile(atPath: log, contents: nil)
         defer { try? FileManager.default.removeItem(atPath: log) }
@@ -26,5 +31,20 @@ enum Scenario {
         print("scenario \(name) \(arguments) took \((.now - start).components.seconds) s")
         let text = try String(contentsOfFile: log, encoding: .utf8)
         #expect(process.terminationStatus == 0 && text.contains("scenario passed"), "\(text)")
+    }
+
+    /// Waits until fewer than three scenarios for each processor run, in all test processes together.
+    /// With more, a joined cluster gets so little of the processor that its own timeouts expire.
+    private static func takeSlot() throws -> Int32 {
+        while true {
+            for number in 0..<3 * ProcessInfo.processInfo.activeProcessorCount {
+                let path = BuiltPrograms.besideTests("scenario-\(number).lock")
+                let slot = open(path, O_CREAT | O_RDONLY | O_CLOEXEC, 0o644)
+                try #require(slot >= 0, "cannot open \(path)")
+                if flock(slot, LOCK_EX | LOCK_NB) == 0 { return slot }
+                close(slot)
+            }
+            Thread.sleep(forTimeInterval: 0.2)
+        }
     }
 }

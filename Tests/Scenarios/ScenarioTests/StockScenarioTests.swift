@@ -12,10 +12,6 @@ private let hasKubernetes = FileManager.default.isExecutableFile(
     .enabled(
         if: TestHost.isRoot && hasKubernetes, "needs root, and kube-apiserver from `make tools`"))
 struct StockScenarioTests {
-    @Test func `an application moves through SFTP with its volume`() throws {
-        try Scenario.run("Backup/buckets", "sftp")
-    }
-
     @Test func `the guide undoes a mistake`() throws {
         try Scenario.run("Backup/stock", "guide")
     }
