@@ -49,6 +49,13 @@ private let breakages: [(String, [String])] = [
     ("has no PEM certificate", ["Ingress/shop: {spec: {tls: [{secretName: login}]}}"]),
     ("deployment/web has `app=web`", ["Service/web: {spec: {selector: {app: wep}}}"]),
     ("targetPort `81`", [wrongPort]),
+    (
+        "runs on no node",
+        [
+            "{Pod/web: null, EndpointSlice/web: null, Deployment/web: null, ReplicaSet/web-1: null}",
+            "DaemonSet/web: {spec: {template: {metadata: {labels: {app: web}}}}}",
+        ]
+    ),
     ("no ready endpoints", ["EndpointSlice/web: null"]),
     ("Secret `login` does not exist", ["Secret/login: null", creating]),
     ("it has `pasword`", ["Secret/login: {data: {password: null, pasword: eA==}}"]),

@@ -44,6 +44,19 @@ extension Analyzer {
                 graph.link(id, needs: id.sibling(owner.kind?.kind ?? "", owner.name))
             } else if !selector.isEmpty, backends.isEmpty {
                 report(selectsNothing(id, selector))
+            } else if ingressPorts[id] != nil, let workload = backends.first?.workload,
+                backends.allSatisfy({ $0.workload.id.kind == "DaemonSet" && $0.workload.isIdle })
+            {
+                // Without an Ingress this is no problem: many DaemonSets wait for a kind of node.
+                var finding = Finding(
+                    workload.id, "MatchesNoNode",
+                    "runs on no node: its node selector, affinity or tolerations exclude them all")
+                finding.suspects = [
+                    Suspect(workload.id, ["nodeSelector", "affinity", "tolerations"])
+                ]
+                finding.nextCommand = "keelson get nodes --show-labels"
+                finding.mayBeTransient = true
+                report(finding)
             } else if lacksEndpoints(id),
                 selector.isEmpty
                     ? ingressPorts[id] != nil
