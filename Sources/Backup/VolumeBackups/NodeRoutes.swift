@@ -202,7 +202,7 @@ struct NodeRoutes {
             guard let first = try? await locations.backups(of: claim).first else { return none }
             throw VolumeError(
                 "it has no backup at or before \(Timestamp.text(seconds: seconds ?? 0)); the oldest "
-                    + "is of \(first.time), which keelson volume restore can use. " + empty)
+                    + "is of \(first.time), which keelson restore --to can name. " + empty)
         }
         let (password, namespaceUID): (String, String?) = try await VolumeArchive.with(location) {
             try $0.access(to: claim)

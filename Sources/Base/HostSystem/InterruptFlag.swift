@@ -4,7 +4,12 @@ internal import Synchronization
 /// Records SIGINT, SIGTERM and SIGHUP, so that a command can take back what it has started.
 package enum InterruptFlag {
     private static let flag = Atomic(false)
-    private static let signals: [Int32] = [SIGINT, SIGTERM, SIGHUP]
+    /// A hangup that is ignored at the start, as under nohup, stays ignored.
+    private static let signals: [Int32] = {
+        let previous: sig_t? = signal(SIGHUP, SIG_IGN)
+        signal(SIGHUP, previous)
+        return [SIGINT, SIGTERM] + (previous == nil ? [SIGHUP] : [])
+    }()
 
     package static var isRaised: Bool { flag.load(ordering: .relaxed) }
 
