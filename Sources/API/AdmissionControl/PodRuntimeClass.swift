@@ -5,18 +5,19 @@ package import ResourceModel
 package enum PodRuntimeClass {
     package static func admit(_ request: inout AdmissionRequest, classes: [JSON]) throws(APIFailure)
     {
-        guard request.oldObject == nil, var spec = request.object["spec"] else { return }
-        var chosen: JSON?
-        if let name = spec["runtimeClassName"].stringValue, !name.isEmpty {
-            chosen = classes.first { $0["metadata"]["name"] == .string(name) }
+        guard request.oldObject == nil, let object = request.object else { return }
+        var spec: PodSpec = Pod(object).spec
+        var chosen: NodeV1.RuntimeClass?
+        if let name = spec.runtimeClassName, !name.isEmpty {
+            chosen = classes.map(NodeV1.RuntimeClass.init).first { $0.name == name }
             guard chosen != nil else {
                 throw request.forbidden(
                     "pod rejected: RuntimeClass \(GoText.quoted(name)) not found")
             }
         }
-        guard chosen != nil || spec["overhead"] != nil else { return }
-        let given: ResourceAmounts = ResourceAmounts(spec["overhead"])
-        if let overhead = chosen["overhead"]["podFixed"] {
+        let given: ResourceAmounts = spec.overhead
+        guard chosen != nil || !given.isEmpty else { return }
+        if let overhead = chosen?.overhead?[raw: \.podFixed] {
             let wanted: [String: Quantity] = ResourceAmounts(overhead).amounts
             guard
                 given.amounts.isEmpty
@@ -25,24 +26,24 @@ package enum PodRuntimeClass {
                 throw request.forbidden(
                     "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead")
             }
-            spec["overhead"] = overhead
+            spec[raw: \.overhead] = overhead
         } else if !given.amounts.isEmpty {
             throw request.forbidden(
                 "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead"
             )
         }
-        for label in chosen["scheduling"]["nodeSelector"].members {
-            if let own = spec["nodeSelector"][label.name], own != label.value {
+        for (key, value) in chosen?.scheduling?.nodeSelector.entries ?? [] {
+            if let own = spec.nodeSelector[key], own != value {
                 throw request.forbidden(
-                    "conflict: runtimeClass.scheduling.nodeSelector[\(label.name)] = "
-                        + "\(label.value.stringValue ?? ""); pod.spec.nodeSelector[\(label.name)] = "
-                        + (own.stringValue ?? ""))
+                    "conflict: runtimeClass.scheduling.nodeSelector[\(key)] = \(value); "
+                        + "pod.spec.nodeSelector[\(key)] = \(own)")
             }
-            spec["nodeSelector", default: .emptyObject][label.name] = label.value
+            spec.nodeSelector[key] = value
         }
-        let own: [JSON] = spec["tolerations"].items
-        let added: [JSON] = chosen["scheduling"]["tolerations"].items.filter { !own.contains($0) }
-        if !added.isEmpty { spec["tolerations"] = .array(own + added) }
-        request.object?["spec"] = spec
+        let own: [JSON] = spec.tolerations.map(\.json)
+        for added in chosen?.scheduling?.tolerations ?? [] where !own.contains(added.json) {
+            spec.tolerations.append(added)
+        }
+        request.object?[as: Pod.self].spec = spec
     }
 }

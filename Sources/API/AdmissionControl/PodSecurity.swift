@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// The Pod Security Standards, as the labels of a namespace select them.
@@ -19,7 +20,7 @@ package struct PodSecurity: Sendable, Equatable {
 
     /// - Parameter mode: `enforce`, `warn` or `audit`.
     package init(_ mode: String, namespace: JSON?) {
-        let labels: JSON? = namespace["metadata"]["labels"]
+        let labels: JSON? = Resource(namespace ?? .null).labels
         if let text = labels[Self.prefix + mode].stringValue {
             level = Level(text) ?? (mode == "enforce" ? .restricted : .privileged)
             version = labels["\(Self.prefix)\(mode)-version"].stringValue ?? version
@@ -41,7 +42,7 @@ package struct PodSecurity: Sendable, Equatable {
     /// What is wrong with the Pod Security labels of a namespace.
     package static func problems(ofNamespace namespace: JSON?) -> [FieldError] {
         ["enforce", "audit", "warn"].flatMap { [$0, $0 + "-version"] }.compactMap { key in
-            guard let text = namespace["metadata"]["labels"][prefix + key].stringValue else {
+            guard let text = Resource(namespace ?? .null).metadata.labels[prefix + key] else {
                 return nil
             }
             let isVersion: Bool = key.hasSuffix("-version")
@@ -58,8 +59,8 @@ package struct PodSecurity: Sendable, Equatable {
         guard level != .privileged else { return [] }
         var checks: PodSecurityChecks = PodSecurityChecks(pod, minor: Self.minor(version) ?? .max)
         checks.run(isRestricted: level == .restricted)
-        return checks.violations + HostAccessChecks.violations(of: pod["spec"])
-            + added.hostAccess(pod["spec"])
+        let spec: JSON = Pod(pod).spec.json
+        return checks.violations + HostAccessChecks.violations(of: spec) + added.hostAccess(spec)
     }
 
     /// `PodSecurity "level:version": ...`; nil if the pod complies.
@@ -74,31 +75,28 @@ package struct PodSecurity: Sendable, Equatable {
 
     /// Sets what the level requires of a new pod, wherever the pod does not say otherwise.
     package func setDefaults(in pod: inout JSON) {
-        guard level == .restricted, var spec = pod["spec"], spec.objectValue != nil else { return }
-        func set(_ path: String, to value: JSON, in owner: inout JSON) {
-            let path: String = "securityContext." + path
-            if owner.value(at: path) == nil { owner.setValue(value, at: path) }
+        var spec: PodSpec = Pod(pod).spec
+        guard level == .restricted, spec.json.objectValue != nil else { return }
+        var shared: CoreV1.PodSecurityContext = spec.securityContext ?? .absent
+        shared.runAsNonRoot = shared.runAsNonRoot ?? true
+        shared.seccompProfile = shared.seccompProfile ?? .with { $0.type = "RuntimeDefault" }
+        spec.securityContext = shared
+        spec.updateContainers { container in
+            var context: CoreV1.SecurityContext = container.securityContext ?? .absent
+            // A privileged container is refused for that, not for a conflict with these.
+            guard context.privileged != true else { return }
+            context.allowPrivilegeEscalation = context.allowPrivilegeEscalation ?? false
+            var capabilities: CoreV1.Capabilities = context.capabilities ?? .absent
+            capabilities.drop = capabilities[optional: \.drop] ?? ["ALL"]
+            context.capabilities = capabilities
+            container.securityContext = context
         }
-        set("runAsNonRoot", to: true, in: &spec)
-        set("seccompProfile", to: ["type": "RuntimeDefault"], in: &spec)
-        for list in ["initContainers", "containers"] {
-            spec[list]?.withItems { containers in
-                // A privileged one is refused for that, not for a conflict with these.
-                for index in containers.indices
-                where containers[index]["securityContext"]["privileged"] != true {
-                    set("allowPrivilegeEscalation", to: false, in: &containers[index])
-                    set("capabilities.drop", to: ["ALL"], in: &containers[index])
-                }
-            }
-        }
-        pod["spec"] = spec
+        pod[as: Pod.self].spec = spec
     }
 
     /// Of the changes that a pod allows, only new containers and images are checked again.
     package static func isSignificant(_ pod: JSON, old: JSON) -> Bool {
-        ["initContainers", "containers", "ephemeralContainers"].contains { list in
-            pod["spec"][list].items.map { $0["image"] }
-                != old["spec"][list].items.map { $0["image"] }
-        }
+        Pod(pod).spec.containersOfAllTypes.map { $0.image.exact }
+            != Pod(old).spec.containersOfAllTypes.map { $0.image.exact }
     }
 }

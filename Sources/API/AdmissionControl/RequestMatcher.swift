@@ -25,7 +25,8 @@ package struct RequestMatcher: Sendable {
         let versions: [String] =
             [request.resource.version] + (isExact ? [] : request.equivalentVersions)
         func first(in rules: [JSON]) -> String? {
-            versions.first { version in rules.contains { Self.matches($0, request, version) } }
+            versions.first { version in rules.contains { Self.matches(.init($0), request, version) }
+            }
         }
         guard let version = rules == nil ? versions[0] : first(in: rules ?? []),
             first(in: exclusions) == nil
@@ -43,20 +44,21 @@ package struct RequestMatcher: Sendable {
         return isChosen ? version : nil
     }
 
-    private static func matches(_ rule: JSON, _ request: AdmissionRequest, _ version: String)
+    private static func matches(
+        _ rule: AdmissionregistrationV1.NamedRuleWithOperations, _ request: AdmissionRequest,
+        _ version: String
+    )
         -> Bool
     {
-        func has(_ field: String, _ value: String) -> Bool {
-            rule[field].items.contains { $0 == "*" || $0 == .string(value) }
+        func has(_ list: [String], _ value: String) -> Bool {
+            list.contains("*") || list.containsExactly(value)
         }
-        guard has("operations", request.operation.rawValue),
-            has("apiGroups", request.resource.group),
-            has("apiVersions", version),
-            rule["scope"].text != (request.namespace.isEmpty ? "Namespaced" : "Cluster"),
-            rule["resourceNames"].items.isEmpty
-                || rule["resourceNames"].texts.containsExactly(request.name)
+        guard has(rule.operations, request.operation.rawValue),
+            has(rule.apiGroups, request.resource.group), has(rule.apiVersions, version),
+            rule.scope != (request.namespace.isEmpty ? "Namespaced" : "Cluster"),
+            rule.resourceNames.isEmpty || rule.resourceNames.containsExactly(request.name)
         else { return false }
-        return rule["resources"].texts.contains { pattern in
+        return rule.resources.contains { pattern in
             let resource: Substring = pattern.prefix { $0 != "/" }
             let subresource: Substring = pattern[resource.endIndex...].dropFirst()
             return (resource == "*" || resource == request.resource.resource)

@@ -157,7 +157,7 @@ package struct ResourceQuota: Sendable {
     package mutating func charge(_ request: AdmissionRequest) throws(APIFailure) -> Bool {
         let resource: GroupName = request.resource.groupResource
         if request.isCore("pods"), request.oldObject == nil, let pod = request.object,
-            isInScope(pod, resource), let missing = missingAmounts(in: pod["spec"])
+            isInScope(pod, resource), let missing = missingAmounts(in: Pod(pod).spec)
         {
             throw request.forbidden("failed quota: \(name): must specify \(missing)")
         }
@@ -183,19 +183,20 @@ package struct ResourceQuota: Sendable {
     }
 
     /// Where CPU or memory has a quota, every container must say how much it takes.
-    private func missingAmounts(in spec: JSON?) -> String? {
-        let containers: [JSON] = spec["containers"].items + spec["initContainers"].items
+    private func missingAmounts(in spec: PodSpec) -> String? {
+        let containers: [Container] = spec.containers + spec.initContainers
         let missing: [String] = hard.sorted.compactMap { limit, _ in
             guard
                 ["cpu", "memory"].contains(where: {
                     [$0, "requests.\($0)", "limits.\($0)"].contains(limit)
                 })
             else { return nil }
-            let path: String = "resources." + (limit.contains(".") ? limit : "requests.\(limit)")
-            let names: [String] = containers.filter { $0.value(at: path) == nil }.map {
-                $0["name"].text
+            let resource: String = limit.hasSuffix("cpu") ? "cpu" : "memory"
+            func lacks(_ given: ResourceRequirements?) -> Bool {
+                (limit.hasPrefix("limits.") ? given?.limits : given?.requests)?[resource] == nil
             }
-            guard !names.isEmpty, spec?.value(at: path) == nil else { return nil }
+            let names: [String] = containers.filter { lacks($0.resources) }.map(\.name)
+            guard !names.isEmpty, lacks(spec.resources) else { return nil }
             return "\(limit) for: \(names.sorted().joined(separator: ","))"
         }
         return missing.isEmpty ? nil : missing.joined(separator: "; ")

@@ -83,7 +83,8 @@ package enum NodeRules {
     ) -> String? {
         let name: String = Resource(object).name
         let changesOwners: Bool =
-            object["metadata"]["ownerReferences"] ?? [] != old["metadata"]["ownerReferences"] ?? []
+            Resource(object).metadata.ownerReferences.map(\.json)
+            != Resource(old ?? .null).metadata.ownerReferences.map(\.json)
         switch resource {
         case "/nodes" where changesOwners, "/persistentvolumes" where changesOwners:
             // The garbage collector would delete it, and a new Node has no taints.
@@ -92,14 +93,19 @@ package enum NodeRules {
             guard name == node else { return "node \(GoText.quoted(node)) may only write itself" }
             return resource == "/nodes" ? objection(toNode: object, old: old) : nil
         case "/pods":
-            let isSame: Bool = ["labels", "ownerReferences"].allSatisfy {
-                object["metadata"][$0] == old["metadata"][$0]
+            guard let before = old.map(Pod.init) else { return "a node may not create pods" }
+            guard !changesOwners, Pod(object).labels == before.labels else {
+                return "a node may not change the labels or owners of a pod"
             }
-            guard old != nil else { return "a node may not create pods" }
-            guard isSame else { return "a node may not change the labels or owners of a pod" }
-            let claims: [String] = ["resourceClaimStatuses", "extendedResourceClaimStatus"]
-            return claims.first { object["status"][$0] != old["status"][$0] }
-                .map { "a node may not change the status.\($0) of a pod" }
+            let status: PodStatus = Pod(object).status
+            if status.resourceClaimStatuses.map(\.json)
+                != before.status.resourceClaimStatuses.map(\.json)
+            {
+                return "a node may not change the status.resourceClaimStatuses of a pod"
+            }
+            return status.extendedResourceClaimStatus?.json
+                == before.status.extendedResourceClaimStatus?.json
+                ? nil : "a node may not change the status.extendedResourceClaimStatus of a pod"
         case "coordination.k8s.io/leases":
             let holders: [JSON] = namespace == "kube-node-lease" ? [] : [object, old ?? object]
             let isOwn: Bool =
@@ -114,15 +120,15 @@ package enum NodeRules {
             return isLocal && PersistentVolume(object).spec.json == before.json
                 ? nil : "a node may only release its own volumes"
         case "/persistentvolumeclaims":
-            let fixed: [JSON?] = [object, old].map { claim in
-                var rest: JSON? = claim
-                for field in [
-                    "capacity", "conditions", "allocatedResources", "allocatedResourceStatuses",
-                ] {
-                    rest["status"][field] = nil
-                }
-                for field in ["managedFields", "resourceVersion"] { rest["metadata"][field] = nil }
-                return rest
+            let fixed: [JSON] = [object, old ?? .null].map { claim in
+                var rest = PersistentVolumeClaim(claim)
+                rest.status.capacity = ResourceAmounts()
+                rest.status.conditions = []
+                rest.status.allocatedResources = ResourceAmounts()
+                rest.status.allocatedResourceStatuses = [:]
+                rest.metadata.managedFields = []
+                rest.metadata.resourceVersion = ""
+                return rest.json
             }
             return fixed[0] == fixed[1]
                 ? nil : "a node may only report the expansion of a claim's volume"
@@ -186,13 +192,19 @@ package enum NodeRules {
     }
 
     private static func objection(toNode node: JSON, old: JSON?) -> String? {
-        let fixed: [String] =
-            ["podCIDR", "podCIDRs", "configSource"]
-            + (old == nil ? [] : ["taints", "unschedulable"])
-        if let field = fixed.first(where: { node["spec"][$0] != old["spec"][$0] }) {
+        let spec: NodeSpec = Node(node).spec
+        let before: NodeSpec = Node(old ?? .null).spec
+        let fixed: [(field: String, isChanged: Bool)] = [
+            ("podCIDR", spec.podCIDR != before.podCIDR),
+            ("podCIDRs", spec.podCIDRs != before.podCIDRs),
+            ("configSource", spec.configSource?.json != before.configSource?.json),
+            ("taints", old != nil && spec.taints.map(\.json) != before.taints.map(\.json)),
+            ("unschedulable", old != nil && spec.unschedulable != before.unschedulable),
+        ]
+        if let field = fixed.first(where: \.isChanged)?.field {
             return "a node may not set its spec.\(field)"
         }
-        let labels: [JSON?] = [node["metadata"]["labels"], old["metadata"]["labels"]]
+        let labels: [JSON?] = [Node(node).labels, Node(old ?? .null).labels]
         for label in labels.flatMap({ $0.objectValue?.members ?? [] }).map(\.name) {
             if isReserved(label: label), labels[0][label] != labels[1][label] {
                 return "a node may not set its label \(label)"

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// The minor release of Kubernetes whose API is served: the newest, or that of `--emulated-version`.
@@ -74,7 +75,8 @@ package struct KubernetesRelease: Sendable, Equatable, CustomStringConvertible {
                 else { return }
                 findings.immutable(
                     "spec.template", object["spec"]["template"], was: old["spec"]["template"])
-            case "HorizontalPodAutoscaler" where minor < 37 && object["spec"]["minReplicas"] == 0:
+            case "HorizontalPodAutoscaler"
+            where minor < 37 && AutoscalingV2.HorizontalPodAutoscaler(object).spec.minReplicas == 0:
                 findings.invalid("spec.minReplicas", 0, "must be greater than or equal to 1")
             default: break
             }
@@ -84,16 +86,17 @@ package struct KubernetesRelease: Sendable, Equatable, CustomStringConvertible {
 
 extension Findings {
     fileprivate mutating func sidecarPoliciesOnly(_ path: String, _ spec: JSON?) {
-        for (index, container) in spec["containers"].list.enumerated()
-        where container["restartPolicy"] != nil {
+        for (index, container) in PodSpec(spec ?? .null).containers.enumerated()
+        where container.restartPolicy != nil {
             forbidden(
                 "\(path).containers[\(index)].restartPolicy",
                 "may not be set for non-init containers")
         }
-        for (index, container) in spec["initContainers"].list.enumerated()
-        where container["restartPolicy"] ?? "Always" != "Always" {
+        for (index, container) in PodSpec(spec ?? .null).initContainers.enumerated()
+        where container.restartPolicy ?? "Always" != "Always" {
             unsupported(
-                "\(path).initContainers[\(index)].restartPolicy", container["restartPolicy"],
+                "\(path).initContainers[\(index)].restartPolicy",
+                container.restartPolicy.map(JSON.string),
                 ["Always"])
         }
     }

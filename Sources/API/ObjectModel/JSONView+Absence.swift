@@ -1,4 +1,4 @@
-internal import ResourceModel
+package import ResourceModel
 
 /// The type of a property that reads as zero or empty when its field is absent.
 package protocol ZeroDefaulted {}
@@ -8,6 +8,7 @@ extension Bool: ZeroDefaulted {}
 extension Int: ZeroDefaulted {}
 extension Seconds: ZeroDefaulted {}
 extension Array: ZeroDefaulted {}
+extension ResourceAmounts: ZeroDefaulted {}
 
 extension JSONView {
     /// What an absent object reads as. Assigning it removes the field.
@@ -24,6 +25,12 @@ extension JSONView {
             guard let newValue else { return json.setValue(nil, at: Self.path(of: field)) }
             self[keyPath: field] = newValue
         }
+    }
+
+    /// A field's value as it was written, to copy it unchanged or to quote it in an error.
+    package subscript<Value: ZeroDefaulted>(raw field: WritableKeyPath<Self, Value>) -> JSON? {
+        get { json.value(at: Self.path(of: field)) }
+        set { json.setValue(newValue, at: Self.path(of: field)) }
     }
 
     /// Finds a property's field by writing it to an empty view.

@@ -33,6 +33,14 @@ extension JSONView where Self: BuiltInKind {
     }
 }
 
+extension JSON {
+    /// Changes a value through a view: `object[as: Pod.self].spec.nodeName = name`.
+    package subscript<View: JSONView>(as type: View.Type) -> View {
+        get { View(self) }
+        set { self = newValue.json }
+    }
+}
+
 extension GroupVersionKind {
     /// Takes the two fields as a manifest has them: `GroupVersionKind("apps/v1", "Deployment")`.
     public init(_ apiVersion: String, _ kind: String) {

@@ -30,6 +30,24 @@ extension Resource {
     }
 }
 
+extension PodSpec {
+    /// Changes the init containers and the containers. A list that is absent stays absent.
+    package mutating func updateContainers(_ update: (inout Container) -> Void) {
+        func updated(_ given: Container) -> Container {
+            var container: Container = given
+            update(&container)
+            return container
+        }
+        if !initContainers.isEmpty { initContainers = initContainers.map(updated) }
+        if !containers.isEmpty { containers = containers.map(updated) }
+    }
+
+    /// The init containers, the containers and the ephemeral containers.
+    package var containersOfAllTypes: [Container] {
+        initContainers + containers + ephemeralContainers.map { Container($0.json) }
+    }
+}
+
 extension CoreV1.EnvVar {
     package init(_ name: String, _ value: String) {
         self.init(.emptyObject)

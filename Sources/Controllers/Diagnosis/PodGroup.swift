@@ -34,7 +34,8 @@ package struct PodGroup: Sendable {
                 texts[1] == "Running" && isWhole(texts[0])
                 && (texts[4] == "<none>" || isWhole(texts[4]))
             let isDone: Bool =
-                texts[1] == "Completed" && metadata["ownerReferences"][0]["kind"] == "Job"
+                texts[1] == "Completed"
+                && MetaV1.ObjectMeta(metadata ?? .null).ownerReferences.first?.kind == "Job"
             guard isStable, isReady || isDone else {
                 let object = Resource(row["object"] ?? .null)
                 others.append(ObjectID("Pod", object.namespace, object.name))

@@ -77,15 +77,16 @@ package enum ModelPodTemplate {
             json.flatMap { try? Quantity(parsing: $0.stringValue ?? $0.encodedText) }
         }
         var result: JSON = merge(base, over)
-        for request in result["requests"].objectValue?.members ?? [] {
-            let limit: JSON? = result["limits"][request.name]
+        let own = ResourceRequirements(over)
+        for request in ResourceRequirements(result)[raw: \.requests].objectValue?.members ?? [] {
+            let limit: JSON? = ResourceRequirements(result)[raw: \.limits][request.name]
             guard let least = amount(request.value), let most = amount(limit), most < least else {
                 continue
             }
-            if over["limits"][request.name] == nil {
-                result["limits"][request.name] = request.value
-            } else if over["requests"][request.name] == nil {
-                result["requests"][request.name] = limit
+            if own.limits[request.name] == nil {
+                result[as: ResourceRequirements.self][raw: \.limits][request.name] = request.value
+            } else if own.requests[request.name] == nil {
+                result[as: ResourceRequirements.self][raw: \.requests][request.name] = limit
             }
         }
         return result

@@ -138,7 +138,7 @@ struct MachineMonitor {
         let new: [JSON] = MachineProblem.conditions(
             old, reporting: problems, at: clockwork.wall().json)
         if new != old {
-            node["status"]["conditions"] = .array(new)
+            node[as: Node.self].status.conditions = new.map(CoreV1.NodeCondition.init)
             address.subresource = "status"
             _ = try await client.update(node, at: address)
         }

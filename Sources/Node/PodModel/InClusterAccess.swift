@@ -65,20 +65,20 @@ package enum InClusterAccess {
     package static func replacingAdmittedVolume(in pod: JSON) -> JSON {
         var spec: JSON = Pod(pod).spec.json
         guard PodSpec(spec).automountServiceAccountToken != false,
-            let name = TokenVolume.name(in: spec),
-            PodSpec(spec).volumes.map(\.json).contains(TokenVolume.volume(named: name))
+            let name = TokenVolume.name(in: PodSpec(spec)),
+            PodSpec(spec).volumes.map(\.json).contains(TokenVolume.volume(named: name).json)
         else { return pod }
         let isAsAdmitted: Bool = PodContainers.all(of: pod).allSatisfy { container in
             isMounted(in: container)
                 && Container(container).volumeMounts.allSatisfy {
-                    $0.name != name || $0.json == TokenVolume.mount(of: name)
+                    $0.name != name || $0.json == TokenVolume.mount(of: name).json
                 }
         }
         let isMountedLater: Bool = PodContainers.ephemeral(of: pod).contains {
             CoreV1.EphemeralContainer($0).volumeMounts.contains { $0.name == name }
         }
         guard isAsAdmitted, !isMountedLater else { return pod }
-        TokenVolume.remove(name, from: &spec)
+        TokenVolume.remove(name, from: &spec[as: PodSpec.self])
         var result = Pod(pod)
         result.spec.json = spec
         result.spec.automountServiceAccountToken = true

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import APIServer
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -68,42 +69,43 @@ actor KubeletAccess {
     private func review(_ request: HTTPRequest, _ certified: UserInfo?, _ subresources: [String])
         async throws(APIFailure) -> Verdict
     {
-        var user: JSON? = certified.map(Reviews.describe)
-        if user == nil {
-            let status: JSON? = try await ask(
-                "authentication.k8s.io", "TokenReview",
-                ["token": .string(request.bearerToken ?? "")])
-            guard status["authenticated"] == true else { return .refused(.unauthorized) }
-            user = status["user"]
+        var user = AuthenticationV1.UserInfo(certified.map(Reviews.describe) ?? .null)
+        if certified == nil {
+            let review: AuthenticationV1.TokenReview = try await create(
+                .with { $0.spec.token = request.bearerToken ?? "" })
+            guard review.status.authenticated else { return .refused(.unauthorized) }
+            user = review.status.user
         }
-        var spec: JSON = ["user": user["username"] ?? ""]
-        for field in ["uid", "groups", "extra"] { spec[field] = user[field] }
         for subresource in subresources {
-            spec["resourceAttributes"] = [
-                "verb": "get", "version": "v1", "resource": "nodes",
-                "subresource": .string(subresource), "name": .string(node),
-            ]
-            let status: JSON? = try await ask("authorization.k8s.io", "SubjectAccessReview", spec)
-            if status["allowed"] == true { return .allowed }
+            let review = AuthorizationV1.SubjectAccessReview.with {
+                $0.spec.user = user.username
+                $0.spec.uid = user.uid
+                $0.spec.groups = user.groups
+                $0.spec.extra = user.extra
+                $0.spec.resourceAttributes = .with {
+                    $0.verb = "get"
+                    $0.version = "v1"
+                    $0.resource = "nodes"
+                    $0.subresource = subresource
+                    $0.name = node
+                }
+            }
+            if try await create(review).status.allowed { return .allowed }
         }
         return .refused(
             APIFailure(
                 403, .forbidden,
-                "Forbidden (user=\(user["username"].stringValue ?? ""), verb=get, resource=nodes, "
+                "Forbidden (user=\(user.username), verb=get, resource=nodes, "
                     + "subresource(s)=[\(subresources.joined(separator: " "))])"))
     }
 
-    private func ask(_ group: String, _ kind: String, _ spec: JSON) async throws(APIFailure)
-        -> JSON?
-    {
-        let review: JSON = [
-            "apiVersion": .string(group + "/v1"), "kind": .string(kind), "spec": spec,
-        ]
-        let request: APIRequest = APIRequest(
-            "POST", "/apis/\(group)/v1/\(kind.lowercased())s", contentType: "application/json",
-            body: review.encoded)
+    private func create<Review: BuiltInKind>(_ review: Review) async throws(APIFailure) -> Review {
+        let kind: String = Review.groupVersionKind.kind
+        let request = APIRequest(
+            "POST", "/apis/\(Review.groupVersionKind.groupVersion)/\(kind.lowercased())s",
+            contentType: "application/json", body: review.json.encoded)
         do {
-            return try await client.call(request)["status"]
+            return Review(try await client.call(request))
         } catch {
             throw .serviceUnavailable("the node cannot create a \(kind): \(error.message)")
         }

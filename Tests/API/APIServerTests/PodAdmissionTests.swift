@@ -1,3 +1,4 @@
+import Objects
 import Primitives
 import ResourceModel
 import StoreModel
@@ -29,9 +30,10 @@ import Testing
             #expect(spec == tried["spec"])
             let name = try #require(spec["volumes"][1]["name"].stringValue)
             #expect(name.wholeMatch(of: #/kube-api-access-[a-z0-9]{5}/#) != nil)
-            #expect(spec["volumes"][1] == TokenVolume.volume(named: name))
-            #expect(spec["containers"][0]["volumeMounts"][1] == TokenVolume.mount(of: name))
-            #expect(spec["initContainers"][0]["volumeMounts"][0] == TokenVolume.mount(of: name))
+            #expect(spec["volumes"][1] == TokenVolume.volume(named: name).json)
+            #expect(spec["containers"][0]["volumeMounts"][1] == TokenVolume.mount(of: name).json)
+            #expect(
+                spec["initContainers"][0]["volumeMounts"][0] == TokenVolume.mount(of: name).json)
             #expect(spec["tolerations"][1]["key"] == "node.kubernetes.io/unreachable")
             #expect(spec["tolerations"][1]["tolerationSeconds"] == 300)
             #expect(spec["priority"] == 0)
@@ -53,7 +55,7 @@ import Testing
             ]
             for (fields, isMounted) in cases {
                 let pod = try await server.create(Self.pods + "?dryRun=All", "p", Self.pod(fields))
-                #expect((TokenVolume.name(in: pod["spec"]) != nil) == isMounted)
+                #expect((TokenVolume.name(in: Pod(pod).spec) != nil) == isMounted)
             }
         }
     }
@@ -66,7 +68,7 @@ import Testing
             let bare = try await server.post(Self.pods, "bare", pod)
             #expect(bare.status == 201)
             #expect(bare.header("warning")?.contains("late") == true)
-            #expect(TokenVolume.name(in: bare.json["spec"]) == nil)
+            #expect(TokenVolume.name(in: Pod(bare.json).spec) == nil)
             pod["metadata"]["ownerReferences"] = [
                 [
                     "apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u",

@@ -72,7 +72,7 @@ extension RequestAuthorizer {
             let pod = try await stored("pods", bound.name, in: account.namespace),
             Pod(pod).nodeName == user.node
         else { throw forbidden("node requested token not bound to one of its pods") }
-        let given: [String] = (spec["audiences"].arrayValue ?? []).map { $0.stringValue ?? "" }
+        let given: [String] = AuthenticationV1.TokenRequestSpec(spec ?? .null).audiences
         guard given.count <= 1 else { throw forbidden("node may only request 0 or 1 audiences") }
         let audience: String = given.first ?? ""
         if NodeRules.audiences(of: pod).contains(audience) { return }

@@ -2,6 +2,7 @@ internal import AdmissionControl
 internal import Authorization
 internal import CEL
 internal import Logging
+internal import Objects
 internal import ResourceModel
 internal import StoreModel
 
@@ -51,17 +52,17 @@ extension AdmissionHooks {
     func parameters(
         _ policy: AdmissionPolicy, _ binding: PolicyBinding, namespace: String
     ) async throws(APIFailure) -> [JSON?] {
-        guard let kind = policy.paramKind, let reference = binding.paramRef else { return [nil] }
+        guard let kind = policy.paramKind.map(AdmissionregistrationV1.ParamKind.init),
+            let reference = binding.paramRef.map(AdmissionregistrationV1.ParamRef.init)
+        else { return [nil] }
         let resource: ServedResource? = registry.contents.resources.first {
-            kind["kind"] == .string($0.kind.kind)
-                && kind["apiVersion"] == .string($0.kind.apiVersion)
+            kind.kind == $0.kind.kind && kind.apiVersion == $0.kind.apiVersion
         }
         guard let resource else {
             throw .badRequest(
-                "failed to find resource referenced by paramKind: \(kind.encodedText)")
+                "failed to find resource referenced by paramKind: \(kind.json.encodedText)")
         }
-        let named: String = reference["namespace"].stringValue ?? ""
-        let place: String = named.isEmpty ? namespace : named
+        let place: String = reference.namespace.isEmpty ? namespace : reference.namespace
         if resource.kind.isNamespaced, place.isEmpty {
             throw .badRequest(
                 "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources"
@@ -69,9 +70,10 @@ extension AdmissionHooks {
         }
         let reader: ObjectStore = store.converting(resource, webhooks)
         var stored: [VersionedObject] = []
-        if let name = reference["name"].stringValue, !name.isEmpty {
+        if !reference.name.isEmpty {
             stored =
-                try await reader.object(resource.keys.key(namespace: place, name: name)).map {
+                try await reader.object(resource.keys.key(namespace: place, name: reference.name))
+                .map {
                     [$0]
                 } ?? []
         } else {
@@ -79,12 +81,12 @@ extension AdmissionHooks {
                 stored.append(ObjectStore.object($0))
             }
         }
-        let selector: LabelSelector? = reference["selector"].flatMap {
-            try? LabelSelector(object: $0)
+        let selector: LabelSelector? = reference.selector.flatMap {
+            try? LabelSelector(object: $0.json)
         }
         let found: [JSON] = stored.compactMap { try? resource.parse($0) }
-            .filter { selector?.matches($0["metadata"]["labels"]) ?? true }
-        guard !found.isEmpty || reference["parameterNotFoundAction"] == "Allow" else {
+            .filter { selector?.matches(Resource($0).labels) ?? true }
+        guard !found.isEmpty || reference.parameterNotFoundAction == "Allow" else {
             throw .badRequest(
                 "no params found for policy binding with `Deny` parameterNotFoundAction")
         }

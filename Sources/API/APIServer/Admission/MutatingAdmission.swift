@@ -22,8 +22,8 @@ struct MutatingAdmission: Sendable {
         let isPod: Bool = call.isOfPods && call.address.subresource == nil
         guard isPod || !mutators.isEmpty else { return given }
         var object: JSON = given
-        if let namespace = call.address.namespace, (object["metadata"]["namespace"] ?? "") == "" {
-            object["metadata", default: .emptyObject]["namespace"] = .string(namespace)
+        if let namespace = call.address.namespace, Resource(object).namespace.isEmpty {
+            object[as: Resource.self].metadata.namespace = namespace
         }
         let ranges: [JSON] =
             isPod && old == nil
@@ -37,7 +37,8 @@ struct MutatingAdmission: Sendable {
             return call.isOfScale ? given : request.object ?? given
         }
         if call.isOfScale, let paths = call.kind.scale {
-            object.setValue(request.object["spec"]["replicas"] ?? 0, at: paths.specReplicas)
+            let replicas: Int = AutoscalingV1.Scale(request.object ?? .null).spec.replicas
+            object.setValue(.integer(Int64(replicas)), at: paths.specReplicas)
             return object
         }
         // Containers that a webhook has added get their defaults too.
@@ -99,29 +100,31 @@ struct MutatingAdmission: Sendable {
     private func completePod(_ request: inout AdmissionRequest, _ call: ResourceCall)
         async throws(APIFailure)
     {
-        guard var spec = request.object["spec"], spec.objectValue != nil else { return }
+        var spec: PodSpec = Pod(request.object ?? .null).spec
+        guard spec.json.objectValue != nil else { return }
         let name: String = PodAdmissionDefaults.accountName(in: spec)
-        if let old = request.oldObject["spec"] {
-            var account: JSON?
-            if spec["imagePullSecrets"] != old["imagePullSecrets"] {
+        if let old = request.oldObject.map({ Pod($0).spec }), !old.isAbsent {
+            var account: CoreV1.ServiceAccount?
+            if spec.imagePullSecrets.map(\.json) != old.imagePullSecrets.map(\.json) {
                 account = try await serviceAccount(name, in: request.namespace, call)
             }
             PodAdmissionDefaults.restore(in: &spec, from: old, account: account)
-            request.object?["spec"] = spec
+            request.object?[as: Pod.self].spec = spec
             return
         }
-        let metadata: JSON? = request.object["metadata"]
+        let metadata: MetaV1.ObjectMeta = Resource(request.object ?? .null).metadata
         // A kubelet's static pod has no credentials.
-        if admitsServiceAccounts, metadata["annotations"]["kubernetes.io/config.mirror"] == nil {
-            var account: JSON? = try await serviceAccount(name, in: request.namespace, call)
+        if admitsServiceAccounts, metadata.annotations["kubernetes.io/config.mirror"] == nil {
+            var account: CoreV1.ServiceAccount? = try await serviceAccount(
+                name, in: request.namespace, call)
             // A controller is about to create it, with no settings.
-            if account == nil, name == "default" { account = JSON.emptyObject }
+            if account == nil, name == "default" { account = CoreV1.ServiceAccount(.emptyObject) }
             if account == nil { try missingAccount(name, request, call) }
             PodAdmissionDefaults.add(
                 account: account, volumeName: Self.volumeName(metadata), to: &spec)
         }
         PodAdmissionDefaults.addTolerations(to: &spec)
-        request.object?["spec"] = spec
+        request.object?[as: Pod.self].spec = spec
     }
 
     /// A controller tries again, so it is refused as in Kubernetes. A pod of a manifest may come
@@ -142,22 +145,21 @@ struct MutatingAdmission: Sendable {
 
     private func serviceAccount(_ name: String, in namespace: String, _ call: ResourceCall)
         async throws(APIFailure)
-        -> JSON?
+        -> CoreV1.ServiceAccount?
     {
         if let known = external.admission.object(.serviceAccounts, named: name, in: namespace) {
-            return known
+            return CoreV1.ServiceAccount(known)
         }
         // Another server may have created it just now.
         let stored: VersionedObject? = try await call.store.object(
             AdmissionState.Source.serviceAccounts.keys.key(namespace: namespace, name: name))
-        return stored.flatMap { try? JSON(parsing: $0.bytes) }
+        return stored.flatMap { try? CoreV1.ServiceAccount(JSON(parsing: $0.bytes)) }
     }
 
     /// Derived from the pod's name, where Kubernetes draws it at random: a pod that is created
     /// again, or in a dry run, then shows no difference.
-    private static func volumeName(_ metadata: JSON?) -> String {
-        let name: String =
-            metadata["name"].stringValue ?? metadata["generateName"].stringValue ?? ""
+    private static func volumeName(_ metadata: MetaV1.ObjectMeta) -> String {
+        let name: String = metadata.name.isEmpty ? metadata.generateName : metadata.name
         let hash: UInt64 = name.utf8.reduce(0xCBF2_9CE4_8422_2325) {
             ($0 ^ UInt64($1)) &* 0x100_0000_01B3
         }

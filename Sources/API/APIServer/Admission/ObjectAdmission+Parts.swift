@@ -1,9 +1,11 @@
 internal import Kinds
+internal import Objects
 internal import ResourceModel
 
 /// The subresources that write fields which the main resource cannot.
 extension ObjectAdmission.Part {
-    private static let decisions: [JSON?] = ["Approved", "Denied"]
+    private typealias SigningRequest = CertificatesV1.CertificateSigningRequest
+    private static let decisions: [String] = ["Approved", "Denied"]
 
     var writesPodSpec: Bool { self == .ephemeralContainers || self == .resize }
 
@@ -20,43 +22,45 @@ extension ObjectAdmission.Part {
                 whole["metadata"][field] = given["metadata"][field]
             }
             if resource.isSigningRequests { Self.keepDecision(of: old, in: &whole) }
-        case .finalizers: whole["spec"]["finalizers"] = given["spec"]["finalizers"]
+        case .finalizers:
+            whole[as: CoreV1.Namespace.self].spec[raw: \.finalizers] =
+                CoreV1.Namespace(given).spec[raw: \.finalizers]
         case .approval:
-            whole["status"]["conditions"] = given["status"]["conditions"]
+            whole[as: SigningRequest.self].status[raw: \.conditions] =
+                SigningRequest(given).status[raw: \.conditions]
             for field in resource.metadataWithStatus {
                 whole["metadata"][field] = given["metadata"][field]
             }
         case .ephemeralContainers:
-            whole["spec"]["ephemeralContainers"] = given["spec"]["ephemeralContainers"]
-        case .resize:
-            // For the check, which refuses it.
-            whole["spec"]["resources"] = given["spec"]["resources"] ?? old["spec"]["resources"]
-            for list in ["containers", "initContainers"] {
-                let wanted: [JSON] = given["spec"][list].arrayValue ?? []
-                whole["spec"]?[list]?.withItems { containers in
-                    for index in containers.indices {
-                        let name: JSON? = containers[index]["name"]
-                        guard let new = wanted.first(where: { $0["name"] == name }) else {
-                            continue
-                        }
-                        containers[index]["resources"] = new["resources"]
-                        containers[index]["resizePolicy"] = new["resizePolicy"]
-                    }
-                }
-            }
+            whole[as: Pod.self].spec[raw: \.ephemeralContainers] =
+                Pod(given).spec[raw: \.ephemeralContainers]
+        case .resize: Self.resize(&whole[as: Pod.self].spec, to: Pod(given).spec)
         }
         whole["metadata", default: .emptyObject]["managedFields"] =
             given["metadata"]["managedFields"]
         return whole
     }
 
+    private static func resize(_ spec: inout PodSpec, to wanted: PodSpec) {
+        // Validation refuses a change of these, so it has to see them.
+        spec.resources = wanted.resources ?? spec.resources
+        for list in [\PodSpec.containers, \.initContainers] {
+            for (index, container) in spec[keyPath: list].enumerated() {
+                guard let new = wanted[keyPath: list].first(where: { $0.name == container.name })
+                else { continue }
+                spec[keyPath: list][index].resources = new.resources
+                spec[keyPath: list][index][raw: \.resizePolicy] = new[raw: \.resizePolicy]
+            }
+        }
+    }
+
     /// A signer, which writes the status, cannot approve a request.
     private static func keepDecision(of old: JSON, in object: inout JSON) {
-        let kept: [JSON] = (old["status"]["conditions"].arrayValue ?? [])
-            .filter { decisions.contains($0["type"]) }
-        let others: [JSON] = (object["status"]["conditions"].arrayValue ?? [])
-            .filter { !decisions.contains($0["type"]) }
-        object["status"]["conditions"] = (kept + others).isEmpty ? nil : .array(kept + others)
+        let conditions: [CertificatesV1.CertificateSigningRequestCondition] =
+            SigningRequest(old).status.conditions.filter { decisions.contains($0.type) }
+            + SigningRequest(object).status.conditions.filter { !decisions.contains($0.type) }
+        object[as: SigningRequest.self].status[optional: \.conditions] =
+            conditions.isEmpty ? nil : conditions
     }
 
     func errors(of object: JSON, old: JSON, _ kind: KindDefinition) -> [FieldError] {
@@ -75,17 +79,22 @@ extension ObjectAdmission {
     static func completeStatus(of object: inout JSON, old: JSON, _ kind: KindDefinition, now: Int64)
     {
         guard kind.group.isEmpty else { return }
-        let time: String = "lastPhaseTransitionTime"
-        let kept: [String] =
-            kind.kind == "Pod"
-            ? ["qosClass", "observedGeneration"] : kind.kind == "PersistentVolume" ? [time] : []
-        for field in kept where object["status"][field] == nil {
-            object["status"][field] = old["status"][field]
-        }
-        if kept == [time], object["status"]["phase"] != old["status"]["phase"],
-            object["status"][time] == old["status"][time]
-        {
-            object["status"][time] = .string(Timestamp.text(seconds: now))
+        if kind.kind == "Pod" {
+            let before: PodStatus = Pod(old).status
+            if Pod(object).status.qosClass == nil, let known = before.qosClass {
+                object[as: Pod.self].status.qosClass = known
+            }
+            if Pod(object).status.observedGeneration == 0, before.observedGeneration != 0 {
+                object[as: Pod.self].status.observedGeneration = before.observedGeneration
+            }
+        } else if kind.kind == "PersistentVolume" {
+            let before: CoreV1.PersistentVolumeStatus = PersistentVolume(old).status
+            let status: CoreV1.PersistentVolumeStatus = PersistentVolume(object).status
+            var time: WallTime? = status.lastPhaseTransitionTime ?? before.lastPhaseTransitionTime
+            if status.phase != before.phase, time == before.lastPhaseTransitionTime {
+                time = WallTime(seconds: now)
+            }
+            object[as: PersistentVolume.self].status.lastPhaseTransitionTime = time
         }
     }
 }

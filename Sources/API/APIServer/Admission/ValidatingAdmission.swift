@@ -76,7 +76,9 @@ struct ValidatingAdmission: Sendable {
         case "StorageClass": StorageAdmission.check(class: request, call)
         case "PersistentVolumeClaim":
             try await StorageAdmission.check(claim: request, call)
-            if object["spec"]["resources"] != request.oldObject["spec"]["resources"] {
+            if PersistentVolumeClaim(object).spec.resources.json
+                != PersistentVolumeClaim(request.oldObject ?? .null).spec.resources.json
+            {
                 try checkLimits(request) { $0.problems(ofClaim: object) }
             }
         case "Namespace":
@@ -107,7 +109,8 @@ struct ValidatingAdmission: Sendable {
             if request.oldObject == nil { try SigningRequestAdmission.check(object, call.kind) }
         case "FlowSchema", "PriorityLevelConfiguration":
             errors = DefaultFlows.problems(of: object)
-            if let level = object["spec"]["priorityLevelConfiguration"]["name"].stringValue,
+            if let level = FlowcontrolV1.FlowSchema(object).spec.priorityLevelConfiguration[
+                optional: \.name],
                 external.admission.object(.priorityLevels, named: level) == nil
             {
                 call.warnings.add([

@@ -1,33 +1,40 @@
 internal import CustomResources
+internal import Objects
 internal import ResourceModel
 
 /// Checks of a CRD that is being written. Stored ones are served without them, and an update is
 /// checked only in what it changes, so a CRD that an earlier release accepted keeps working.
 enum DefinitionChecks {
+    private typealias Definition = ApiextensionsV1.CustomResourceDefinition
+    private typealias Version = ApiextensionsV1.CustomResourceDefinitionVersion
+
     static func errors(of definition: JSON, old: JSON?) -> [FieldError] {
-        let versions: [JSON] = definition["spec"]["versions"].arrayValue ?? []
-        let before: [JSON] = old["spec"]["versions"].arrayValue ?? []
+        let versions: [Version] = Definition(definition).spec.versions
+        let before: [Version] = Definition(old ?? .null).spec.versions
         var errors: [FieldError] = []
-        for (index, version) in versions.enumerated() where !before.contains(version) {
-            guard let json = version["schema"]["openAPIV3Schema"] else { continue }
+        for (index, version) in versions.enumerated()
+        where !before.contains(where: { $0.json == version.json }) {
+            let json: JSON = version.schema.openAPIV3Schema.json
+            guard !json.isNull else { continue }
             let path: String = "spec.versions[\(index)]"
             let schema: CustomSchema = CustomSchema(json)
-            if !(before + versions[..<index]).contains(where: { $0["schema"] == version["schema"] })
-            {
+            if !(before + versions[..<index]).contains(where: {
+                $0.schema.json == version.schema.json
+            }) {
                 // Kubernetes reports a schema that all versions share under its older name.
-                let isShared: Bool = versions.allSatisfy { $0["schema"] == version["schema"] }
+                let isShared: Bool = versions.allSatisfy { $0.schema.json == version.schema.json }
                 errors += schema.problems(
                     at: (isShared ? "spec.validation" : "\(path).schema") + ".openAPIV3Schema")
             }
             errors += columns(of: version, at: path) + scale(of: version, at: path)
-            if let warning = version["deprecationWarning"], version["deprecated"] != true {
+            if let warning = version.deprecationWarning, !version.deprecated {
                 errors.append(
                     .invalid(
-                        "\(path).deprecationWarning", warning,
+                        "\(path).deprecationWarning", .string(warning),
                         "can only be set for deprecated versions"))
             }
             errors += schema.problems(
-                selectableFields: version["selectableFields"].arrayValue ?? [],
+                selectableFields: version.selectableFields.map(\.json),
                 at: "\(path).selectableFields")
         }
         errors += approval(of: definition, old: old)
@@ -41,15 +48,15 @@ enum DefinitionChecks {
 
     private static func approval(of definition: JSON, old: JSON?) -> [FieldError] {
         let key: String = DefinitionStatus.approvalAnnotation
-        let note: JSON? = definition["metadata"]["annotations"][key]
-        guard DefinitionStatus.isProtected(definition["spec"]["group"]),
-            old == nil || note != old["metadata"]["annotations"][key]
+        let note: String? = Definition(definition).annotation(key)
+        guard DefinitionStatus.isProtected(.string(Definition(definition).spec.group)),
+            old == nil || note != Definition(old ?? .null).annotation(key)
         else { return [] }
         let (path, rule): (String, String) = (
             "metadata.annotations[\(key)]",
             "protected groups must have approval annotation \(GoText.quoted(key))"
         )
-        guard let text = note.stringValue, !text.isEmpty else { return [.required(path, rule)] }
+        guard let text = note, !text.isEmpty else { return [.required(path, rule)] }
         if text.hasPrefix("unapproved") || text.contains("://") { return [] }
         return [
             .invalid(
@@ -58,7 +65,7 @@ enum DefinitionChecks {
         ]
     }
 
-    private static func columns(of version: JSON, at path: String) -> [FieldError] {
+    private static func columns(of version: Version, at path: String) -> [FieldError] {
         let allowed: [(field: String, values: [String])] = [
             ("type", ["boolean", "date", "integer", "number", "string"]),
             (
@@ -66,10 +73,11 @@ enum DefinitionChecks {
                 ["", "byte", "date", "date-time", "double", "float", "int32", "int64", "password"]
             ),
         ]
-        return (version["additionalPrinterColumns"].arrayValue ?? []).enumerated().flatMap {
+        return version.additionalPrinterColumns.enumerated().flatMap {
             index, column in
-            allowed.compactMap { field, values in
-                guard let text = column[field].stringValue, !values.contains(text) else {
+            zip([column[optional: \.type], column.format], allowed).compactMap { text, rule in
+                let (field, values): (String, [String]) = rule
+                guard let text, !values.contains(text) else {
                     return nil
                 }
                 return .invalid(
@@ -79,13 +87,15 @@ enum DefinitionChecks {
         }
     }
 
-    private static func scale(of version: JSON, at path: String) -> [FieldError] {
-        let roots: [(field: String, under: [String])] = [
-            ("specReplicasPath", [".spec"]), ("statusReplicasPath", [".status"]),
-            ("labelSelectorPath", [".spec", ".status"]),
+    private static func scale(of version: Version, at path: String) -> [FieldError] {
+        let scale: ApiextensionsV1.CustomResourceSubresourceScale = version.subresources.scale
+        let roots: [(field: String, text: String, under: [String])] = [
+            ("specReplicasPath", scale.specReplicasPath, [".spec"]),
+            ("statusReplicasPath", scale.statusReplicasPath, [".status"]),
+            ("labelSelectorPath", scale.labelSelectorPath ?? "", [".spec", ".status"]),
         ]
-        return roots.compactMap { field, under in
-            guard let text = version["subresources"]["scale"][field].stringValue, !text.isEmpty,
+        return roots.compactMap { field, text, under in
+            guard !text.isEmpty,
                 !under.contains(where: { text.hasPrefix($0 + ".") })
             else { return nil }
             return .invalid(

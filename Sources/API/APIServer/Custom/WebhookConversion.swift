@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// How one version of a custom resource is converted from and to the others
@@ -41,8 +42,9 @@ package struct WebhookConversion: Sendable, Hashable {
     private func call(_ objects: [JSON], to target: String, _ client: WebhookClient)
         async throws(CallFailure) -> [JSON]
     {
-        let versions: [JSON] = webhook["conversionReviewVersions"].arrayValue ?? []
-        let version: String = versions.first { $0 == "v1" || $0 == "v1beta1" }.stringValue ?? "v1"
+        let settings = ApiextensionsV1.WebhookConversion(webhook)
+        let version: String =
+            settings.conversionReviewVersions.first { $0 == "v1" || $0 == "v1beta1" } ?? "v1"
         let uid: JSON = .string(GeneratedName.uid(.random(in: 0 ... .max), .random(in: 0 ... .max)))
         let review: JSON = [
             "kind": "ConversionReview", "apiVersion": .string("apiextensions.k8s.io/\(version)"),
@@ -51,7 +53,7 @@ package struct WebhookConversion: Sendable, Hashable {
             ],
         ]
         let response: JSON? = try await client.post(
-            review, to: webhook["clientConfig"] ?? .emptyObject, timeoutSeconds: Self.timeoutSeconds
+            review, to: settings.clientConfig.json, timeoutSeconds: Self.timeoutSeconds
         )["response"]
         guard version != "v1" || response["uid"] == uid else {
             throw CallFailure("the response has another uid than the request")

@@ -1,6 +1,7 @@
 internal import HostSystem
 internal import Logging
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -78,7 +79,7 @@ final class NodeHeartbeats: Sendable {
     private func beat(in body: Bytes) throws(APIFailure) -> Beat? {
         // The general path says what is wrong with it.
         guard var patch = try? JSON(parsing: body),
-            let time = patch["spec"]["renewTime"].stringValue,
+            let time = CoordinationV1.Lease(patch).spec.renewTime,
             let seconds = Timestamp.seconds(time),
             (0..<(1 << 37)).contains(seconds),
             time == Timestamp.text(microseconds: seconds * 1_000_000)
@@ -140,7 +141,7 @@ final class NodeHeartbeats: Sendable {
                 // What has gone or is damaged leaves the cache too, and takes the general path then.
                 guard let stored, var lease = try? JSON(parsing: stored.bytes) else { continue }
                 let (name, beat): (String, Beat) = beats[index]
-                lease["spec", default: .emptyObject]["renewTime"] = .string(beat.renewTime)
+                lease[as: CoordinationV1.Lease.self].spec.renewTime = beat.renewTime
                 request.compares.append(
                     Compare(KeyRange(key: keys[index]), .equal, .mod(stored.revision)))
                 request.success.append(.put(PutRequest(key: keys[index], value: lease.encoded)))

@@ -27,13 +27,14 @@ extension Subresources {
                 throw .conflict(GroupName("pods/binding", group: ""), name, obstacle)
             }
             if options.isDryRun { return Self.created }
-            pod["spec"]["nodeName"] = .string(node)
-            for member in binding["metadata"]["annotations"].objectValue?.members ?? [] {
-                guard member.value.stringValue != nil else { continue }
-                pod["metadata"]["annotations"][member.name] = member.value
+            pod[as: Pod.self].spec.nodeName = node
+            for (key, value) in Resource(binding).metadata.annotations.entries {
+                pod[as: Pod.self].metadata.annotations[key] = value
             }
             if pods.release.minor >= 35 {
-                pod["status"]["nominatedNodeName"] = nil
+                if !Pod(pod).status.nominatedNodeName.isEmpty {
+                    pod[as: Pod.self].status[optional: \.nominatedNodeName] = nil
+                }
                 TopologyLabels.copy(from: found[1], to: &pod)
             }
             setCondition(["type": "PodScheduled", "status": "True"], of: &pod)
@@ -66,9 +67,11 @@ extension Subresources {
     }
 
     private static func obstacle(to binding: JSON, _ pod: JSON, _ name: String) -> String? {
-        for field in ["uid", "resourceVersion"] {
-            let wanted: JSON = binding["metadata"][field] ?? ""
-            if wanted != "", wanted != pod["metadata"][field] {
+        for (field, wanted, actual) in [
+            ("uid", Resource(binding).uid, Pod(pod).uid),
+            ("resourceVersion", Resource(binding).resourceVersion, Pod(pod).resourceVersion),
+        ] {
+            if wanted != "", wanted != actual {
                 return "the binding's \(field) is not that of pod \(name)"
             }
         }
@@ -85,7 +88,8 @@ extension Subresources {
     /// Replaces the condition of its type in a status.
     func setCondition(_ given: JSON, of object: inout JSON) {
         var condition: JSON = given
-        condition["lastTransitionTime"] = .string(Timestamp.text(seconds: surroundings.now()))
+        condition[as: MetaV1.Condition.self].lastTransitionTime = WallTime(
+            seconds: surroundings.now())
         var conditions: Conditions = Conditions(of: object)
         conditions.put(condition)
         object["status"]["conditions"] = conditions.json
@@ -94,7 +98,7 @@ extension Subresources {
     /// The response to a creation that stores no object of its own.
     static var created: Answer {
         var status: JSON = APIFailure.success()
-        status["code"] = 201
+        status[as: MetaV1.Status.self].code = 201
         return Answer(status: 201, body: status.encoded + [UInt8(ascii: "\n")])
     }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -19,7 +20,8 @@ extension Bootstrap {
             if try await move(event, from: keyValue) { continue }
             // A v1 Event may have its name.
             var renamed: JSON = event
-            renamed["metadata"]["name"] = event["metadata"]["uid"] ?? event["metadata"]["name"]
+            renamed[as: Resource.self].metadata.name =
+                Resource(event)[optional: \.metadata.uid] ?? Resource(event).name
             _ = try await move(renamed, from: keyValue)
         }
     }
@@ -27,8 +29,7 @@ extension Bootstrap {
     /// - Returns: false if the name is taken, or the original has changed or expired.
     private func move(_ event: JSON, from original: KeyValue) async throws(APIFailure) -> Bool {
         let key: Bytes = RegistryKeys(group: "", resource: "events", isNamespaced: true).key(
-            namespace: event["metadata"]["namespace"].stringValue,
-            name: event["metadata"]["name"].stringValue ?? "")
+            namespace: Resource(event)[optional: \.metadata.namespace], name: Resource(event).name)
         let source: KeyRange = KeyRange(key: original.key)
         let outcome: ObjectStore.Outcome = try await store.write(
             VersionedObject(event), to: key, expecting: .zero, lease: original.lease,

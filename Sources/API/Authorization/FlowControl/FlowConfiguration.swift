@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// The FlowSchemas and PriorityLevelConfigurations in force: which flow a request belongs to, and
@@ -60,34 +61,35 @@ package struct PriorityLevel: Sendable {
     let queueMax: Int
 
     init(_ object: JSON, seats: Int, allShares: Int) {
-        let limits: JSON? = Self.limits(of: object)
+        let spec: FlowcontrolV1.PriorityLevelConfigurationSpec = Self.spec(of: object)
         let nominal: Int = (seats * Self.shares(of: object) + allShares - 1) / max(1, allShares)
-        func percent(_ field: String) -> Int? {
-            Self.number(limits[field]).map { (nominal * $0 + 50) / 100 }
+        func percent(_ value: Int?) -> Int? {
+            value.map { (nominal * Self.clamped($0) + 50) / 100 }
         }
-        isExempt = object["spec"]["type"] == "Exempt"
+        isExempt = spec.type == "Exempt"
         nominalSeats = nominal
-        lendableSeats = percent("lendablePercent") ?? 0
-        borrowableSeats = percent("borrowingLimitPercent") ?? seats
-        let queuing: JSON? = limits["limitResponse"]["queuing"]
-        let length: Int = Self.number(queuing["queueLengthLimit"]) ?? 0
-        flowQueueMax = length * (Self.number(queuing["handSize"]) ?? 0)
-        queueMax = length * (Self.number(queuing["queues"]) ?? 0)
+        lendableSeats = percent(spec.limited?.lendablePercent ?? spec.exempt?.lendablePercent) ?? 0
+        borrowableSeats = percent(spec.limited?.borrowingLimitPercent) ?? seats
+        let queuing: FlowcontrolV1.QueuingConfiguration =
+            spec.limited?.limitResponse.queuing ?? .absent
+        let length: Int = Self.clamped(queuing.queueLengthLimit)
+        flowQueueMax = length * Self.clamped(queuing.handSize)
+        queueMax = length * Self.clamped(queuing.queues)
     }
 
     static func shares(of object: JSON) -> Int {
-        number(limits(of: object)["nominalConcurrencyShares"]) ?? 0
+        let spec: FlowcontrolV1.PriorityLevelConfigurationSpec = spec(of: object)
+        return clamped(
+            spec.limited?.nominalConcurrencyShares ?? spec.exempt?.nominalConcurrencyShares ?? 0)
     }
 
-    private static func limits(of object: JSON) -> JSON? {
-        object["spec"]["limited"] ?? object["spec"]["exempt"]
+    private static func spec(of object: JSON) -> FlowcontrolV1.PriorityLevelConfigurationSpec {
+        FlowcontrolV1.PriorityLevelConfiguration(object).spec
     }
 
-    private static func number(_ value: JSON?) -> Int? {
-        value.integerValue.map { max(0, Int(Int32(clamping: $0))) }
-    }
+    private static func clamped(_ value: Int) -> Int { max(0, Int(Int32(clamping: value))) }
 }
 
 extension JSON {
-    var name: String { self["metadata"]["name"].stringValue ?? "" }
+    var name: String { Resource(self).name }
 }

@@ -1,46 +1,45 @@
+internal import Objects
 import ResourceModel
 
 /// The older way to name a container's AppArmor profile, which charts still use.
 private let prefix: String = "container.apparmor.security.beta.kubernetes.io/"
-private let containerLists: [String] = ["initContainers", "containers", "ephemeralContainers"]
 
 /// The `appArmorProfile` that an annotation stands for; nil if it is invalid.
-private func profile(named text: String) -> JSON? {
+private func profile(named text: String) -> CoreV1.AppArmorProfile? {
     switch text {
-    case "runtime/default": ["type": "RuntimeDefault"]
-    case "unconfined": ["type": "Unconfined"]
+    case "runtime/default": .with { $0.type = "RuntimeDefault" }
+    case "unconfined": .with { $0.type = "Unconfined" }
     case _ where text.hasPrefix("localhost/"):
-        [
-            "type": "Localhost",
-            "localhostProfile": .string(String(text.trimmingPrefix("localhost/"))),
-        ]
+        .with {
+            $0.type = "Localhost"
+            $0.localhostProfile = String(text.trimmingPrefix("localhost/"))
+        }
     default: nil
     }
 }
 
-private func annotations(of pod: JSON?) -> [JSONObject.Member] {
-    (pod["metadata"]["annotations"].objectValue?.members ?? []).filter { $0.name.hasPrefix(prefix) }
+private func annotations(of pod: JSON) -> [(key: String, value: String)] {
+    Pod(pod).metadata.annotations.entries.filter { $0.key.hasPrefix(prefix) }
 }
 
 extension JSON {
     /// Nodes read only the field.
     mutating func copyAppArmorAnnotations() {
-        let shared: JSON? = self["spec"]["securityContext"]["appArmorProfile"]
-        for annotation in annotations(of: self) {
-            guard let wanted = profile(named: annotation.value.stringValue ?? ""), wanted != shared
-            else {
-                continue
+        for (key, value) in annotations(of: self) {
+            guard let wanted = profile(named: value),
+                wanted.json != Pod(self).spec.securityContext?.appArmorProfile?.json
+            else { continue }
+            func copy(to container: inout Container) {
+                var context: CoreV1.SecurityContext = container.securityContext ?? .absent
+                guard prefix + container.name == key, context.appArmorProfile == nil else { return }
+                context.appArmorProfile = wanted
+                container.securityContext = context
             }
-            let name: JSON = .string(String(annotation.name.trimmingPrefix(prefix)))
-            for list in containerLists {
-                self["spec"]?[list]?.withItems { containers in
-                    for index in containers.indices
-                    where containers[index]["name"] == name
-                        && containers[index]["securityContext"]["appArmorProfile"] == nil
-                    {
-                        containers[index]["securityContext"]["appArmorProfile"] = wanted
-                    }
-                }
+            self[as: Pod.self].spec.updateContainers(copy)
+            for index in Pod(self).spec.ephemeralContainers.indices {
+                copy(
+                    to: &self[as: Pod.self].spec.ephemeralContainers[index].json[as: Container.self]
+                )
             }
         }
     }
@@ -50,26 +49,25 @@ extension Findings {
     mutating func appArmorAnnotations(_ pod: JSON, old: JSON?) {
         func path(_ key: String) -> String { "metadata.annotations[\(key)]" }
         if let old {
-            for key in Set((annotations(of: pod) + annotations(of: old)).map(\.name)).sorted()
-            where pod["metadata"]["annotations"][key] != old["metadata"]["annotations"][key] {
+            for key in Set((annotations(of: pod) + annotations(of: old)).map(\.key)).sorted()
+            where Pod(pod).annotation(key) != Pod(old).annotation(key) {
                 forbidden(path(key), "may not add, remove or update AppArmor annotations")
             }
             return
         }
-        for annotation in annotations(of: pod) {
-            let name: JSON = .string(String(annotation.name.trimmingPrefix(prefix)))
-            let container: JSON? = containerLists.flatMap { pod["spec"][$0].arrayValue ?? [] }
-                .first { $0["name"] == name }
-            if container == nil { invalid(path(annotation.name), name, "container not found") }
-            guard let text = annotation.value.stringValue, !text.isEmpty else { continue }
+        for (key, text) in annotations(of: pod) {
+            let name = String(key.trimmingPrefix(prefix))
+            let container: Container? = Pod(pod).spec.containersOfAllTypes.first { $0.name == name }
+            if container == nil { invalid(path(key), .string(name), "container not found") }
+            guard !text.isEmpty else { continue }
             guard let named = profile(named: text) else {
                 invalid(
-                    path(annotation.name), annotation.value,
+                    path(key), .string(text),
                     "invalid AppArmor profile name: \(GoText.quoted(text))")
                 continue
             }
-            if let field = container["securityContext"]["appArmorProfile"], field != named {
-                forbidden(path(annotation.name), "apparmor type in annotation and field must match")
+            if let field = container?.securityContext?.appArmorProfile, field.json != named.json {
+                forbidden(path(key), "apparmor type in annotation and field must match")
             }
         }
     }

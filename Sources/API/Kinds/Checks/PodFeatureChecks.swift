@@ -272,11 +272,13 @@ extension Findings {
     }
 
     mutating func claimSpec(_ path: String, _ spec: JSON) {
-        accessModes(path + ".accessModes", spec["accessModes"])
-        storage(path + ".resources[storage]", spec["resources"]["requests"]["storage"])
-        for name in ["storageClassName", "volumeAttributesClassName"] {
-            form(path.child(name), spec[name], .dns1123Subdomain)
-        }
+        let claim = PersistentVolumeClaimSpec(spec)
+        accessModes(path + ".accessModes", claim[raw: \.accessModes])
+        storage(path + ".resources[storage]", claim.resources[raw: \.requests]["storage"])
+        form(path + ".storageClassName", claim.storageClassName.map(JSON.string), .dns1123Subdomain)
+        form(
+            path + ".volumeAttributesClassName", claim.volumeAttributesClassName.map(JSON.string),
+            .dns1123Subdomain)
     }
 
     mutating func jobPolicies(_ path: String, _ spec: JobSpec) {

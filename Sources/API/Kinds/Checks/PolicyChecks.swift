@@ -69,37 +69,44 @@ extension Findings {
     }
 
     mutating func limitRange(_ path: String, _ spec: JSON) {
-        let limits: [JSON] = spec["limits"].list
+        let limits: [CoreV1.LimitRangeItem] = CoreV1.LimitRangeSpec(spec).limits
         distinct(
-            limits.enumerated().map { ("\(path).limits[\($0.offset)].type", $0.element["type"]) })
+            limits.enumerated().map {
+                ("\(path).limits[\($0.offset)].type", $0.element[raw: \.type])
+            })
         for (index, limit) in limits.enumerated() {
-            let (place, type): (String, String) = ("\(path).limits[\(index)]", limit["type"].string)
+            let place: String = "\(path).limits[\(index)]"
+            let type: String = limit.type
+            let order: [(name: String, amounts: JSON?)] = [
+                ("min", limit[raw: \.min]), ("defaultRequest", limit[raw: \.defaultRequest]),
+                ("default", limit[raw: \.default]), ("max", limit[raw: \.max]),
+            ]
             let types: [String] = ["Container", "PersistentVolumeClaim", "Pod"]
             if !type.contains("/"), !types.contains(type) {
                 invalid(
-                    place + ".type", limit["type"],
+                    place + ".type", limit[raw: \.type],
                     "must be a standard limit type or fully qualified")
             }
-            for name in ["default", "defaultRequest"] where type == "Pod" && limit[name] != nil {
+            for (name, amounts) in order.reversed()
+            where type == "Pod" && name.hasPrefix("default") && amounts != nil {
                 forbidden(place.child(name), "may not be specified when `type` is 'Pod'")
             }
             if type == "PersistentVolumeClaim",
-                limit["min"]["storage"] ?? limit["max"]["storage"] == nil
+                limit.min["storage"] ?? limit.max["storage"] == nil
             {
                 required(
                     place + ".limits",
                     "either minimum or maximum storage value is required, but neither was provided")
             }
-            let order: [String] = ["min", "defaultRequest", "default", "max"]
-            for (rank, lower) in order.enumerated() {
-                for member in limit[lower].entries {
+            for (rank, (lower, amounts)) in order.enumerated() {
+                for member in amounts.entries {
                     let field: String = "\(place).\(lower)[\(member.name)]"
                     if type == "Pod" || type == "Container" {
                         format(field, .string(member.name), .containerResource)
                     }
-                    for upper in order[(rank + 1)...] {
+                    for (upper, bounds) in order[(rank + 1)...] {
                         guard let low = JSON?(member.value).quantity,
-                            let high = limit[upper][member.name].quantity, high < low
+                            let high = bounds[member.name].quantity, high < low
                         else { continue }
                         invalid(
                             field, member.value,
@@ -107,7 +114,7 @@ extension Findings {
                     }
                 }
             }
-            for ratio in limit["maxLimitRequestRatio"].entries {
+            for ratio in limit[raw: \.maxLimitRequestRatio].entries {
                 guard let amount = JSON?(ratio.value).quantity, amount < Quantity(Int64(1)) else {
                     continue
                 }

@@ -17,13 +17,14 @@ extension Findings {
     mutating func quotaScopes(_ spec: JSON?) {
         let expressions: [CoreV1.ScopedResourceSelectorRequirement] =
             CoreV1.ResourceQuotaSpec(spec ?? .null).scopeSelector?.matchExpressions ?? []
-        let resources: [String] = (spec["hard"].objectValue?.members ?? []).map(\.name).filter {
+        let quota = CoreV1.ResourceQuotaSpec(spec ?? .null)
+        let resources: [String] = quota[raw: \.hard].entries.map(\.name).filter {
             !$0.contains("/")
         }
         let selectorPath: String = "spec.scopeSelector.matchExpressions"
         for (path, value, scopes) in [
-            ("spec.scopes", spec["scopes"], spec["scopes"].list.compactMap(\.stringValue)),
-            (selectorPath, spec["scopeSelector"], expressions.map(\.scopeName)),
+            ("spec.scopes", quota[raw: \.scopes], quota.scopes),
+            (selectorPath, quota.scopeSelector?.json, expressions.map(\.scopeName)),
         ] {
             for scope in scopes
             where !resources.allSatisfy((Self.scopedResources[scope] ?? Self.podResources).contains)

@@ -42,8 +42,8 @@ extension Findings {
             loadBalancer(entries)
         case "Namespace":
             let phase: String = Resource(object).isTerminating ? "Terminating" : "Active"
-            if status["phase"] ?? "Active" != .string(phase) {
-                unsupported("status.phase", status["phase"], [phase])
+            if let given = CoreV1.Namespace(object).status[raw: \.phase], given != .string(phase) {
+                unsupported("status.phase", given, [phase])
             }
         case "Node": amounts(status, ["capacity", "allocatable"])
         case "ResourceQuota": amounts(status, ["hard", "used"])

@@ -59,14 +59,16 @@ package enum SubresourceChecks {
     }
 
     package static func resize(_ pod: JSON, old: JSON) -> [FieldError] {
-        func fixed(_ container: JSON) -> [[JSONObject.Member]] {
-            ["limits", "requests"].map { list in
-                container["resources"][list].entries.filter {
-                    !["cpu", "memory"].contains($0.name)
-                }
-                .sorted { $0.name < $1.name }
-            }
+        func amounts(_ container: Container) -> [(field: String, amounts: ResourceAmounts)] {
+            [("requests", container.resources.requests), ("limits", container.resources.limits)]
         }
+        func fixed(_ container: Container) -> [ResourceAmounts] {
+            amounts(container).map { $0.amounts.filter { !["cpu", "memory"].contains($0) } }
+        }
+        let lists: [(name: String, new: [Container], old: [Container])] = [
+            ("containers", Pod(pod).spec.containers, Pod(old).spec.containers),
+            ("initContainers", Pod(pod).spec.initContainers, Pod(old).spec.initContainers),
+        ]
         return Findings.collect { findings in
             guard !Pod(old).spec.hasPodLevelResources, !Pod(pod).spec.hasPodLevelResources else {
                 return findings.forbidden("spec", "pods with pod-level resources cannot be resized")
@@ -76,30 +78,26 @@ package enum SubresourceChecks {
                     "spec", .string(Pod(old).spec.qosClass.rawValue),
                     "Pod QOS Class may not change as a result of resizing")
             }
-            for list in ["containers", "initContainers"] {
-                for (index, (new, before)) in zip(pod["spec"][list].list, old["spec"][list].list)
-                    .enumerated()
-                {
-                    let path: String = "spec.\(list)[\(index)]"
-                    let restarts: Bool = Container(new).resizePolicy.contains {
+            for list in lists {
+                for (index, (new, before)) in zip(list.new, list.old).enumerated() {
+                    let path: String = "spec.\(list.name)[\(index)]"
+                    let restarts: Bool = new.resizePolicy.contains {
                         $0.restartPolicy == "RestartContainer"
                     }
-                    if list == "initContainers", !Container(new).isSidecar, restarts, new != before
+                    if list.name == "initContainers", !new.isSidecar, restarts,
+                        new.json != before.json
                     {
                         findings.forbidden(
                             path, "a non-sidecar init container cannot be restarted for a resize")
                     }
-                    for field in ["requests", "limits"]
-                    where before["resources"][field].entries.contains(where: {
-                        new["resources"][field][$0.name] == nil
-                    }) {
+                    for ((field, had), (_, has)) in zip(amounts(before), amounts(new))
+                    where had.amounts.keys.contains(where: { has[$0] == nil }) {
                         findings.forbidden(
                             "\(path).resources.\(field)", "resource \(field) cannot be removed")
                     }
                 }
             }
-            for list in ["containers", "initContainers"]
-            where pod["spec"][list].list.map(fixed) != old["spec"][list].list.map(fixed) {
+            for list in lists where list.new.map(fixed) != list.old.map(fixed) {
                 findings.forbidden("spec", "only cpu and memory resources are mutable")
             }
         }

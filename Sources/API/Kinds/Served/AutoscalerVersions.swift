@@ -1,8 +1,12 @@
+internal import Objects
 package import ResourceModel
 
 /// HorizontalPodAutoscalers are stored as autoscaling/v2 and also served as autoscaling/v1, which
 /// knows only a target for CPU utilization.
 package enum AutoscalerVersions {
+    private typealias Older = AutoscalingV1.HorizontalPodAutoscaler
+    private typealias Newer = AutoscalingV2.HorizontalPodAutoscaler
+
     package static let olderVersion: String = "autoscaling/v1"
 
     /// In v1, holds the fields that only v2 has, so that an update keeps them. The server alone
@@ -24,7 +28,10 @@ package enum AutoscalerVersions {
     private static var olderStrategy: Strategy {
         var strategy: Strategy = Strategy(
             prepareForCreate: { object in
-                object["status"] = ["currentReplicas": 0, "desiredReplicas": 0]
+                object[as: Older.self].status = .with {
+                    $0.currentReplicas = 0
+                    $0.desiredReplicas = 0
+                }
                 setHidden(nil, in: &object)
             },
             prepareForUpdate: { object, old in setHidden(hidden(in: old), in: &object) },
@@ -33,9 +40,9 @@ package enum AutoscalerVersions {
                 return [.forbidden("metadata.annotations[\(annotation)]", "is set by the server")]
             })
         strategy.warnings = { object, _ in
-            object["metadata"]["annotations"].entries
-                .filter { $0.name.hasPrefix("autoscaling.alpha.kubernetes.io/") }
-                .map { "Keelson does not act on the annotation \($0.name): use autoscaling/v2" }
+            Resource(object).metadata.annotations.entries
+                .filter { $0.key.hasPrefix("autoscaling.alpha.kubernetes.io/") }
+                .map { "Keelson does not act on the annotation \($0.key): use autoscaling/v2" }
         }
         return strategy
     }
@@ -50,56 +57,63 @@ package enum AutoscalerVersions {
             object[names[0]]?[names[1]] = nil
         }
         object["apiVersion"] = .string(olderVersion)
-        object["spec"]?["targetCPUUtilizationPercentage"] =
-            stored["spec"]["metrics"].list.first(where: isCPU)["resource"]["target"][
-                "averageUtilization"]
-        let current: JSON? = stored["status"]["currentMetrics"].list
-            .first { $0["resource"]["name"] == "cpu" }
-        object["status"]?["currentCPUUtilizationPercentage"] =
-            current["resource"]["current"]["averageUtilization"]
-        object.setDefault(0, at: "status.currentReplicas")
-        if let metrics = rest["spec.metrics"].arrayValue, metrics.count == 1, isCPU(metrics[0]) {
+        let metrics: [AutoscalingV2.MetricSpec] = Newer(stored).spec.metrics
+        object[as: Older.self].spec.targetCPUUtilizationPercentage =
+            metrics.first(where: isCPU)?.resource?.target.averageUtilization
+        object[as: Older.self].status.currentCPUUtilizationPercentage =
+            Newer(stored).status.currentMetrics.compactMap(\.resource).first { $0.name == "cpu" }?
+            .current.averageUtilization
+        object[as: Older.self].status.currentReplicas = Newer(stored).status.currentReplicas
+        if metrics.count == 1, isCPU(metrics[0]) {
             rest["spec.metrics"] = nil
         }
-        setHidden(rest == .emptyObject ? nil : .string(rest.encodedText), in: &object)
+        setHidden(rest == .emptyObject ? nil : rest.encodedText, in: &object)
         return object
     }
 
     package static func newer(_ given: JSON) -> JSON {
         var object: JSON = given
-        let rest: JSON? = try? JSON(parsing: hidden(in: given).string)
+        let rest: JSON? = try? JSON(parsing: hidden(in: given) ?? "")
         for path in newerPaths {
             if let value = rest[path] { object.setValue(value, at: path) }
         }
         setHidden(nil, in: &object)
         object["apiVersion"] = "autoscaling/v2"
-        object["spec"]?["targetCPUUtilizationPercentage"] = nil
-        object["status"]?["currentCPUUtilizationPercentage"] = nil
-        if object["status"]["currentReplicas"] == 0 { object["status"]?["currentReplicas"] = nil }
-        var metrics: [JSON] = object["spec"]["metrics"].list
+        object[as: Older.self].spec.targetCPUUtilizationPercentage = nil
+        object[as: Older.self].status.currentCPUUtilizationPercentage = nil
+        if Newer(object).status.currentReplicas == 0 {
+            object[as: Newer.self].status[optional: \.currentReplicas] = nil
+        }
+        var metrics: [AutoscalingV2.MetricSpec] = Newer(object).spec.metrics
         let position: Int? = metrics.firstIndex(where: isCPU)
         if let position { metrics.remove(at: position) }
-        if let percent = given["spec"]["targetCPUUtilizationPercentage"] {
-            let target: JSON = ["type": "Utilization", "averageUtilization": percent]
-            let metric: JSON = ["type": "Resource", "resource": ["name": "cpu", "target": target]]
+        if let percent = Older(given).spec.targetCPUUtilizationPercentage {
+            let metric = AutoscalingV2.MetricSpec.with {
+                $0.type = "Resource"
+                $0.resource = .with {
+                    $0.name = "cpu"
+                    $0.target.type = "Utilization"
+                    $0.target.averageUtilization = percent
+                }
+            }
             metrics.insert(metric, at: position ?? metrics.count)
         }
-        object["spec"]?["metrics"] = metrics.isEmpty ? nil : .array(metrics)
+        object[as: Newer.self].spec[optional: \.metrics] = metrics.isEmpty ? nil : metrics
         KindDefinition.horizontalPodAutoscaler.strategy.setDefaults(&object)
         return object
     }
 
-    private static func isCPU(_ metric: JSON) -> Bool {
-        metric["resource"]["name"] == "cpu" && metric["resource"]["target"]["type"] == "Utilization"
+    private static func isCPU(_ metric: AutoscalingV2.MetricSpec) -> Bool {
+        metric.resource?.name == "cpu" && metric.resource?.target.type == "Utilization"
     }
 
-    private static func hidden(in object: JSON) -> JSON? {
-        object["metadata"]["annotations"][annotation]
+    private static func hidden(in object: JSON) -> String? {
+        Resource(object).annotation(annotation)
     }
 
-    private static func setHidden(_ value: JSON?, in object: inout JSON) {
-        var annotations: JSON = object["metadata"]["annotations"] ?? .emptyObject
+    private static func setHidden(_ value: String?, in object: inout JSON) {
+        var annotations: StringMap = Resource(object).metadata.annotations
         annotations[annotation] = value
-        object["metadata"]?["annotations"] = annotations == .emptyObject ? nil : annotations
+        object[as: Resource.self].metadata.annotations = annotations.isEmpty ? .absent : annotations
     }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -10,13 +11,14 @@ extension KindDefinition {
             .text("Location", at: "spec.location", "Where backups go."),
             .flag("Continuous", at: "spec.continuous", "Whether every change is archived."),
             Column("Last Snapshot", "Age of the newest good snapshot.") { object, now in
-                let time: JSON? = object.value(at: "status.lastSnapshotTime")
+                let time: JSON? = BackupV1alpha1.BackupPolicy(object).status[
+                    raw: \.lastSnapshotTime]
                 return .string(time == nil ? "<none>" : time.age(at: now))
             },
             .age,
         ],
         strategy: Strategy(
-            prepareForCreate: { $0["status"] = nil },
+            prepareForCreate: { $0[as: BackupV1alpha1.BackupPolicy.self].status = .absent },
             validate: { object, _ in Findings.collect { $0.backupPolicy(object) } }))
 }
 
@@ -41,23 +43,29 @@ package enum PolicyDuration {
 
 extension Findings {
     fileprivate mutating func backupPolicy(_ object: JSON) {
-        let (name, spec): (JSON?, JSON?) = (object["metadata"]["name"], object["spec"])
-        if name != "default" { invalid("metadata.name", name, "must be \"default\"") }
-        backupLocation(spec["location"])
-        let least: [(path: String, text: String)] = [
-            ("interval", "1s"), ("segmentInterval", "10ms"), ("retention.maxAge", "1s"),
-            ("drill.interval", "1s"), ("volumes.keepDeleted", "0s"),
+        let policy = BackupV1alpha1.BackupPolicy(object)
+        let spec: BackupV1alpha1.BackupPolicySpec = policy.spec
+        if policy.name != "default" {
+            invalid("metadata.name", .string(policy.name), "must be \"default\"")
+        }
+        backupLocation(spec[raw: \.location])
+        let least: [(path: String, text: String?, bound: String)] = [
+            ("interval", spec[optional: \.interval], "1s"),
+            ("segmentInterval", spec[optional: \.segmentInterval], "10ms"),
+            ("retention.maxAge", spec[optional: \.retention.maxAge], "1s"),
+            ("drill.interval", spec[optional: \.drill.interval], "1s"),
+            ("volumes.keepDeleted", spec[optional: \.volumes.keepDeleted], "0s"),
         ]
-        for (path, bound) in least {
-            guard let text = spec?.value(at: path).stringValue,
+        for (path, text, bound) in least {
+            guard let text,
                 PolicyDuration.milliseconds(text) ?? -1 < PolicyDuration.milliseconds(bound) ?? 0
             else { continue }
             invalid(
                 "spec." + path, .string(text),
                 "must be a duration such as 90s, 1h30m or 30d, and at least \(bound)")
         }
-        if let text = spec["schedule"].stringValue, !text.isEmpty {
-            if spec["interval"] != nil {
+        if let text = spec[optional: \.schedule], !text.isEmpty {
+            if spec[optional: \.interval] != nil {
                 forbidden("spec.schedule", "may not be set with interval")
             }
             if CronSchedule(text)?.next(after: 0) == nil {
@@ -66,19 +74,19 @@ extension Findings {
                     CronSchedule.problem(in: text) ?? "it never runs")
             }
         }
-        range("spec.retention.count", spec["retention"]["count"], 1...1_000_000)
-        for period in ["daily", "weekly", "monthly"] {
-            notNegative("spec.retention." + period, spec["retention"][period])
-        }
+        range("spec.retention.count", spec.retention[raw: \.count], 1...1_000_000)
+        notNegative("spec.retention.daily", spec.retention[raw: \.daily])
+        notNegative("spec.retention.weekly", spec.retention[raw: \.weekly])
+        notNegative("spec.retention.monthly", spec.retention[raw: \.monthly])
         // What is no quantity is reported like one that is too small.
-        if let size = spec["retention"]["maxLocalArchiveSize"],
+        if let size = spec.retention[raw: \.maxLocalArchiveSize],
             (try? Quantity(size))?.roundedUp ?? 0 < 1 << 20
         {
             invalid(
                 "spec.retention.maxLocalArchiveSize", size,
                 "must be a quantity such as 500Mi or 2Gi, and at least 1Mi")
         }
-        form("spec.secretName", spec["secretName"], .dns1123Subdomain)
+        form("spec.secretName", spec[raw: \.secretName], .dns1123Subdomain)
     }
 
     private mutating func backupLocation(_ value: JSON?) {

@@ -23,8 +23,8 @@ extension KindDefinition {
             prepareForUpdate: { object, old in
                 // Unlike other kinds it has no generation until its first change.
                 guard object["spec"] != old["spec"] else { return }
-                object["metadata"]["generation"] = .integer(
-                    1 + (old["metadata"]["generation"].integerValue ?? 0))
+                object[as: Resource.self].metadata.generation =
+                    1 + Resource(old).metadata.generation
             }, allowsUnconditionalUpdate: false))
 
     static let csiNode: KindDefinition = KindDefinition(
@@ -47,7 +47,9 @@ extension KindDefinition {
             .flag("Attached", at: "status.attached", "Whether it is attached."), .age,
         ],
         strategy: Strategy(
-            prepareForCreate: { $0["status"] = ["attached": false] },
+            prepareForCreate: {
+                $0[as: StorageV1.VolumeAttachment.self].status = .with { $0.attached = false }
+            },
             allowsUnconditionalUpdate: false))
 
     static let volumeAttributesClass: KindDefinition = KindDefinition(

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// Events are stored as v1 and also served as events.k8s.io/v1, which names some fields differently.
@@ -17,24 +18,27 @@ package enum EventVersions {
 
     package static func core(_ grouped: JSON) -> JSON {
         var core: JSON = converted(grouped, to: .coreEvent, names.map { ($0.grouped, $0.core) })
-        if core["action"] == nil, core["eventTime"] == impliedTime(of: core) {
-            core["eventTime"] = nil
+        if CoreV1.Event(core).action.isEmpty,
+            CoreV1.Event(core)[raw: \.eventTime] == impliedTime(of: core)
+        {
+            core[as: CoreV1.Event.self][raw: \.eventTime] = nil
         }
         return core
     }
 
     package static func grouped(_ core: JSON) -> JSON {
         var grouped: JSON = converted(core, to: .event, names.map { ($0.core, $0.grouped) })
-        if core["eventTime"].stringValue == nil, let time = impliedTime(of: core) {
-            grouped["eventTime"] = time
+        if CoreV1.Event(core).eventTime.isEmpty, let time = impliedTime(of: core) {
+            grouped[as: EventsV1.Event.self][raw: \.eventTime] = time
         }
         return grouped
     }
 
     /// The group's schema requires `eventTime`, and the Python client refuses a list in which one Event lacks it.
     private static func impliedTime(of core: JSON) -> JSON? {
-        (core["firstTimestamp"].stringValue ?? core["metadata"]["creationTimestamp"].stringValue)
-            .flatMap { Timestamp.canonical($0, isMicro: true) }.map(JSON.string)
+        (CoreV1.Event(core).firstTimestamp ?? CoreV1.Event(core).metadata.creationTimestamp).flatMap
+        { $0.json.stringValue }
+        .flatMap { Timestamp.canonical($0, isMicro: true) }.map(JSON.string)
     }
 
     private static func converted(

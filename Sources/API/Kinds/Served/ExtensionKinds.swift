@@ -129,7 +129,7 @@ extension KindDefinition {
                     ?? "Local"
             },
             .shown("Available", "Whether the API responds.") { object in
-                Conditions(of: object)["Available"]["status"].stringValue ?? "Unknown"
+                Conditions(of: object).condition("Available")?.status ?? "Unknown"
             },
             .age,
         ],
@@ -186,7 +186,7 @@ extension KindDefinition {
                 "How requests are divided into flows."),
             .age,
             .shown("MissingPL", "Whether its priority level does not exist.") { object in
-                Conditions(of: object)["Dangling"]["status"].stringValue ?? "?"
+                Conditions(of: object).condition("Dangling")?.status ?? "?"
             },
         ])
 

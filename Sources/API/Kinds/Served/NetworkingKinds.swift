@@ -25,7 +25,11 @@ extension KindDefinition {
             },
             .age,
         ],
-        strategy: Strategy(prepareForCreate: { $0["status"] = ["loadBalancer": [:]] }))
+        strategy: Strategy(prepareForCreate: {
+            $0[as: NetworkingV1.Ingress.self].status = .with {
+                $0.loadBalancer = .init(.emptyObject)
+            }
+        }))
 
     package static let ingressClass: KindDefinition = KindDefinition(
         "networking.v1.IngressClass",
@@ -44,7 +48,7 @@ extension KindDefinition {
         "networking.v1.NetworkPolicy",
         columns: [
             .shown("Pod-Selector", "Selects the pods that it applies to.") {
-                $0["spec"]["podSelector"].selectorText
+                JSON?(NetworkingV1.NetworkPolicy($0).spec.podSelector.json).selectorText
             },
             .age,
         ])

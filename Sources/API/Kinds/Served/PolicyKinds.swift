@@ -16,10 +16,11 @@ extension KindDefinition {
             .age,
         ],
         strategy: Strategy(validate: { object, old in
-            guard let old, object["spec"]["scopes"] != old["spec"]["scopes"] else {
-                return Findings.collect { $0.quotaScopes(object["spec"]) }
+            let spec: CoreV1.ResourceQuotaSpec = CoreV1.ResourceQuota(object).spec
+            guard let old, spec.scopes != CoreV1.ResourceQuota(old).spec.scopes else {
+                return Findings.collect { $0.quotaScopes(spec.json) }
             }
-            return [.immutable("spec.scopes", object["spec"]["scopes"] ?? .null)]
+            return [.immutable("spec.scopes", spec[raw: \.scopes] ?? .null)]
         }))
 
     package static let priorityClass: KindDefinition = KindDefinition(
@@ -67,7 +68,11 @@ extension KindDefinition {
             .number("Replicas", type: "string", at: "status.currentReplicas", "Current replicas."),
             .age,
         ],
-        strategy: Strategy(prepareForCreate: { $0["status"] = ["desiredReplicas": 0] }))
+        strategy: Strategy(prepareForCreate: {
+            $0[as: AutoscalingV2.HorizontalPodAutoscaler.self].status = .with {
+                $0.desiredReplicas = 0
+            }
+        }))
 
     package static let runtimeClass: KindDefinition = KindDefinition(
         "node.v1.RuntimeClass",
@@ -96,23 +101,33 @@ extension Findings {
 
 extension JSON {
     fileprivate func usage(ofLimits: Bool) -> String {
-        self["status"]["hard"].entries.filter { $0.name.hasPrefix("limits.") == ofLimits }
-            .map {
-                "\($0.name): \(self["status"]["used"][$0.name].stringValue ?? "0")/\($0.value.stringValue ?? "")"
-            }
-            .sorted().joined(separator: ", ")
+        let status: CoreV1.ResourceQuotaStatus = CoreV1.ResourceQuota(self).status
+        let used = StringMap(status[raw: \.used] ?? .null)
+        return StringMap(status[raw: \.hard] ?? .null).entries.filter {
+            $0.key.hasPrefix("limits.") == ofLimits
+        }
+        .map {
+            "\($0.key): \(used[$0.key] ?? "0")/\($0.value)"
+        }
+        .sorted().joined(separator: ", ")
     }
 
     fileprivate var metricsText: String {
-        func source(_ metric: JSON?) -> JSON? { metric.entries.first { $0.name != "type" }?.value }
-        func amount(_ value: JSON?) -> String {
-            value["averageUtilization"].integerValue.map { "\($0)%" }
-                ?? (value["averageValue"] ?? value["value"]).stringValue ?? "<unknown>"
+        // Every type of source has the fields `target` and `current` of a resource's.
+        func source(_ metric: JSON?) -> JSON {
+            metric.entries.first { $0.name != "type" }?.value ?? .null
         }
-        let texts: [String] = self["spec"]["metrics"].list.enumerated().map { index, metric in
-            let name: String = source(metric)["name"].stringValue.map { $0 + ": " } ?? ""
-            let current: JSON? = source(self["status"]["currentMetrics"][index])["current"]
-            return name + amount(current) + "/" + amount(source(metric)["target"])
+        func amount(_ value: AutoscalingV2.MetricValueStatus) -> String {
+            value.averageUtilization.map { "\($0)%" } ?? (value.averageValue ?? value.value)?
+                .description ?? "<unknown>"
+        }
+        let autoscaler = AutoscalingV2.HorizontalPodAutoscaler(self)
+        let texts: [String] = autoscaler.spec.metrics.enumerated().map { index, metric in
+            let wanted = AutoscalingV2.ResourceMetricSource(source(metric.json))
+            let seen = AutoscalingV2.ResourceMetricStatus(
+                source(autoscaler.status.currentMetrics.dropFirst(index).first?.json))
+            return (wanted.name.isEmpty ? "" : wanted.name + ": ") + amount(seen.current) + "/"
+                + amount(.init(wanted.target.json))
         }
         let shown: String = texts.prefix(2).joined(separator: ", ")
         return texts.count > 2 ? "\(shown) + \(texts.count - 2) more..." : shown

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 extension KindDefinition {
@@ -9,7 +10,7 @@ extension KindDefinition {
             .number("Ready", at: "status.readyReplicas", "Ready replicas."), .age,
         ] + Column.containers(at: "spec.template.spec") + [
             .shown("Selector", priority: 1, "Selects its pods.") {
-                $0["spec"]["selector"].labelText
+                JSON?(CoreV1.ReplicationController($0).spec.selector.json).labelText
             }
         ],
         strategy: Strategy(
@@ -19,24 +20,28 @@ extension KindDefinition {
                 object.setDefault(labels, at: "spec.selector")
                 object.setDefault(labels, at: "metadata.labels")
             },
-            prepareForCreate: { $0["status"] = ["replicas": 0] },
+            prepareForCreate: {
+                $0[as: CoreV1.ReplicationController.self].status = .with { $0.replicas = 0 }
+            },
             validate: { object, _ in
                 // Checked as a ReplicaSet is, but the selector may change.
                 var set: JSON = object
-                set["spec"]["selector"] = object["spec"]["selector"].map { ["matchLabels": $0] }
+                let labels: StringMap = CoreV1.ReplicationController(object).spec.selector
+                set[as: ReplicaSet.self].spec.selector =
+                    labels.isAbsent ? nil : .with { $0.matchLabels = labels }
                 return Findings.collect {
                     $0.replicatedPods(set, nil, kind: "ReplicationController")
                 }
             },
             selectableFields: {
-                [("status.replicas", "\($0["status"]["replicas"].integerValue ?? 0)")]
+                [("status.replicas", "\(CoreV1.ReplicationController($0).status.replicas)")]
             }))
 
     package static let podTemplate: KindDefinition = KindDefinition(
         "core.v1.PodTemplate",
         columns: Column.containers(at: "template.spec", priority: 0) + [
             .shown("Pod Labels", "The labels of its pods.") {
-                $0["template"]["metadata"]["labels"].labelText
+                CoreV1.PodTemplate($0).template.labels.labelText
             }
         ],
         strategy: Strategy(

@@ -58,13 +58,12 @@ package enum AssignedFields {
         }
         if name.kind == "statefulsets.apps" {
             // The API adds these two, which kube-apiserver does not store.
-            object["spec"]["volumeClaimTemplates"]?.withItems { claims in
-                for index in claims.indices {
-                    for field in ["apiVersion", "kind"] {
-                        claims[index][field] =
-                            present["spec"]["volumeClaimTemplates"][index][field]
-                            ?? claims[index][field]
-                    }
+            let live: [PersistentVolumeClaim] = StatefulSet(present ?? .null).spec
+                .volumeClaimTemplates
+            for (index, claim) in zip(StatefulSet(object).spec.volumeClaimTemplates.indices, live) {
+                for field in ["apiVersion", "kind"] where claim.json[field] != nil {
+                    object[as: StatefulSet.self].spec.volumeClaimTemplates[index].json[field] =
+                        claim.json[field]
                 }
             }
         } else if name.kind == ObjectName.claims {
@@ -90,14 +89,15 @@ package enum AssignedFields {
             return object
         }
         // Its status is that of the deleted object, so controllers have to look at it first.
-        if let generation = object["metadata"]["generation"].integerValue {
-            object["metadata"]["generation"] = .integer(generation + 1)
+        if let generation = Resource(object)[optional: \.metadata.generation] {
+            object[as: Resource.self].metadata.generation = generation + 1
         }
-        if name.kind == "pods", saved["status"] != nil, !Pod(saved).isFinished {
+        if name.kind == "pods", !Pod(saved).status.isAbsent, !Pod(saved).isFinished {
             // Its containers are gone, and its address may be another pod's by now.
-            object["status"] = [
-                "phase": "Pending", "qosClass": .string(Pod(saved).qosClass.rawValue),
-            ]
+            object[as: Pod.self].status = .with {
+                $0.phase = .pending
+                $0.qosClass = Pod(saved).qosClass
+            }
         }
         return object
     }
@@ -105,53 +105,64 @@ package enum AssignedFields {
     /// What was on its way out when the backup was made is not to go again, and a namespace not to
     /// take along all that is in it.
     private static func revive(_ object: inout JSON) {
-        guard object["metadata"]["deletionTimestamp"] != nil else { return }
-        object["metadata"]["deletionTimestamp"] = nil
-        object["metadata"]["deletionGracePeriodSeconds"] = nil
+        guard Resource(object).isTerminating else { return }
+        var metadata: MetaV1.ObjectMeta = Resource(object).metadata
+        metadata.deletionTimestamp = nil
+        metadata.deletionGracePeriodSeconds = nil
         // What was to become of its dependents is not said of a later deletion.
-        let finalizers = (object["metadata"]["finalizers"].arrayValue ?? []).filter {
-            !["orphan", "foregroundDeletion"].contains($0.stringValue)
+        let finalizers: [String] = metadata.finalizers.filter {
+            !["orphan", "foregroundDeletion"].contains($0)
         }
-        object["metadata"]["finalizers"] = finalizers.isEmpty ? nil : .array(finalizers)
-        if object["kind"] == "Namespace" { object["status"]["phase"] = "Active" }
+        metadata[optional: \.finalizers] = finalizers.isEmpty ? nil : finalizers
+        object[as: Resource.self].metadata = metadata
+        if Resource(object).kind.kind == "Namespace" {
+            object[as: CoreV1.Namespace.self].status.phase = "Active"
+        }
     }
 
     /// What was made anew stays what it is now to others.
     private static func keepIdentity(of there: JSON, in object: inout JSON) {
-        guard let uid = there["metadata"]["uid"], uid != object["metadata"]["uid"] else { return }
-        object["metadata"]["uid"] = uid
-        object["metadata"]["creationTimestamp"] = there["metadata"]["creationTimestamp"]
+        let live: MetaV1.ObjectMeta = Resource(there).metadata
+        guard !live.uid.isEmpty, live.uid != Resource(object).uid else { return }
+        object[as: Resource.self].metadata.uid = live.uid
+        object[as: Resource.self].metadata.creationTimestamp = live.creationTimestamp
     }
 
     /// The status tells of what is there now, and the generation tells controllers to look at it
     /// again. Only that of a namespace says what is to be: whether it is on its way out.
     private static func keepState(of there: JSON, in object: inout JSON) {
-        guard object["kind"] != "Namespace" else { return }
+        let kind: String = Resource(object).kind.kind
+        guard kind != "Namespace" else { return }
         object["status"] = there["status"]
-        if object["kind"] == "Service" { keepAllocations(of: there["spec"], in: &object) }
-        guard let generation = there["metadata"]["generation"].integerValue else { return }
-        var (old, new) = (there, object)
-        old["metadata"] = nil
-        new["metadata"] = nil
-        object["metadata"]["generation"] = .integer(old == new ? generation : generation + 1)
+        if kind == "Service" {
+            keepAllocations(
+                of: CoreV1.Service(there).spec, in: &object[as: CoreV1.Service.self].spec)
+        }
+        guard let generation = Resource(there)[optional: \.metadata.generation] else { return }
+        var old = Resource(there)
+        var new = Resource(object)
+        old.metadata = .absent
+        new.metadata = .absent
+        object[as: Resource.self].metadata.generation = old == new ? generation : generation + 1
     }
 
     /// A Service saved without an address or node ports, as a copy is, keeps those it has got since.
-    private static func keepAllocations(of present: JSON?, in service: inout JSON) {
-        guard var spec = service["spec"], spec["type"] == present["type"] else { return }
-        for name in ["clusterIP", "clusterIPs", "healthCheckNodePort"] where spec[name] == nil {
-            spec[name] = present[name]
+    private static func keepAllocations(
+        of present: CoreV1.ServiceSpec, in spec: inout CoreV1.ServiceSpec
+    ) {
+        guard !spec.isAbsent, spec.type == present.type else { return }
+        func keep(_ field: WritableKeyPath<CoreV1.ServiceSpec, some ZeroDefaulted>) {
+            if spec[raw: field] == nil { spec[raw: field] = present[raw: field] }
         }
-        if var ports = spec["ports"].arrayValue {
-            for index in ports.indices where ports[index]["nodePort"] == nil {
-                let same: JSON? = present["ports"].arrayValue?.first {
-                    $0["port"] == ports[index]["port"] && $0["protocol"] == ports[index]["protocol"]
-                }
-                ports[index]["nodePort"] = same["nodePort"]
+        keep(\.clusterIP)
+        keep(\.clusterIPs)
+        keep(\.healthCheckNodePort)
+        for (index, port) in spec.ports.enumerated() where port[raw: \.nodePort] == nil {
+            let same: CoreV1.ServicePort? = present.ports.first {
+                $0.port == port.port && $0.protocol == port.protocol
             }
-            spec["ports"] = .array(ports)
+            spec.ports[index][raw: \.nodePort] = same?[raw: \.nodePort]
         }
-        service["spec"] = spec
     }
 
     /// A Service without the address, or else the node ports, that another has taken since.

@@ -1,6 +1,7 @@
 internal import ClusterAccess
 internal import Diagnosis
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 
@@ -62,39 +63,37 @@ final class ChangeSearch {
         let page: JSON? = try get(
             "/changes",
             scope + [("name", suspect.object.name), ("after", start), ("limit", "1000")])
-        let all: [JSON] = page["items"].arrayValue ?? []
+        let all: [KeelsonV1.Change] = KeelsonV1.ChangeList(page ?? .null).items
         var changedLater: Set<String> = []
-        for write in all.filter({ $0["byController"] != true }).prefix(Self.writesMax) {
-            let name: String = write[string: "name"]
-            let revision: Int64 = write["revision"].integerValue ?? 0
+        for write in all.filter({ !$0.byController }).prefix(Self.writesMax) {
+            let name: String = write.name
+            let revision: Int64 = write.revision
             func state(at revision: Int64) throws -> JSON? {
-                try get("/objects", scope + [("name", name), ("at", "r\(revision)")])["items"][0][
-                    "object"]
+                let list: JSON? = try get(
+                    "/objects", scope + [("name", name), ("at", "r\(revision)")])
+                return KeelsonV1.HistoryObjectList(list ?? .null).items.first?.object.json
             }
             // Deleting an object and creating it again is one change.
-            let earlier: JSON? = all.first {
-                $0["name"] == write["name"] && $0["revision"].integerValue ?? 0 < revision
-            }
+            let earlier: KeelsonV1.Change? = all.first { $0.name == name && $0.revision < revision }
             let good: Int64 =
-                (earlier["type"] == "DELETED"
-                    ? earlier["revision"].integerValue ?? revision : revision) - 1
+                (earlier?.type == "DELETED" ? earlier?.revision ?? revision : revision) - 1
             let before: JSON? = try state(at: good)
             // The write that ends a delayed deletion is not the one that asked for it.
-            guard before.map({ !Resource($0).isTerminating }) ?? (write["type"] == "ADDED") else {
+            guard before.map({ !Resource($0).isTerminating }) ?? (write.type == "ADDED") else {
                 continue
             }
             let after: JSON? = try state(at: revision)
             let id = ObjectID(kind.kind, suspect.object.namespace, name)
             var change = PrecedingChange(id, from: before, to: after)
-            change.time = write[string: "time"]
+            change.time = write.time
             guard change.concerns(suspect), Timestamp.seconds(change.time) ?? 0 <= period.upperBound
             else {
                 if !change.fields.isEmpty { changedLater.insert(name) }
                 continue
             }
             change.revision = revision
-            change.user = write[stringOrNil: "user"]
-            change.manager = write[stringOrNil: "manager"]
+            change.user = write.user
+            change.manager = write.manager
             var command: String =
                 (["restore \(id.arguments) --to r\(good)"] + restoreFlags.map(\.shellQuoted))
                 .joined(separator: " ")

@@ -1,4 +1,5 @@
 internal import Authorization
+internal import Objects
 internal import PodModel
 internal import ResourceModel
 internal import ServiceModel
@@ -29,8 +30,10 @@ extension NodeRegistration {
                     expected: "KEY[=VALUE]:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute")
             }
             var taint: JSON = ["key": .string(key), "effect": .string(String(parts[1]))]
-            if !value.isEmpty { taint["value"] = .string(value) }
-            taints.removeAll { $0["key"] == taint["key"] && $0["effect"] == taint["effect"] }
+            if !value.isEmpty { taint[as: Taint.self].value = value }
+            taints.removeAll {
+                Taint($0).key == Taint(taint).key && Taint($0).effect == Taint(taint).effect
+            }
             taints.append(taint)
         }
         for text in try OwnFlags.takeList("node-external-ip", from: &arguments) {

@@ -70,7 +70,8 @@ package struct DisruptionPlanner: Planner {
         }
         // The last counts stay, with the generation that they were for.
         if counts == nil {
-            status["observedGeneration"] = budget.json["status"]["observedGeneration"]
+            status[as: PolicyV1.PodDisruptionBudgetStatus.self][raw: \.observedGeneration] =
+                PolicyV1.PodDisruptionBudget(budget.json).status[raw: \.observedGeneration]
         }
         plan.updateStatus(of: budget, to: status)
         guard PolicyV1.PodDisruptionBudget(budget.json).spec.minAvailable.integerValue == nil else {

@@ -43,47 +43,46 @@ package struct IdleNodePlanner: Planner {
     }
 
     private static func node(_ name: String, at now: WallTime) -> JSON {
-        let capacity: JSON = [
+        let capacity = ResourceAmounts([
             "cpu": "1k", "memory": "4Ti", "ephemeral-storage": "4Ti", "pods": "10k",
-        ]
+        ])
         var conditions: Conditions = Conditions(of: nil)
         conditions.set("Ready", "True", "KubeletReady", "this node runs nothing", at: now)
-        return [
-            "apiVersion": "v1", "kind": "Node",
-            "metadata": [
-                "name": .string(name),
-                "labels": ["kubernetes.io/hostname": .string(name), "kubernetes.io/os": "linux"],
-            ],
-            "status": [
-                "capacity": capacity, "allocatable": capacity, "conditions": conditions.json,
-            ],
-        ]
+        return Node.named(name) {
+            $0.metadata.labels = ["kubernetes.io/hostname": name, "kubernetes.io/os": "linux"]
+            $0.status.capacity = capacity
+            $0.status.allocatable = capacity
+            $0.status.conditions = conditions.views()
+        }
     }
 
     private static func started(_ pod: Resource, at now: WallTime) -> JSON {
         let succeeds: Bool = pod.controller?.kind?.kind == "Job"
-        let running: JSON = ["running": ["startedAt": now.json]]
-        let completed: JSON = [
-            "terminated": [
-                "exitCode": 0, "reason": "Completed", "startedAt": now.json, "finishedAt": now.json,
-            ]
-        ]
-        var status: JSON = pod.json["status"] ?? .emptyObject
-        for (list, field) in [
-            ("initContainers", "initContainerStatuses"), ("containers", "containerStatuses"),
-        ] {
-            status[field] = .array(
-                (pod.json["spec"][list].arrayValue ?? []).map { container in
-                    let runs: Bool =
-                        !succeeds
-                        && (list == "containers" || container["restartPolicy"] == "Always")
-                    return [
-                        "name": container["name"] ?? "", "image": container["image"] ?? "",
-                        "ready": .bool(!succeeds), "started": .bool(runs),
-                        "state": runs ? running : completed,
-                    ]
-                })
+        let completed = CoreV1.ContainerStateTerminated.with {
+            $0.exitCode = 0
+            $0.reason = "Completed"
+            $0.startedAt = now
+            $0.finishedAt = now
         }
+        func report(_ container: Container, runs: Bool) -> ContainerStatus {
+            .with {
+                $0.name = container.name
+                $0.image = container.image
+                $0.ready = !succeeds
+                $0.started = runs
+                if runs {
+                    $0.state.running = .with { $0.startedAt = now }
+                } else {
+                    $0.state.terminated = completed
+                }
+            }
+        }
+        let spec: PodSpec = Pod(pod.json).spec
+        var status: PodStatus = Pod(pod.json).status
+        status.initContainerStatuses = spec.initContainers.map {
+            report($0, runs: !succeeds && $0.isSidecar)
+        }
+        status.containerStatuses = spec.containers.map { report($0, runs: !succeeds) }
         var conditions: Conditions = Conditions(pod)
         conditions.set("Initialized", "True", "", "", at: now)
         for type in ["ContainersReady", "Ready"] {
@@ -92,12 +91,12 @@ package struct IdleNodePlanner: Planner {
         }
         // No two pods are pending at one revision. The range is that of RFC 2544, which is not routed.
         let number: Int = (Int(pod.resourceVersion) ?? 0) % (1 << 17)
-        let address: JSON = .string("198.\(18 + number >> 16).\(number >> 8 & 255).\(number & 255)")
-        status["conditions"] = conditions.json
-        status["phase"] = succeeds ? "Succeeded" : "Running"
-        (status["startTime"], status["podIP"], status["podIPs"]) = (
-            now.json, address, [["ip": address]]
-        )
-        return status
+        let address: String = "198.\(18 + number >> 16).\(number >> 8 & 255).\(number & 255)"
+        status.conditions = conditions.views()
+        status.phase = succeeds ? .succeeded : .running
+        status.startTime = now
+        status.podIP = address
+        status.podIPs = [.with { $0.ip = address }]
+        return status.json
     }
 }

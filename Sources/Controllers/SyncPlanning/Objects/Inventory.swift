@@ -69,19 +69,20 @@ package struct Inventory: Equatable, Sendable {
     /// A manifest that creates a deleted object again, outside any set.
     package static func restorable(_ given: JSON) -> JSON {
         var object: JSON = manifest(of: given)
-        object["metadata"]?["ownerReferences"] = nil
+        object[as: Resource.self].metadata[optional: \.ownerReferences] = nil
         switch MemberID(given).groupKind {
         case "Service" where CoreV1.Service(given).spec.clusterIP != "None":
-            for field in ["clusterIP", "clusterIPs"] { object["spec"]?[field] = nil }
+            object[as: CoreV1.Service.self].spec[optional: \.clusterIP] = nil
+            object[as: CoreV1.Service.self].spec[optional: \.clusterIPs] = nil
         case "Job.batch" where Job(given).spec.manualSelector != true:
-            object["spec"]?["selector"] = nil
+            object[as: Job.self].spec.selector = nil
             for label in ["controller-uid", "batch.kubernetes.io/controller-uid"] {
-                object["spec"]?["template"]?["metadata"]?["labels"]?[label] = nil
+                object[as: Job.self].spec.template.metadata.labels[label] = nil
             }
         case "PersistentVolumeClaim":
-            object["spec"]?["volumeName"] = nil
+            object[as: PersistentVolumeClaim.self].spec[optional: \.volumeName] = nil
             for key in ["bind-completed", "bound-by-controller"] {
-                object["metadata"]?["annotations"]?["pv.kubernetes.io/" + key] = nil
+                object[as: Resource.self].metadata.annotations["pv.kubernetes.io/" + key] = nil
             }
         default: break
         }

@@ -143,7 +143,7 @@ actor DeviceManager {
         let isTemporary: Bool =
             !Container(container).isSidecar
             && Pod(pod).spec.initContainers.contains { $0.name == Container(container).name }
-        for limit in container["resources"]["limits"].objectValue?.members ?? []
+        for limit in Container(container).resources[raw: \.limits].objectValue?.members ?? []
         where ledger.health[limit.name] != nil {
             guard let count = Self.count(limit.value), count > 0 else { continue }
             let wanted: DeviceAllocations.Claim = DeviceAllocations.Claim(

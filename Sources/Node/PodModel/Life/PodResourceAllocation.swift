@@ -5,8 +5,6 @@ internal import ResourceModel
 /// wants, what the node has allocated, and what the running container has. After a restart of the
 /// agent the last two come from the pod's status.
 struct PodResourceAllocation: Sendable {
-    private static let statusLists: [String] = ["initContainerStatuses", "containerStatuses"]
-
     private(set) var desired: [String: JSON] = [:]
     var allocated: [String: JSON] = [:]
     /// With the ID of the container, as the runtime or a status has it.
@@ -28,8 +26,8 @@ struct PodResourceAllocation: Sendable {
     }
 
     static func resources(in pod: JSON) -> [String: JSON] {
-        PodContainers.all(of: pod).reduce(into: [:]) {
-            $0[$1["name"].stringValue ?? ""] = $1["resources"] ?? .emptyObject
+        PodContainers.all(of: pod).map(Container.init).reduce(into: [:]) {
+            $0[$1.name] = $1.resources.isAbsent ? .emptyObject : $1.resources.json
         }
     }
 
@@ -41,15 +39,11 @@ struct PodResourceAllocation: Sendable {
     }
 
     static func setting(_ resources: [String: JSON], in pod: JSON) -> JSON {
-        var result: JSON = pod
-        for list in ["initContainers", "containers"] {
-            result["spec"]?[list]?.withItems { items in
-                for index in items.indices {
-                    items[index]["resources"] = resources[items[index]["name"].stringValue ?? ""]
-                }
-            }
+        var result = Pod(pod)
+        result.spec.updateContainers {
+            $0.resources = ResourceRequirements(resources[$0.name] ?? .null)
         }
-        return result
+        return result.json
     }
 
     /// What a running container has, if that is not its allocation.
@@ -62,30 +56,33 @@ struct PodResourceAllocation: Sendable {
 
     /// Adds resources, the conditions of a resize and `observedGeneration` to the pod's status.
     func report(in pod: inout JSON, running: [ContainerRun], at time: String) {
-        let generation: JSON? = pod["metadata"]["generation"]
-        guard var status = pod["status"], status["containerStatuses"] != nil else { return }
-        for list in Self.statusLists {
-            status[list]?.withItems { items in
-                for index in items.indices {
-                    let name: String = ContainerStatus(items[index]).name
-                    guard let own = allocated[name] else { continue }
-                    items[index]["allocatedResources"] = own["requests"]
-                    items[index]["resources"] =
-                        running.first { $0.name == name }.flatMap(outdated) ?? own
-                }
-            }
+        let generation: Int? = Pod(pod)[optional: \.metadata.generation]
+        var status: PodStatus = Pod(pod).status
+        guard !status.containerStatuses.isEmpty else { return }
+        func reported(_ given: ContainerStatus) -> ContainerStatus {
+            let name: String = given.name
+            guard let own = allocated[name] else { return given }
+            var item: ContainerStatus = given
+            let requests: ResourceAmounts = ResourceRequirements(own).requests
+            if !requests.isEmpty { item.allocatedResources = requests }
+            item.resources = ResourceRequirements(
+                running.first { $0.name == name }.flatMap(outdated) ?? own)
+            return item
         }
+        let initial: [ContainerStatus] = status.initContainerStatuses
+        if !initial.isEmpty { status.initContainerStatuses = initial.map(reported) }
+        status.containerStatuses = status.containerStatuses.map(reported)
         var conditions: Conditions = Conditions(of: pod)
         func set(_ type: String, holds: Bool, reason: String?, message: String?) {
             guard holds else { return conditions.remove(type) }
-            var condition: JSON = [
-                "type": .string(type), "status": "True", "lastProbeTime": .null,
-                "lastTransitionTime": .string(time),
-            ]
-            condition["reason"] = reason.map(JSON.string)
-            condition["message"] = message.map(JSON.string)
-            condition["observedGeneration"] = generation
-            conditions.put(condition)
+            var condition = CoreV1.PodCondition(["lastProbeTime": .null])
+            condition.type = type
+            condition.status = "True"
+            condition.lastTransitionTime = WallTime(.string(time))
+            condition[optional: \.reason] = reason
+            condition[optional: \.message] = message
+            condition[optional: \.observedGeneration] = generation
+            conditions.put(condition.json)
         }
         set(
             "PodResizePending", holds: desired != allocated && refusal != nil,
@@ -97,12 +94,12 @@ struct PodResourceAllocation: Sendable {
             "PodResizeInProgress", holds: !behind.isEmpty, reason: failure.map { _ in "Error" },
             message: failure)
         for type in PodStatusReport.conditionTypes {
-            guard var condition = conditions[type] else { continue }
-            condition["observedGeneration"] = generation
-            conditions.put(condition)
+            guard var condition = conditions.condition(type) else { continue }
+            condition[optional: \.observedGeneration] = generation
+            conditions.put(condition.json)
         }
-        status["conditions"] = conditions.json
-        status["observedGeneration"] = generation
-        pod["status"] = status
+        status.conditions = conditions.views()
+        status[optional: \.observedGeneration] = generation
+        pod[as: Pod.self].status = status
     }
 }

@@ -1,3 +1,4 @@
+internal import Objects
 internal import ResourceModel
 
 /// The API's objects at one moment, to compare with what really runs.
@@ -31,7 +32,7 @@ struct Observation {
     /// And the pods of deleted ones are gone.
     var hasFinishedJobs: Bool {
         let names: [String] = jobs.map(\.itemName) + [""]
-        return jobs.allSatisfy { $0["status"]["completionTime"] != nil }
+        return jobs.allSatisfy { Job($0).status.completionTime != nil }
             && pods.allSatisfy { names.contains($0.string("metadata.labels.job-name")) }
     }
 
@@ -79,8 +80,8 @@ struct Observation {
         let wanted: [String] = counts.flatMap { Array(repeating: $0, count: $1) }
         if commands.sorted() != wanted { flaws.append("\(commands.sorted()) run, not \(wanted)") }
         let endpoints: Int = slices.filter { $0.itemName.hasPrefix("web") }.flatMap {
-            $0["endpoints"].arrayValue ?? []
-        }.count { $0["conditions"]["ready"] == true }
+            DiscoveryV1.EndpointSlice($0).endpoints
+        }.count { $0.conditions.ready == true }
         if endpoints != intent.replicas {
             flaws.append("Service web has \(endpoints) ready endpoints")
         }
