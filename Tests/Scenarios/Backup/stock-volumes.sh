@@ -65,7 +65,8 @@ must k $undo --yes --as ann
 eventually says '^two$' inside 'cat at-start'
 
 step "the recorder is killed between the hooks"
-must inside 'touch hold-pre'
+# The restored volume was saved between the hooks, so its state is already "pre".
+must inside 'echo idle > state; touch hold-pre'
 back_up > "$T/interrupted" 2>&1 &
 eventually grep -q pre "$data/state"
 must says quiesced k get leases -n files -o yaml

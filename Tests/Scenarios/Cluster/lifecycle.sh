@@ -148,7 +148,7 @@ step "the pods of a lost data directory do not keep their addresses"
 must k snapshot save "$T/pods.snapshot"
 old=$(pgrep --full 'http.server|/pause|dns-server')
 # An open descriptor keeps a pod's network namespace, as a socket that is still closing does.
-sleep 999 < "/proc/$(pgrep --oldest --exact pause)/ns/net" &
+sleep 999 3< "/proc/$(pgrep --oldest --exact pause)/ns/net" &
 holder=$!
 crash_server
 must rm -rf "$DATA"

@@ -86,8 +86,8 @@ class API:
     def pods(self, app: str) -> list[Object]:
         return self.get(f"{CORE}/pods?labelSelector=app%3D{app}")["items"]
 
-    def cli(self, *arguments: str, stdin: str = "") -> str:
-        """Runs `keelson` on the host."""
+    def cli(self, *arguments: str, stdin: str = "", code: int = 0) -> str:
+        """Runs `keelson` on the host, and expects this exit code."""
         result: subprocess.CompletedProcess[str] = subprocess.run(
             ["timeout", str(PATIENCE_SECONDS), self.keelson, *arguments],
             env={"KUBECONFIG": str(self.kubeconfig), "HOME": str(self.kubeconfig.parent)},
@@ -96,8 +96,8 @@ class API:
             capture_output=True,
             check=False,
         )
-        expect(result.returncode == 0, f"keelson {arguments}: {result.stdout}{result.stderr}")
-        return result.stdout.strip()
+        expect(result.returncode == code, f"keelson {arguments}: {result.stdout}{result.stderr}")
+        return (result.stdout + (result.stderr if code else "")).strip()
 
     def apply(self, *objects: Object) -> None:
         self.cli("apply", "-f", "-", stdin="\n---\n".join(map(json.dumps, objects)))

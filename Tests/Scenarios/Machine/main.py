@@ -18,6 +18,7 @@ import image
 import manual
 import network
 import steps_archive
+import steps_diagnosis
 import steps_install
 import steps_node
 import steps_pods
@@ -31,6 +32,7 @@ STEPS: dict[str, Callable[[Lab], None]] = {
     "install": steps_install.install,
     "deployment": steps_pods.deployment,
     "model": steps_pods.model,
+    "diagnosis": steps_diagnosis.diagnosis,
     "nfs": steps_volumes.nfs,
     "volume-backup": steps_volumes.backup,
     "limits": steps_pods.limits,

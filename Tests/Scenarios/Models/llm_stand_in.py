@@ -39,7 +39,7 @@ class Handler(BaseHTTPRequestHandler):
         count = request.get("max_tokens", 3)
         usage = {"prompt_tokens": 10, "completion_tokens": count, "prompt_tokens_details": {"cached_tokens": 0}}
         if not request.get("stream"):
-            return self.say(json.dumps({"choices": [], "usage": usage, "system_fingerprint": seen}))
+            return self.say(json.dumps({"choices": [{"message": {"content": "Hello"}}] if "greets" in text else [], "usage": usage, "system_fingerprint": seen}))
         self.send_response(200)
         self.send_header("Content-Type", "text/event-stream")
         self.send_header("Transfer-Encoding", "chunked")
