@@ -8,6 +8,24 @@ internal import ResourceModel
 extension ModelRollout {
     private static let historyLimit: Int = 10
 
+    /// A restore through an API creates the history without owners, for its controller to adopt.
+    /// - Returns: whether there was something to adopt, after which the deployment is planned again.
+    mutating func adoptHistory() -> Bool {
+        let orphans: [Resource] = observed[.controllerRevision].inNamespace(deployment.namespace)
+            .filter { $0.labels[ModelRevision.deploymentLabel].stringValue == deployment.name }
+            .flatMap { [observed[ModelDeploymentPlanner.configMapKind][$0.key], $0] }
+            .compactMap { $0 }.filter { $0.owners.isEmpty && !$0.isTerminating }
+        let owner = MetaV1.OwnerReference(deployment.controllerReference)
+        for orphan in orphans {
+            let patch: JSON = Resource.patch {
+                $0.metadata.resourceVersion = orphan.resourceVersion
+                $0.metadata.ownerReferences = [owner]
+            }
+            plan.append(.patch(orphan.reference, patch))
+        }
+        return !orphans.isEmpty
+    }
+
     mutating func recordHistory(of revision: ModelRevision) {
         let key: String = ModelDeploymentPlanner.outcomeAnnotation
         let entries: [ControllerRevision] = deployment.history(in: observed)

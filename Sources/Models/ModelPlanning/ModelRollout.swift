@@ -124,7 +124,7 @@ struct ModelRollout {
     }
 
     mutating func step() {
-        if recordLibraries() || discardOutdatedEnvironment() { return }
+        if adoptHistory() || recordLibraries() || discardOutdatedEnvironment() { return }
         publishKeys()
         settleSupersededTrial()
         watchPromoted()

@@ -72,6 +72,17 @@ import Testing
         }
     }
 
+    @Test mutating func `history that was restored without its owner is adopted`() throws {
+        try serve("python")
+        let name = try #require(status["latestCreatedRevision"].stringValue)
+        for kind in [ModelDeploymentPlanner.configMapKind, .controllerRevision] {
+            let child = ObjectReference(kind, "a", name)
+            let owners = try #require(loop.cluster.objects[child]["metadata"]["ownerReferences"])
+            edit(child) { $0["metadata"]["ownerReferences"] = nil }
+            #expect(loop.cluster.objects[child]["metadata"]["ownerReferences"] == owners)
+        }
+    }
+
     @Test mutating func `one replica resolves the lock, and the others wait for it`() throws {
         try serve("sklearn", ["replicas": 3])
         #expect(loop.cluster.all(.pod).count == 1 && queries == ["Report"])
