@@ -58,7 +58,7 @@ actor RetainedVolumeGC {
             }
             do {
                 if checks % Self.settingsChecks == 0 {
-                    try await removeCaches()
+                    try await removeCaches(except: volumes())
                     if await !kept.isEmpty || !orphans.isEmpty {
                         // A restore of the cluster may have taken the list.
                         published = nil
@@ -110,14 +110,14 @@ actor RetainedVolumeGC {
         try await kept.expire(through: HostClock.now() / 1_000_000_000 - seconds)
     }
 
-    /// restic's cache goes with its volume.
-    private func removeCaches() async throws {
-        for name in HostFiles.names(in: directory + "/restic") {
-            let isUsed: Bool = ["volumes", "volumes/.restoring"].contains {
-                HostFiles.isFolder("\(directory)/\($0)/\(name)")
-            }
+    /// Removes restic's cache of each volume that is gone. A running restic fails without its cache,
+    /// and a CSI or NFS volume has no directory on the node that would show that it exists.
+    func removeCaches(except volumes: Set<String>) async throws {
+        for name in HostFiles.names(in: directory + "/restic") where !volumes.contains(name) {
             let path: String = "\(directory)/restic/\(name)"
-            if !isUsed, HostFiles.isFolder(path) { try await VolumeFolders().remove(path) }
+            if HostFiles.isFolder(path), !HostFiles.isFolder("\(directory)/volumes/\(name)") {
+                try await VolumeFolders().remove(path)
+            }
         }
     }
 }
