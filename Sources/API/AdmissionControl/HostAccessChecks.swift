@@ -1,12 +1,12 @@
+internal import Objects
 package import ResourceModel
 
 /// The control that Keelson adds to `baseline` and `restricted`, at every version of the standard.
 enum HostAccessChecks {
     /// - Parameter spec: of a pod, or of an object that has containers as a pod has.
     static func violations(of spec: JSON?) -> [KindExtension.Violation] {
-        let names: [String] = ["initContainers", "containers", "ephemeralContainers"]
-            .flatMap { spec[$0].items }.filter { HostAccess.isHostImage($0["image"].text) }
-            .map { GoText.quoted($0["name"].text) }
+        let names: [String] = PodSpec(spec ?? .null).containersOfAllTypes
+            .filter { HostAccess.isHostImage($0.image) }.map { GoText.quoted($0.name) }
         guard !names.isEmpty else { return [] }
         let detail: String =
             "container\(names.count == 1 ? "" : "s") \(names.joined(separator: ", ")) must name an "

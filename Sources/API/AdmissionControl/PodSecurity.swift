@@ -57,7 +57,7 @@ package struct PodSecurity: Sendable, Equatable {
     /// The controls that a pod or pod template violates, each with its details.
     package func violations(of pod: JSON, _ added: KindExtension) -> [KindExtension.Violation] {
         guard level != .privileged else { return [] }
-        var checks: PodSecurityChecks = PodSecurityChecks(pod, minor: Self.minor(version) ?? .max)
+        var checks = PodSecurityChecks(Pod(pod), minor: Self.minor(version) ?? .max)
         checks.run(isRestricted: level == .restricted)
         let spec: JSON = Pod(pod).spec.json
         return checks.violations + HostAccessChecks.violations(of: spec) + added.hostAccess(spec)

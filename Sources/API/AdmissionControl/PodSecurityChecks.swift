@@ -5,41 +5,42 @@ internal import ResourceModel
 struct PodSecurityChecks {
     private(set) var violations: [(control: String, detail: String)] = []
 
-    private let annotations: [JSONObject.Member]
-    private let spec: JSON?
-    private let containers: [JSON]
+    private let annotations: StringMap
+    private let spec: PodSpec
+    private let containers: [Container]
+    /// The pod's context, read as a container's. The fields that both have mean the same.
+    private let podContext: CoreV1.SecurityContext
     /// The minor version of Kubernetes whose rules apply.
     private let minor: Int
 
-    init(_ pod: JSON, minor: Int) {
-        annotations = pod["metadata"]["annotations"].members
-        spec = pod["spec"]
-        containers = ["initContainers", "containers", "ephemeralContainers"].flatMap {
-            pod["spec"][$0].items
-        }
+    init(_ pod: Pod, minor: Int) {
+        annotations = pod.metadata.annotations
+        spec = pod.spec
+        containers = pod.spec.containersOfAllTypes
+        podContext = CoreV1.SecurityContext(pod.spec.securityContext?.json ?? .null)
         self.minor = minor
     }
 
     mutating func run(isRestricted: Bool) {
-        let isLinux: Bool = minor < 25 || PodSpec(spec ?? .null).os?.name != "windows"
+        let isLinux: Bool = minor < 25 || spec.os?.name != "windows"
         let limitsCapabilities: Bool = isRestricted && minor >= 22
         let needsSeccomp: Bool = isRestricted && minor >= 19
         appArmor()
         if !limitsCapabilities { addedCapabilities() }
         host(checksVolumes: !isRestricted)
         // Root of a user namespace has no rights on the node.
-        let isUserNamespaced: Bool = minor >= 35 && PodSpec(spec ?? .null).hostUsers == false
+        let isUserNamespaced: Bool = minor >= 35 && spec.hostUsers == false
         privileges(allowsUnmaskedProc: isUserNamespaced && !isRestricted)
         seLinux()
         if !needsSeccomp { seccomp(isRequired: false) }
         sysctls()
-        let hostProcess: [String] = setters("windowsOptions.hostProcess") { $0 == true }
+        let hostProcess: [String] = setters { $0.windowsOptions?.hostProcess == true }
         if !hostProcess.isEmpty {
             add("hostProcess", [forbid(hostProcess, "windowsOptions.hostProcess=true")])
         }
         guard isRestricted else { return }
-        let escalating: [JSON] = containers.filter {
-            setting($0, "allowPrivilegeEscalation") != false
+        let escalating: [Container] = containers.filter {
+            $0.securityContext?.allowPrivilegeEscalation != false
         }
         if isLinux, minor >= 8, !escalating.isEmpty {
             add(
@@ -56,10 +57,6 @@ struct PodSecurityChecks {
         if !details.isEmpty { violations.append((control, details.joined(separator: separator))) }
     }
 
-    private func setting(_ owner: JSON?, _ path: String) -> JSON? {
-        owner["securityContext"]?.value(at: path)
-    }
-
     private func quoted(_ texts: [String]) -> String {
         texts.map(GoText.quoted).joined(separator: ", ")
     }
@@ -68,19 +65,23 @@ struct PodSecurityChecks {
         Set(texts.map(\.exact)).sorted().map(\.string)
     }
 
-    private func named(_ owners: [JSON], _ noun: String = "container") -> String {
-        "\(noun)\(owners.count == 1 ? "" : "s") \(quoted(owners.map { $0["name"].text }))"
+    private func named(_ containers: [Container]) -> String {
+        named("container", containers.map(\.name))
     }
 
-    /// `pod`, and the containers, whose security context has a bad value at a path.
-    private func setters(_ path: String, _ isBad: (JSON) -> Bool) -> [String] {
-        let bad: [JSON] = containers.filter { setting($0, path).map(isBad) == true }
-        return (setting(spec, path).map(isBad) == true ? ["pod"] : [])
-            + (bad.isEmpty ? [] : [named(bad)])
+    private func named(_ noun: String, _ names: [String]) -> String {
+        "\(noun)\(names.count == 1 ? "" : "s") \(quoted(names))"
     }
 
-    private func settings(_ path: String) -> [String] {
-        distinct(([spec] + containers.map { $0 }).compactMap { setting($0, path).stringValue })
+    /// Names `pod`, and the containers, whose security context is bad.
+    private func setters(_ isBad: (CoreV1.SecurityContext) -> Bool) -> [String] {
+        let bad: [Container] = containers.filter { $0.securityContext.map(isBad) == true }
+        return (isBad(podContext) ? ["pod"] : []) + (bad.isEmpty ? [] : [named(bad)])
+    }
+
+    /// The values that the pod and its containers give a field.
+    private func settings(_ field: (CoreV1.SecurityContext) -> String?) -> [String] {
+        distinct(([podContext] + containers.compactMap(\.securityContext)).compactMap(field))
     }
 
     private func forbid(_ setters: [String], _ setting: String) -> String {
@@ -89,15 +90,16 @@ struct PodSecurityChecks {
 
     private mutating func appArmor() {
         let allowed: [String] = ["RuntimeDefault", "Localhost"]
-        var culprits: [String] = setters("appArmorProfile.type") {
-            !allowed.contains($0.stringValue ?? "")
+        var culprits: [String] = setters {
+            $0.appArmorProfile.map { !allowed.contains($0.type) } == true
         }
-        var values: [String] = settings("appArmorProfile.type").filter { !allowed.contains($0) }
-        let old: [String] = annotations.filter {
-            let value: String = $0.value.stringValue ?? ""
-            return $0.name.hasPrefix("container.apparmor.security.beta.kubernetes.io/")
+        var values: [String] = settings { $0.appArmorProfile?.type }.filter {
+            !allowed.contains($0)
+        }
+        let old: [String] = annotations.entries.filter { key, value in
+            key.hasPrefix("container.apparmor.security.beta.kubernetes.io/")
                 && !["", "runtime/default"].contains(value) && !value.hasPrefix("localhost/")
-        }.map { "\($0.name)=\($0.value.encodedText)" }
+        }.map { "\($0.key)=\(JSON.string($0.value).encodedText)" }
         if !old.isEmpty { culprits.append(old.count == 1 ? "annotation" : "annotations") }
         values += old.sorted()
         guard !culprits.isEmpty else { return }
@@ -109,10 +111,12 @@ struct PodSecurityChecks {
     }
 
     private func added(beyond allowed: [String]) -> [String] {
-        func extra(_ container: JSON) -> [String] {
-            setting(container, "capabilities.add").texts.filter { !allowed.containsExactly($0) }
+        func extra(_ container: Container) -> [String] {
+            (container.securityContext?.capabilities?.add ?? []).filter {
+                !allowed.containsExactly($0)
+            }
         }
-        let bad: [JSON] = containers.filter { !extra($0).isEmpty }
+        let bad: [Container] = containers.filter { !extra($0).isEmpty }
         guard !bad.isEmpty else { return [] }
         let names: String = quoted(distinct(bad.flatMap(extra)))
         return ["\(named(bad)) must not include \(names) in securityContext.capabilities.add"]
@@ -127,8 +131,8 @@ struct PodSecurityChecks {
     }
 
     private mutating func droppedCapabilities() {
-        let keeping: [JSON] = containers.filter {
-            !setting($0, "capabilities.drop").items.contains("ALL")
+        let keeping: [Container] = containers.filter {
+            $0.securityContext?.capabilities?.drop.contains("ALL") != true
         }
         let missing: [String] =
             keeping.isEmpty
@@ -136,47 +140,54 @@ struct PodSecurityChecks {
         add("unrestricted capabilities", missing + added(beyond: ["NET_BIND_SERVICE"]))
     }
 
-    private func use(_ owners: [JSON], _ noun: String, _ thing: String, _ count: Int) -> String {
-        "\(named(owners, noun)) use\(owners.count == 1 ? "s" : "") \(thing)\(count == 1 ? "" : "s")"
+    private func use(_ names: [String], _ noun: String, _ thing: String, _ count: Int) -> String {
+        "\(named(noun, names)) use\(names.count == 1 ? "s" : "") \(thing)\(count == 1 ? "" : "s")"
     }
 
     private mutating func host(checksVolumes: Bool) {
-        let shared: [String] = ["hostNetwork", "hostPID", "hostIPC"].filter { spec[$0] == true }
-        add("host namespaces", shared.map { "\($0)=true" }, separator: ", ")
-        let paths: [JSON] = PodSpec(spec ?? .null).volumes.filter { $0.hostPath != nil }.map(\.json)
-        if checksVolumes, !paths.isEmpty { add("hostPath volumes", [named(paths, "volume")]) }
-        func ports(_ container: JSON) -> [String] {
-            Container(container).ports.map(\.hostPort).filter { $0 != 0 }
-                .map { String($0) }
+        let namespaces: [(name: String, isShared: Bool)] = [
+            ("hostNetwork", spec.hostNetwork), ("hostPID", spec.hostPID), ("hostIPC", spec.hostIPC),
+        ]
+        add(
+            "host namespaces", namespaces.filter(\.isShared).map { "\($0.name)=true" },
+            separator: ", ")
+        let paths: [String] = spec.volumes.filter { $0.hostPath != nil }.map(\.name)
+        if checksVolumes, !paths.isEmpty { add("hostPath volumes", [named("volume", paths)]) }
+        func ports(_ container: Container) -> [String] {
+            container.ports.map(\.hostPort).filter { $0 != 0 }.map { String($0) }
         }
-        let listening: [JSON] = containers.filter { !ports($0).isEmpty }
+        let listening: [Container] = containers.filter { !ports($0).isEmpty }
         if !listening.isEmpty {
             let numbers: [String] = distinct(listening.flatMap(ports))
-            let subject: String = use(listening, "container", "hostPort", numbers.count)
+            let subject: String = use(listening.map(\.name), "container", "hostPort", numbers.count)
             add("hostPort", ["\(subject) \(numbers.joined(separator: ", "))"])
         }
-        func hosts(_ container: JSON) -> [String] {
-            [
-                "livenessProbe", "readinessProbe", "startupProbe", "lifecycle.postStart",
-                "lifecycle.preStop",
+        func hosts(_ container: Container) -> [String] {
+            let probes: [CoreV1.Probe?] = [
+                container.livenessProbe, container.readinessProbe, container.startupProbe,
             ]
-            .flatMap { ["\($0).httpGet.host", "\($0).tcpSocket.host"] }
-            .map { container.value(at: $0).text }.filter { !$0.isEmpty }
+            let hooks: [CoreV1.LifecycleHandler?] = [
+                container.lifecycle?.postStart, container.lifecycle?.preStop,
+            ]
+            let ofProbes: [String?] = probes.flatMap { [$0?.httpGet?.host, $0?.tcpSocket?.host] }
+            let ofHooks: [String?] = hooks.flatMap { [$0?.httpGet?.host, $0?.tcpSocket?.host] }
+            return (ofProbes + ofHooks).compactMap { $0 }.filter { !$0.isEmpty }
         }
-        let probing: [JSON] = containers.filter { !hosts($0).isEmpty }
+        let probing: [Container] = containers.filter { !hosts($0).isEmpty }
         if minor >= 34, !probing.isEmpty {
             let names: [String] = distinct(probing.flatMap(hosts))
-            let subject: String = use(probing, "container", "probe or lifecycle host", names.count)
+            let subject: String = use(
+                probing.map(\.name), "container", "probe or lifecycle host", names.count)
             add("probe or lifecycle host", ["\(subject) \(quoted(names))"])
         }
     }
 
     private mutating func privileges(allowsUnmaskedProc: Bool) {
-        let privileged: [String] = setters("privileged") { $0 == true }
+        let privileged: [String] = setters { $0.privileged == true }
         if !privileged.isEmpty { add("privileged", [forbid(privileged, "privileged=true")]) }
-        let unmasked: [String] = setters("procMount") { $0 != "Default" }
+        let unmasked: [String] = setters { $0.procMount ?? "Default" != "Default" }
         if !unmasked.isEmpty, !allowsUnmaskedProc {
-            let values: String = quoted(settings("procMount").filter { $0 != "Default" })
+            let values: String = quoted(settings(\.procMount).filter { $0 != "Default" })
             add("procMount", [forbid(unmasked, "procMount to \(values)")])
         }
     }
@@ -185,16 +196,18 @@ struct PodSecurityChecks {
         let allowed: [String] =
             ["", "container_t", "container_init_t", "container_kvm_t"]
             + (minor >= 31 ? ["container_engine_t"] : [])
-        let culprits: [String] = setters("seLinuxOptions") {
-            let options = CoreV1.SELinuxOptions($0)
+        let culprits: [String] = setters {
+            guard let options = $0.seLinuxOptions else { return false }
             return !allowed.contains(options.type) || !(options.user + options.role).isEmpty
         }
         guard !culprits.isEmpty else { return }
-        let types: [String] = settings("seLinuxOptions.type").filter { !allowed.contains($0) }
+        let types: [String] = settings { $0.seLinuxOptions?.type }.filter { !allowed.contains($0) }
         var details: [String] =
             types.isEmpty ? [] : ["type\(types.count == 1 ? "" : "s") \(quoted(types))"]
-        for field in ["user", "role"]
-        where settings("seLinuxOptions.\(field)").contains(where: { $0 != "" }) {
+        for (field, values) in [
+            ("user", settings { $0.seLinuxOptions?.user }),
+            ("role", settings { $0.seLinuxOptions?.role }),
+        ] where values.contains(where: { !$0.isEmpty }) {
             details.append("\(field) may not be set")
         }
         let subject: String = culprits.joined(separator: " and ")
@@ -208,12 +221,15 @@ struct PodSecurityChecks {
     private mutating func seccomp(isRequired: Bool) {
         let path: String = "seccompProfile.type"
         let allowed: [String] = ["RuntimeDefault", "Localhost"]
-        let culprits: [String] = setters(path) { !allowed.contains($0.stringValue ?? "") }
-        let unset: [JSON] = containers.filter { setting($0, path) == nil }
+        let culprits: [String] = setters {
+            $0.seccompProfile.map { !allowed.contains($0.type) } == true
+        }
+        let unset: [Container] = containers.filter { $0.securityContext?.seccompProfile == nil }
         if !culprits.isEmpty {
-            let values: String = quoted(settings(path).filter { !allowed.contains($0) })
+            let values: String = quoted(
+                settings { $0.seccompProfile?.type }.filter { !allowed.contains($0) })
             add("seccompProfile", [forbid(culprits, "\(path) to \(values)")])
-        } else if isRequired, setting(spec, path) == nil, !unset.isEmpty {
+        } else if isRequired, podContext.seccompProfile == nil, !unset.isEmpty {
             add(
                 "seccompProfile",
                 [
@@ -231,7 +247,7 @@ struct PodSecurityChecks {
             "net.ipv4.tcp_fin_timeout": 29, "net.ipv4.tcp_keepalive_intvl": 29,
             "net.ipv4.tcp_keepalive_probes": 29, "net.ipv4.tcp_rmem": 32, "net.ipv4.tcp_wmem": 32,
         ]
-        let names: [String] = PodSpec(spec ?? .null).securityContext?.sysctls.map(\.name) ?? []
+        let names: [String] = spec.securityContext?.sysctls.map(\.name) ?? []
         add(
             "forbidden sysctls", names.filter { safeSince[$0].map { $0 > minor } ?? true },
             separator: ", ")
@@ -242,28 +258,30 @@ struct PodSecurityChecks {
             "name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image",
             "persistentVolumeClaim", "projected", "secret",
         ]
-        func types(_ volume: JSON?) -> [String] {
-            volume.members.map(\.name).filter { !allowed.contains($0) }
+        func types(_ volume: CoreV1.Volume) -> [String] {
+            JSON?(volume.json).members.map(\.name).filter { !allowed.contains($0) }
         }
-        let bad: [JSON] = PodSpec(spec ?? .null).volumes.map(\.json).filter { !types($0).isEmpty }
+        let bad: [CoreV1.Volume] = spec.volumes.filter { !types($0).isEmpty }
         guard !bad.isEmpty else { return }
         let names: [String] = distinct(bad.flatMap { types($0) })
         add(
             "restricted volume types",
-            ["\(use(bad, "volume", "restricted volume type", names.count)) \(quoted(names))"])
+            [
+                "\(use(bad.map(\.name), "volume", "restricted volume type", names.count)) \(quoted(names))"
+            ])
     }
 
     private mutating func nonRoot() {
-        let explicit: [String] = setters("runAsNonRoot") { $0 == false }
-        let unset: [JSON] = containers.filter { setting($0, "runAsNonRoot") == nil }
+        let explicit: [String] = setters { $0.runAsNonRoot == false }
+        let unset: [Container] = containers.filter { $0.securityContext?.runAsNonRoot == nil }
         if !explicit.isEmpty {
             add("runAsNonRoot != true", [forbid(explicit, "runAsNonRoot=false")])
-        } else if setting(spec, "runAsNonRoot") != true, !unset.isEmpty {
+        } else if podContext.runAsNonRoot != true, !unset.isEmpty {
             add(
                 "runAsNonRoot != true",
                 ["pod or \(named(unset)) must set securityContext.runAsNonRoot=true"])
         }
-        let root: [String] = setters("runAsUser") { $0 == 0 }
+        let root: [String] = setters { $0.runAsUser == 0 }
         if minor >= 23, !root.isEmpty {
             add("runAsUser=0", ["\(root.joined(separator: " and ")) must not set runAsUser=0"])
         }

@@ -29,6 +29,12 @@ package struct Webhook: Sendable {
             webhook.matchConditions, AdmissionExpression.variables)
     }
 
+    package static func all(in configuration: JSON) -> [Webhook] {
+        AdmissionregistrationV1.MutatingWebhookConfiguration(configuration).webhooks.map {
+            Webhook($0.json)
+        }
+    }
+
     package var usesAuthorizer: Bool { conditions.contains(where: \.usesAuthorizer) }
 
     package func problems(at path: String) -> [FieldError] {

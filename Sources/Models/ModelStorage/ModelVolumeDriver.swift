@@ -4,6 +4,7 @@ internal import HostSystem
 package import ModelKinds
 internal import ModelSources
 package import NetworkAgent
+internal import Objects
 package import PodModel
 package import ResourceModel
 package import Runtimes
@@ -72,21 +73,26 @@ package actor ModelVolumeDriver: VolumeDriver {
             try? environments.evict(
                 sparing: Set(pods.values.compactMap(\.environments)),
                 nowSeconds: Int(HostClock.unixSeconds))
-            try? await offPoolUntilCancelled { [environments] in try HostFiles.removeTree(environments.trash) }
+            try? await offPoolUntilCancelled { [environments] in
+                try HostFiles.removeTree(environments.trash)
+            }
         }
     }
 
     private static func runsPythonServer(_ pod: JSON) -> Bool {
-        (pod["spec"]["containers"].arrayValue ?? []).contains { PythonServer.isUsed(by: $0) }
+        Pod(pod).spec.containers.contains { PythonServer.isUsed(by: $0.json) }
     }
 
     private func prepareEnvironments(in name: String) async throws -> String {
-        let namespace: JSON = try await client.getCached(ObjectClient.Address(.coreNamespace, name: name))
+        let namespace: JSON = try await client.getCached(
+            ObjectClient.Address(.coreNamespace, name: name))
         return try environments.prepare(for: Self.uid(of: namespace))
     }
 
     package func retain(for pod: JSON) async {
-        if Self.runsPythonServer(pod), !ModelVolume.all(of: pod).isEmpty, pods[Self.uid(of: pod)]?.environments == nil {
+        if Self.runsPythonServer(pod), !ModelVolume.all(of: pod).isEmpty,
+            pods[Self.uid(of: pod)]?.environments == nil
+        {
             unprepared.insert(Self.uid(of: pod))
         }
         await cache.use(ModelVolume.all(of: pod).map(\.volume), by: Self.uid(of: pod))
@@ -113,7 +119,8 @@ package actor ModelVolumeDriver: VolumeDriver {
                 own.environments = try await prepareEnvironments(in: wanted[0].volume.namespace)
                 unprepared.remove(uid)
             } catch {
-                var result = VolumeDriverStatus(.failed("cannot prepare the cache of Python environments: \(error)"))
+                var result = VolumeDriverStatus(
+                    .failed("cannot prepare the cache of Python environments: \(error)"))
                 result.recheck = Self.progressInterval
                 return result
             }
@@ -149,7 +156,8 @@ package actor ModelVolumeDriver: VolumeDriver {
                 result.waitingReason = "ModelPrefetched"
             case .present(let model) where Self.has(ModelVolume.keepsNameAttribute, name, pod):
                 do throws(ModelFailure) {
-                    result.directories[name] = try await cache.folder(of: model, keepingNameOf: volume)
+                    result.directories[name] = try await cache.folder(
+                        of: model, keepingNameOf: volume)
                 } catch {
                     result = VolumeDriverStatus(.failed("\(volume.shortURI): \(error)"))
                     result.recheck = Self.progressInterval
@@ -165,8 +173,12 @@ package actor ModelVolumeDriver: VolumeDriver {
             }
         }
         own.directories = result.directories
-        let given: JSON? = pod["spec"]["volumes"].arrayValue?.first { $0["name"].stringValue == PythonServer.cacheVolume }
-        if given == nil || given["emptyDir"] == .emptyObject { result.caches[PythonServer.cacheVolume] = own.environments }
+        let given: CoreV1.Volume? = Pod(pod).spec.volumes.first {
+            $0.name == PythonServer.cacheVolume
+        }
+        if given == nil || given?.emptyDir?.json == .emptyObject {
+            result.caches[PythonServer.cacheVolume] = own.environments
+        }
         if own.libraries == nil, let directory = result.directories[wanted[0].name] {
             own.libraries = await Self.inspect(directory + "/" + ModelVolume.fileName, for: pod)
         }
@@ -185,7 +197,9 @@ package actor ModelVolumeDriver: VolumeDriver {
     }
 
     /// Where a container finds the pod's first model.
-    package nonisolated func variables(of container: JSON, in pod: JSON, _ volumes: VolumeDriverStatus)
+    package nonisolated func variables(
+        of container: JSON, in pod: JSON, _ volumes: VolumeDriverStatus
+    )
         -> [String: String]
     {
         guard let name = ModelVolume.all(of: pod).first?.name,
@@ -196,7 +210,7 @@ package actor ModelVolumeDriver: VolumeDriver {
         ]
         if PythonEnvironment.isUsed(by: container) {
             all[PythonEnvironment.variable] = python.encodedText
-        } else if container["image"] == "host", PythonServer.isUsed(by: container) {
+        } else if Container(container).image == "host", PythonServer.isUsed(by: container) {
             var settings: JSON = python
             settings["directory"] = volumes.caches[PythonServer.cacheVolume].map(JSON.string)
             all[PythonEnvironment.variable] = settings.encodedText
@@ -205,12 +219,12 @@ package actor ModelVolumeDriver: VolumeDriver {
     }
 
     private static func has(_ attribute: String, _ volume: String, _ pod: JSON) -> Bool {
-        (pod["spec"]["volumes"].arrayValue ?? []).contains {
-            $0["name"].stringValue == volume && $0["csi"]["volumeAttributes"][attribute] == "true"
+        Pod(pod).spec.volumes.contains {
+            $0.name == volume && $0.csi?.volumeAttributes[attribute] == "true"
         }
     }
 
-    private static func uid(of pod: JSON) -> String { pod["metadata"]["uid"].stringValue ?? "" }
+    private static func uid(of pod: JSON) -> String { Pod(pod).uid }
 
     /// Nil until the node knows the NetworkPolicies.
     private func access(to volume: ModelVolume, for pod: JSON, _ inputs: any VolumeInputs)
@@ -232,11 +246,14 @@ package actor ModelVolumeDriver: VolumeDriver {
             let kind: GroupVersionKind = GroupVersionKind(group: "", version: "v1", kind: "Secret")
             do throws(APIFailure) {
                 let secret: JSON = try await client.getCached(
-                    ObjectClient.Address(kind, namespace: volume.namespace, name: volume.secretName))
+                    ObjectClient.Address(kind, namespace: volume.namespace, name: volume.secretName)
+                )
                 await access.read(secret, client)
             } catch {
                 let isMissing: Bool = error.reason == .notFound
-                throw .unavailable(isMissing ? "Secret \(GoText.quoted(volume.secretName)) not found" : error.message)
+                throw .unavailable(
+                    isMissing
+                        ? "Secret \(GoText.quoted(volume.secretName)) not found" : error.message)
             }
         }
         access.api = transport

@@ -33,18 +33,14 @@ extension PodConnections {
     static func container(
         of pod: JSON, named name: String, _ podName: String
     ) throws(APIFailure) -> String {
-        let lists = ["initContainers", "containers", "ephemeralContainers"]
-        let names = lists.flatMap { pod["spec"][$0].arrayValue ?? [] }
-            .compactMap { $0["name"].stringValue }
+        let names: [String] = Pod(pod).spec.containersOfAllTypes.map(\.name)
         if !name.isEmpty {
             guard names.contains(name) else {
                 throw .badRequest("container \(name) is not valid for pod \(podName)")
             }
             return name
         }
-        let main = (pod["spec"]["containers"].arrayValue ?? []).compactMap {
-            $0["name"].stringValue
-        }
+        let main: [String] = Pod(pod).spec.containers.map(\.name)
         guard main.count == 1 else {
             throw .badRequest(
                 "a container name must be specified for pod \(podName), choose one of: "

@@ -1,4 +1,5 @@
 internal import Authorization
+internal import Objects
 internal import ResourceModel
 
 extension RequestAuthorizer {
@@ -16,23 +17,35 @@ extension RequestAuthorizer {
         async throws(APIFailure)
     {
         guard call.kind.group == "certificates.k8s.io", !call.user.isMaster,
-            object["spec"]["signerName"] != nil
+            !Self.signer(of: object).isEmpty
         else { return }
         switch call.kind.kind {
-        case "ClusterTrustBundle"
-        where object["spec"] != old["spec"]
-            || object["metadata"]["labels"] != old["metadata"]["labels"]:
+        case "ClusterTrustBundle":
+            let bundle = CertificatesV1.ClusterTrustBundle(object)
+            let before = CertificatesV1.ClusterTrustBundle(old ?? .null)
+            guard
+                bundle.spec.json != before.spec.json
+                    || bundle.metadata.labels != before.metadata.labels
+            else { return }
             try await authorizeSigner("attest", of: object, call)
-        case "PodCertificateRequest" where old == nil || object["status"] != old["status"]:
+        case "PodCertificateRequest":
+            let before = old.map(CertificatesV1.PodCertificateRequest.init)
+            guard CertificatesV1.PodCertificateRequest(object).status.json != before?.status.json
+            else { return }
             try await authorizeSigner("sign", of: object, call)
         default: break
         }
     }
 
+    /// All kinds of this group name their signer in the same field.
+    private static func signer(of object: JSON) -> String {
+        CertificatesV1.CertificateSigningRequest(object).spec.signerName
+    }
+
     private func authorizeSigner(_ verb: String, of object: JSON, _ call: ResourceCall)
         async throws(APIFailure)
     {
-        let signer: String = object["spec"]["signerName"].stringValue ?? ""
+        let signer: String = Self.signer(of: object)
         let domain: Substring = signer.prefix { $0 != "/" }
         for name in [signer, "\(domain)/*"] {
             let attributes: AccessAttributes = AccessAttributes(
@@ -41,7 +54,7 @@ extension RequestAuthorizer {
         }
         throw .forbidden(
             call.kind.groupVersionResource.groupResource,
-            object["metadata"]["name"].stringValue ?? "",
+            Resource(object).name,
             "user not permitted to \(verb) requests with signerName \(GoText.quoted(signer))")
     }
 }

@@ -1,5 +1,6 @@
 internal import Authorization
 internal import NIOCore
+internal import Objects
 internal import ResourceModel
 
 /// The stage that authorizes: a request by its address, and a write by what its object grants.
@@ -38,7 +39,8 @@ package struct RequestAuthorizer: Sendable {
     /// Who may change what is there need not be allowed to make what is not.
     func authorizeCreation(_ call: ResourceCall) async throws(APIFailure) {
         guard !call.user.isMaster else { return }
-        try await authorizer.require(Self.attributes(of: call.address, "create", call.request), call.user)
+        try await authorizer.require(
+            Self.attributes(of: call.address, "create", call.request), call.user)
     }
 
     /// An object on its way into the store, if its writer may say what it says.
@@ -51,12 +53,12 @@ package struct RequestAuthorizer: Sendable {
         try await checkSignerRights(object, old: old, call)
         if old == nil, call.resource.isSigningRequests {
             // Signers trust these fields, so the client cannot choose them.
-            var request: JSON = object
-            request["spec"]["username"] = .string(call.user.name)
-            request["spec"]["groups"] = .array(call.user.groups.map(JSON.string))
-            request["spec"]["uid"] = nil
-            request["spec"]["extra"] = nil
-            return request
+            var request = CertificatesV1.CertificateSigningRequest(object)
+            request.spec.username = call.user.name
+            request.spec.groups = call.user.groups
+            request.spec[optional: \.uid] = nil
+            request.spec.extra = nil
+            return request.json
         }
         return object
     }
@@ -70,7 +72,8 @@ package struct RequestAuthorizer: Sendable {
         let pods = AccessAttributes(
             verb: "create", group: "", resource: "pods", namespace: call.address.namespace ?? "")
         guard try await !authorizer.decide(pods, by: call.user).isAllowed else { return }
-        throw .forbidden(call.kind.groupVersionResource.groupResource, Self.name(of: object), reason)
+        throw .forbidden(
+            call.kind.groupVersionResource.groupResource, Self.name(of: object), reason)
     }
 
     /// Nobody gives rights that they don't have themselves. Who writes a role must have what is in
@@ -109,10 +112,12 @@ package struct RequestAuthorizer: Sendable {
             verb: "escalate", group: call.kind.group, resource: call.kind.resource,
             namespace: call.address.namespace ?? "", name: call.name)
         if try await authorizer.decide(escalation, by: call.user).isAllowed { return }
-        let rules = (role["rules"].arrayValue ?? []).compactMap { PolicyRule($0) }
+        let rules = RbacV1.ClusterRole(role).rules.compactMap { PolicyRule($0.json) }
         try await checkHeld(rules, role, call)
         // It can gather anything, also later, and what it gathered must not be cut down unseen.
-        let gathers = [role, old ?? .null].contains { $0["aggregationRule"].objectValue != nil }
+        let gathers = [role, old ?? .null].contains {
+            RbacV1.ClusterRole($0).aggregationRule != nil
+        }
         guard gathers, !(try await missing(DefaultRoles.all, call)).isEmpty else { return }
         throw .forbidden(
             call.kind.groupVersionResource.groupResource, Self.name(of: role),
@@ -120,8 +125,8 @@ package struct RequestAuthorizer: Sendable {
     }
 
     private func checkBinding(_ binding: JSON, _ call: ResourceCall) async throws(APIFailure) {
-        let kind = binding["roleRef"]["kind"].stringValue ?? ""
-        let name = binding["roleRef"]["name"].stringValue ?? ""
+        let kind = RbacV1.RoleBinding(binding).roleRef.kind
+        let name = RbacV1.RoleBinding(binding).roleRef.name
         let namespace = call.address.namespace ?? ""
         let role = GroupName(
             kind == "ClusterRole" ? "clusterroles" : "roles", group: AccessPolicy.group)

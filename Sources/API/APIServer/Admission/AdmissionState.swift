@@ -179,7 +179,7 @@ final class AdmissionState: Sendable {
         var entry: Entry = Entry(revision: revision, json: given)
         entry.json["metadata"]?["managedFields"] = nil
         entry.json["metadata"]?["resourceVersion"] = .string("\(revision)")
-        entry.webhooks = (given["webhooks"].arrayValue ?? []).map(Webhook.init)
+        entry.webhooks = Webhook.all(in: given)
         if source == .policies || source == .mutatingPolicies {
             entry.policy = AdmissionPolicy(given)
         }

@@ -8,10 +8,13 @@ enum DeviceAdminAccess {
 
     /// For a new ResourceClaim or ResourceClaimTemplate; their specs are immutable.
     static func errors(of request: AdmissionRequest) -> [FieldError] {
-        let spec: JSON? = request.object["spec"]["spec"] ?? request.object["spec"]
+        let template = ResourceV1.ResourceClaimTemplate(request.object ?? .null)
+        let spec: ResourceV1.ResourceClaimSpec =
+            template.spec.spec.isAbsent
+            ? ResourceV1.ResourceClaim(template.json).spec : template.spec.spec
         guard request.oldObject == nil,
             Resource(request.namespaceObject ?? .null).metadata.labels[label] != "true",
-            let index = ResourceV1.ResourceClaimSpec(spec ?? .null).devices.requests.firstIndex(
+            let index = spec.devices.requests.firstIndex(
                 where: {
                     $0.exactly?.adminAccess == true
                 })

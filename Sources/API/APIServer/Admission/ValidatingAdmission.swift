@@ -96,8 +96,8 @@ struct ValidatingAdmission: Sendable {
         case "ValidatingAdmissionPolicy", "MutatingAdmissionPolicy":
             errors = AdmissionPolicy(object).problems
         case "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
-            errors = (object["webhooks"].arrayValue ?? []).enumerated().flatMap {
-                Webhook($1).problems(at: "webhooks[\($0)]")
+            errors = Webhook.all(in: object).enumerated().flatMap {
+                $1.problems(at: "webhooks[\($0)]")
             }
         case "Service":
             if let complaint = PodSecurity("enforce", namespace: request.namespaceObject)

@@ -1,4 +1,5 @@
 internal import ClusterRecords
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Transport
@@ -9,10 +10,10 @@ extension AggregatedAPIs {
     func tunnel(
         _ exchange: Exchange, to service: JSON, path: String, as user: UserInfo
     ) async throws(APIFailure) {
-        let spec: JSON = service["spec"] ?? .emptyObject
+        let spec: ApiregistrationV1.APIServiceSpec = ApiregistrationV1.APIService(service).spec
         let endpoint: WebhookClient.Endpoint
         do {
-            endpoint = try await webhooks.endpoint(of: spec)
+            endpoint = try await webhooks.endpoint(of: spec.json)
         } catch {
             throw .serviceUnavailable("error trying to reach service: \(error)")
         }
@@ -21,8 +22,8 @@ extension AggregatedAPIs {
         var trust: RequestRelay.MutualTLS = RequestRelay.MutualTLS(
             certificate: Bytes(credentials.certificate.utf8), key: Bytes(credentials.key.utf8))
         trust.serverName = endpoint.serverName
-        trust.authorities = WebhookClient.identity(spec).authorities
-        trust.skipsVerification = spec["insecureSkipTLSVerify"] == true
+        trust.authorities = WebhookClient.identity(spec.json).authorities
+        trust.skipsVerification = spec.insecureSkipTLSVerify
         var target: RequestRelay.Target = NodeEndpoint(address: address, authority: "", token: "")
             .target
         (target.path, target.mutualTLS) = (path, trust)

@@ -1,4 +1,5 @@
 internal import Authorization
+internal import Objects
 internal import Primitives
 package import ResourceModel
 
@@ -13,21 +14,32 @@ package struct Reviews: Sendable {
 
     /// Answers a question.
     func review(_ call: ResourceCall) async throws(APIFailure) -> Answer {
-        guard case .object? = Negotiation(call.request.header("accept")).form(includeObject: .none) else {
+        guard case .object? = Negotiation(call.request.header("accept")).form(includeObject: .none)
+        else {
             throw .notAcceptable(["application/json"])
         }
         let options = try WriteOptions(call.request, type: "CreateOptions")
         var object = try decoder.object(of: call, options).object
         switch call.kind.kind {
-        case "SelfSubjectReview": object["status"] = ["userInfo": Self.describe(call.user)]
-        case "SelfSubjectAccessReview":
-            object["status"] = try await decide(object["spec"], call.user)
-        case "SubjectAccessReview", "LocalSubjectAccessReview":
-            object["status"] = try await decide(object["spec"], try Self.subject(object, call))
-        case "TokenReview": object["status"] = try await authenticator.reviewToken(object["spec"])
+        case "SelfSubjectReview":
+            object[as: AuthenticationV1.SelfSubjectReview.self].status = .with {
+                $0.userInfo = .init(Self.describe(call.user))
+            }
+        case "SelfSubjectAccessReview", "SubjectAccessReview", "LocalSubjectAccessReview":
+            // The three kinds share the fields that they have.
+            var review = AuthorizationV1.SubjectAccessReview(object)
+            let isSelf: Bool = call.kind.kind == "SelfSubjectAccessReview"
+            review.status = try await decide(
+                review.spec, isSelf ? call.user : try Self.subject(review.spec, call))
+            object = review.json
+        case "TokenReview":
+            var review = AuthenticationV1.TokenReview(object)
+            review.status = .init(try await authenticator.reviewToken(review.spec.json))
+            object = review.json
         case "SelfSubjectRulesReview":
-            object["status"] = try await rules(
-                of: call.user, in: object["spec"]["namespace"].stringValue ?? "")
+            var review = AuthorizationV1.SelfSubjectRulesReview(object)
+            review.status = try await rules(of: call.user, in: review.spec.namespace)
+            object = review.json
         default: throw .methodNotAllowed(call.kind, "create")
         }
         return Answer(status: 201, body: object.encoded + [UInt8(ascii: "\n")])
@@ -35,18 +47,16 @@ package struct Reviews: Sendable {
 
     /// Of whom an access review speaks; a local one speaks of its own namespace alone.
     private static func subject(
-        _ object: JSON, _ call: ResourceCall
+        _ spec: AuthorizationV1.SubjectAccessReviewSpec, _ call: ResourceCall
     ) throws(APIFailure) -> UserInfo {
-        let spec = object["spec"]
-        let groups = (spec["groups"].arrayValue ?? []).compactMap(\.stringValue)
-        let user = UserInfo(name: spec["user"].stringValue ?? "", groups: groups)
+        let user = UserInfo(name: spec.user, groups: spec.groups)
         var errors: [FieldError] = []
-        if user.name.isEmpty, groups.isEmpty {
+        if user.name.isEmpty, spec.groups.isEmpty {
             errors.append(
                 .invalid("spec.user", "", "at least one of user or group must be specified"))
         }
         if call.kind.isNamespaced {
-            let namespace = spec["resourceAttributes"]["namespace"].stringValue ?? ""
+            let namespace = spec.resourceAttributes.namespace
             if namespace.isEmpty || namespace != call.address.namespace {
                 errors.append(
                     .invalid(
@@ -60,40 +70,42 @@ package struct Reviews: Sendable {
 
     /// A user as reviews show one.
     package static func describe(_ user: UserInfo) -> JSON {
-        var info: JSON = ["username": .string(user.name)]
-        if !user.uid.isEmpty { info["uid"] = .string(user.uid) }
-        info["groups"] = .array(user.groups.map { .string($0) })
-        if let extra = user.extra { info["extra"] = extra }
-        return info
+        AuthenticationV1.UserInfo.with {
+            $0.username = user.name
+            if !user.uid.isEmpty { $0.uid = user.uid }
+            $0.groups = user.groups
+            $0.extra = user.extra
+        }.json
     }
 
-    private func decide(_ spec: JSON?, _ user: UserInfo) async throws(APIFailure) -> JSON {
-        func text(_ json: JSON?, _ name: String) -> String { json[name].stringValue ?? "" }
+    private func decide(
+        _ spec: AuthorizationV1.SubjectAccessReviewSpec, _ user: UserInfo
+    ) async throws(APIFailure) -> AuthorizationV1.SubjectAccessReviewStatus {
         let decision: AccessDecision
-        if let resource = spec["resourceAttributes"] {
+        if case let resource = spec.resourceAttributes, !resource.isAbsent {
             decision = try await authorizer.decide(
                 AccessAttributes(
-                    verb: text(resource, "verb"), group: text(resource, "group"),
-                    version: text(resource, "version"), resource: text(resource, "resource"),
-                    subresource: text(resource, "subresource"),
-                    namespace: text(resource, "namespace"), name: text(resource, "name")),
+                    verb: resource.verb, group: resource.group, version: resource.version,
+                    resource: resource.resource, subresource: resource.subresource,
+                    namespace: resource.namespace, name: resource.name),
                 by: user)
-        } else if let page = spec["nonResourceAttributes"] {
+        } else if case let page = spec.nonResourceAttributes, !page.isAbsent {
             decision = try await authorizer.decide(
-                AccessAttributes(verb: text(page, "verb"), path: text(page, "path")), by: user)
+                AccessAttributes(verb: page.verb, path: page.path), by: user)
         } else {
             throw .badRequest(
                 "exactly one of nonResourceAttributes or resourceAttributes must be specified")
         }
-        var status: JSON = ["allowed": .bool(decision.isAllowed)]
-        if !decision.reason.isEmpty { status["reason"] = .string(decision.reason) }
-        return status
+        return .with {
+            $0.allowed = decision.isAllowed
+            if !decision.reason.isEmpty { $0.reason = decision.reason }
+        }
     }
 
     /// What a user may do in a namespace, as `decide` would answer.
     private func rules(
         of user: UserInfo, in namespace: String
-    ) async throws(APIFailure) -> JSON {
+    ) async throws(APIFailure) -> AuthorizationV1.SubjectRulesReviewStatus {
         var rules = DefaultRoles.all
         var problem = ""
         if !user.isMaster {
@@ -104,13 +116,12 @@ package struct Reviews: Sendable {
         }
         var known: Set<PolicyRule> = []
         let uses = rules.filter { $0.nonResourceURLs.isEmpty && known.insert($0).inserted }
-        var status: JSON = [
-            "resourceRules": .array(uses.map(\.json)),
-            "nonResourceRules": .array(Self.addresses(in: rules).map(\.json)),
-            "incomplete": false,
-        ]
-        if !problem.isEmpty { status["evaluationError"] = .string(problem) }
-        return status
+        return .with {
+            $0.resourceRules = uses.map { .init($0.json) }
+            $0.nonResourceRules = Self.addresses(in: rules).map { .init($0.json) }
+            $0.incomplete = false
+            if !problem.isEmpty { $0.evaluationError = problem }
+        }
     }
 
     /// The rules for addresses. Several roles give the same ones, which are told once.

@@ -1,3 +1,4 @@
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
@@ -90,7 +91,9 @@ struct Subresources: Sendable {
     }
 
     /// The applier of a Scale owns the replicas of the object itself, and conflicts with their owners.
-    private func applyScale(_ call: ResourceCall, _ paths: ScalePaths) async throws(APIFailure) -> Answer {
+    private func applyScale(_ call: ResourceCall, _ paths: ScalePaths) async throws(APIFailure)
+        -> Answer
+    {
         let options = try ObjectWriter.applyOptions(call)
         let wanted = try decoder.body(of: call.request).json
         var configuration: JSON = ["metadata": ["name": .string(call.name)]]
@@ -133,14 +136,15 @@ struct Subresources: Sendable {
     ) throws(APIFailure) {
         let uid: String = object["metadata"]["uid"].stringValue ?? ""
         if let wanted = scale["metadata"]["uid"].stringValue, !wanted.isEmpty, wanted != uid {
-            throw .wrongUID(call.kind.groupVersionResource.groupResource, call.name, wanted: wanted, found: uid)
+            throw .wrongUID(
+                call.kind.groupVersionResource.groupResource, call.name, wanted: wanted, found: uid)
         }
         if let version = ObjectMetadata.version(of: scale),
             version != object["metadata"]["resourceVersion"].stringValue
         {
             throw .modified(call.kind, call.name)
         }
-        if let count = scale["spec"]["replicas"].integerValue, count < 0 {
+        if case let count = Int64(AutoscalingV1.Scale(scale).spec.replicas), count < 0 {
             throw .invalid(
                 GroupName("Scale", group: "autoscaling"), call.name,
                 [

@@ -1,5 +1,6 @@
 internal import Certificates
 internal import ClusterRecords
+internal import Objects
 internal import Primitives
 package import ResourceModel
 internal import StoreModel
@@ -35,7 +36,8 @@ package struct TokenIssuer: Sendable {
     /// - Returns: whether it has one.
     @discardableResult
     package func refreshKeys(isLocal: Bool = true) async throws(APIFailure) -> Bool {
-        let request: RangeRequest = RangeRequest(KeyRange(key: Self.tokenKey, end: Self.previousKey + [0]))
+        let request: RangeRequest = RangeRequest(
+            KeyRange(key: Self.tokenKey, end: Self.previousKey + [0]))
         let (found, revision): ([KeyValue], Revision)
         do throws(KeyValueFailure) {
             let result = try await store.client.range(request, isSerializable: isLocal)
@@ -59,7 +61,9 @@ package struct TokenIssuer: Sendable {
 
     /// When the key was replaced; nil unless the previous one is still accepted.
     package func rotationSeconds() async throws(APIFailure) -> Int64? {
-        try await store.object(Self.previousKey).map { (try? JSON(parsing: $0.bytes))["time"].integerValue ?? 0 }
+        try await store.object(Self.previousKey).map {
+            (try? JSON(parsing: $0.bytes))["time"].integerValue ?? 0
+        }
     }
 
     package func rotateKey() async throws(APIFailure) {
@@ -81,7 +85,9 @@ package struct TokenIssuer: Sendable {
 
     package func retirePreviousKey() async throws(APIFailure) {
         try await change(
-            TransactionRequest(success: [.deleteRange(DeleteRangeRequest(KeyRange(key: Self.previousKey)))]))
+            TransactionRequest(success: [
+                .deleteRange(DeleteRangeRequest(KeyRange(key: Self.previousKey)))
+            ]))
     }
 
     private func change(_ request: TransactionRequest) async throws(APIFailure) {
@@ -107,21 +113,22 @@ package struct TokenIssuer: Sendable {
         guard given["kind"].stringValue ?? "TokenRequest" == "TokenRequest" else {
             throw .badRequest("the body must be a TokenRequest")
         }
-        let seconds = given["spec"]["expirationSeconds"].integerValue ?? Self.tokenSeconds
+        let spec: AuthenticationV1.TokenRequestSpec = AuthenticationV1.TokenRequest(given).spec
+        let seconds = spec.expirationSeconds.map { Int64($0.count) } ?? Self.tokenSeconds
         try Self.check(seconds)
         guard let object = try await store.object(call.key) else {
             throw .notFound(call.kind, call.name)
         }
         let account = ServiceAccountName(
             namespace: call.address.namespace ?? "", name: call.name)
-        let named = (given["spec"]["audiences"].arrayValue ?? []).compactMap(\.stringValue)
-        let audiences = named.isEmpty ? [AccountTokens.issuer] : named
+        let audiences = spec.audiences.isEmpty ? [AccountTokens.issuer] : spec.audiences
         let end = surroundings.now() + seconds
         let bound: BoundObject? = try await boundObject(
-            given["spec"]["boundObjectRef"], of: account)
+            spec.boundObjectRef.isAbsent ? nil : spec.boundObjectRef.json, of: account)
         let token = try accounts.token(
             of: account, uid: Self.uid(of: object), for: audiences, until: end,
-            id: surroundings.uid(), boundTo: bound, onNode: try await node(of: bound, in: account.namespace))
+            id: surroundings.uid(), boundTo: bound,
+            onNode: try await node(of: bound, in: account.namespace))
         let answer: JSON = [
             "kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1",
             "metadata": [

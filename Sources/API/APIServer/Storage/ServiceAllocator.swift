@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import ServiceModel
@@ -22,10 +23,10 @@ struct ServiceAllocator: Sendable {
         to service: inout JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) async throws(APIFailure) -> [Compare] {
         let (needsAddress, needsPorts): (Bool, Bool) = Self.needs(service, old: old, call, part)
-        let wanted = service["spec"]["clusterIP"].stringValue ?? ""
+        let wanted = CoreV1.Service(service).spec.clusterIP
         guard needsAddress || needsPorts else { return [] }
         let keys = call.resource.keys
-        let name = service["metadata"]["name"].stringValue ?? ""
+        let name = Resource(service).name
         let key = keys.key(namespace: call.address.namespace, name: name)
         let (others, ports, revision) = try await addressesInUse(call, but: keys.place(of: key))
         var taken: AddressPool = others
@@ -37,16 +38,16 @@ struct ServiceAllocator: Sendable {
             return [Compare(keys.range(namespace: nil), .less, .mod(revision.next))]
         }
         if wanted.isEmpty {
-            let address = JSON.string(try Self.freeAddress(for: service, &taken))
-            service["spec"]["clusterIP"] = address
-            service["spec"]["clusterIPs"] = [address]
+            let address = try Self.freeAddress(for: service, &taken)
+            service[as: CoreV1.Service.self].spec.clusterIP = address
+            service[as: CoreV1.Service.self].spec.clusterIPs = [address]
         } else if let problem = Self.problem(of: wanted, taken) {
             let error = FieldError.invalid(
                 "spec.clusterIPs", [.string(wanted)],
                 "failed to allocate IP \(wanted): \(problem)")
             throw .invalid(call.kind, name, [error])
-        } else if service["spec"]["clusterIPs"] == nil {
-            service["spec"]["clusterIPs"] = [.string(wanted)]
+        } else if CoreV1.Service(service).spec.clusterIPs.isEmpty {
+            service[as: CoreV1.Service.self].spec.clusterIPs = [wanted]
         }
         return [Compare(keys.range(namespace: nil), .less, .mod(revision.next))]
     }
@@ -62,13 +63,14 @@ struct ServiceAllocator: Sendable {
     private static func needs(
         _ service: JSON, old: JSON?, _ call: ResourceCall, _ part: ObjectAdmission.Part
     ) -> (address: Bool, ports: Bool) {
-        guard call.resource.isService, part == .main,
-            service["spec"]["type"].stringValue != "ExternalName"
-        else { return (false, false) }
-        let wanted: String = service["spec"]["clusterIP"].stringValue ?? ""
-        let isKept: Bool = !wanted.isEmpty && wanted == old["spec"]["clusterIP"].stringValue
+        guard call.resource.isService, part == .main else { return (false, false) }
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service).spec
+        let before: CoreV1.ServiceSpec? = old.map { CoreV1.Service($0).spec }
+        guard spec.type != "ExternalName" else { return (false, false) }
+        let isKept: Bool = !spec.clusterIP.isEmpty && spec.clusterIP == before?.clusterIP
         return (
-            wanted != "None" && !isKept, NodePorts.needAllocation(service["spec"], old: old["spec"])
+            spec.clusterIP != "None" && !isKept,
+            NodePorts.needAllocation(spec.json, old: before?.json)
         )
     }
 
@@ -100,7 +102,7 @@ struct ServiceAllocator: Sendable {
         for service: JSON, _ pool: inout AddressPool
     ) throws(APIFailure) -> String {
         var hasher = StableHasher()
-        hasher.combine(Bytes((service["metadata"]["uid"].stringValue ?? "").utf8))
+        hasher.combine(Bytes(Resource(service).uid.utf8))
         do throws(AddressPoolError) {
             return try pool.allocate(from: hasher.value).description
         } catch {

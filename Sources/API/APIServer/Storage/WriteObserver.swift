@@ -45,25 +45,27 @@ package struct WriteObserver: Sendable {
     /// no longer served end, and those in versions that have changed: they would go on to leave out
     /// what their schema did not have.
     package func serve(_ definition: JSON, at revision: Revision) async {
-        let name = definition["metadata"]["name"].stringValue ?? ""
+        let given = ApiextensionsV1.CustomResourceDefinition(definition)
+        let name: String = given.name
         guard registry.lastingRevision(of: name) != revision else { return }
-        // Its names belong to another definition.
-        guard Conditions(of: definition)["Established"]["status"] != "False" else { return }
-        var named: JSON = definition
-        if Conditions(of: definition)["NamesAccepted"]["status"] == "False" {
-            named["spec"]["names"] = definition["status"]["acceptedNames"]
+        func isFalse(_ type: String) -> Bool {
+            given.status.conditions.contains { $0.type == type && $0.status == "False" }
         }
-        let read = CustomDefinition(named, metadata: registry.metadataSchema)
+        // Its names belong to another definition.
+        guard !isFalse("Established") else { return }
+        var named: ApiextensionsV1.CustomResourceDefinition = given
+        if isFalse("NamesAccepted") { named.spec.names = given.status.acceptedNames }
+        let read = CustomDefinition(named.json, metadata: registry.metadataSchema)
         let source: JSON = [
-            "spec": definition["spec"] ?? .null, "isEnding": .bool(read.isEnding),
-            "names": definition["status"]["acceptedNames"] ?? .null,
+            "spec": given.spec.json, "isEnding": .bool(read.isEnding),
+            "names": given.status.acceptedNames.json,
         ]
         let keys = registry.customKeys(of: name)
         let before = registry.customVersions(of: name)
         let isNews = registry.setCustom(
             read.resources, of: name, definition: source, at: revision)
         guard isNews, !keys.isEmpty else { return }
-        let isChanged: Bool = definition["spec"]["versions"].arrayValue != before
+        let isChanged: Bool = given.spec.versions.map(\.json) != before
         // Where the server stops all watches end.
         let current = registry.customKeys(of: name)
         try? await loop.submit { [caches] in

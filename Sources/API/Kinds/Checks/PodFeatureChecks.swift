@@ -9,13 +9,21 @@ extension Findings {
                 path + ".shareProcessNamespace", true,
                 "ShareProcessNamespace and HostPID cannot both be enabled")
         }
-        for name in ["hostNetwork", "hostPID", "hostIPC"]
-        where spec.hostUsers == false && spec.json[name] == true {
-            forbidden(path.child(name), "when `hostUsers` is false")
+        if spec.hostUsers == false {
+            for (name, isSet) in [
+                ("hostNetwork", spec.hostNetwork), ("hostPID", spec.hostPID),
+                ("hostIPC", spec.hostIPC),
+            ] where isSet {
+                forbidden(path.child(name), "when `hostUsers` is false")
+            }
         }
-        for name in ["hostNetwork", "setHostnameAsFQDN"]
-        where spec.hostnameOverride != nil && spec.json[name] == true {
-            forbidden(path + ".hostnameOverride", "may not be specified when \(name) is true")
+        if spec.hostnameOverride != nil {
+            for (name, isSet) in [
+                ("hostNetwork", spec.hostNetwork),
+                ("setHostnameAsFQDN", spec.setHostnameAsFQDN == true),
+            ] where isSet {
+                forbidden(path + ".hostnameOverride", "may not be specified when \(name) is true")
+            }
         }
         if spec.resources?.claims.isEmpty == false {
             forbidden(
@@ -185,26 +193,26 @@ extension Findings {
     }
 
     /// Extended resources and huge pages cannot be overcommitted.
-    mutating func extendedResources(_ path: String, _ resources: JSON) {
+    mutating func extendedResources(_ path: String, _ resources: ResourceRequirements) {
         func isExtended(_ name: String) -> Bool {
             name.contains("/") && !name.contains("kubernetes.io/")
         }
-        for request in resources["requests"].entries
-        where isExtended(request.name) || request.name.hasPrefix("hugepages-") {
-            guard let limit = resources["limits"][request.name].quantity else {
+        let limits: ResourceAmounts = resources.limits
+        for (name, request) in resources.requests.sorted
+        where isExtended(name) || name.hasPrefix("hugepages-") {
+            guard let limit = limits[name] else {
                 required(path + ".limits", "Limit must be set for non overcommitable resources")
                 continue
             }
-            if JSON?(request.value).quantity != limit {
+            if request != limit {
                 invalid(
-                    path + ".requests", request.value,
-                    "must be equal to \(request.name) limit of \(limit)")
+                    path + ".requests", .string(request.description),
+                    "must be equal to \(name) limit of \(limit)")
             }
         }
-        for limit in resources["limits"].entries where isExtended(limit.name) {
-            if (JSON?(limit.value).quantity?.billionths ?? 0) % 1_000_000_000 != 0 {
-                invalid("\(path).limits[\(limit.name)]", limit.value, "must be an integer")
-            }
+        for (name, limit) in limits.sorted
+        where isExtended(name) && limit.billionths % 1_000_000_000 != 0 {
+            invalid("\(path).limits[\(name)]", .string(limit.description), "must be an integer")
         }
     }
 
@@ -256,8 +264,10 @@ extension Findings {
     }
 
     mutating func labelKeys(_ path: String, _ term: CoreV1.PodAffinityTerm) {
-        for name in ["matchLabelKeys", "mismatchLabelKeys"]
-        where term.json[name] != nil && term.labelSelector == nil {
+        guard term.labelSelector == nil else { return }
+        for (name, keys) in [
+            ("matchLabelKeys", term.matchLabelKeys), ("mismatchLabelKeys", term.mismatchLabelKeys),
+        ] where !keys.isEmpty {
             forbidden(path.child(name), "must not be specified when labelSelector is not set")
         }
     }
@@ -338,63 +348,4 @@ extension Findings {
             }
         }
     }
-}
-
-/// What Kubernetes accepts in a PodSpec and warns about.
-func podSpecWarnings(_ json: JSON?, at path: String) -> [String] {
-    let spec = PodSpec(json ?? .null)
-    var warnings: [String] =
-        PodWarnings.deprecatedLabels(in: json, at: path)
-        + PodWarnings.repeatedPorts(in: spec, at: path)
-    func repeats(_ keys: [String], _ text: (_ index: Int, _ quoted: String) -> String) {
-        var seen: Set<ExactText> = []
-        for (index, key) in keys.enumerated() where !seen.insert(key.exact).inserted {
-            warnings.append(text(index, GoText.quoted(key)))
-        }
-    }
-    repeats(spec.hostAliases.map(\.ip)) { "\(path).hostAliases[\($0)].ip: duplicate ip \($1)" }
-    repeats(spec.imagePullSecrets.map(\.name)) {
-        "\(path).imagePullSecrets[\($0)].name: duplicate name \($1)"
-    }
-    for volume in spec.volumes
-    where volume.projected?.sources.contains(where: { $0.json == [:] }) == true {
-        warnings.append(
-            "volume \(GoText.quoted(volume.name)) (Projected) has no sources provided")
-    }
-    for (index, secret) in spec.imagePullSecrets.enumerated() where secret.name.isEmpty {
-        warnings.append("\(path).imagePullSecrets[\(index)].name: invalid empty name \"\"")
-    }
-    for (list, containers) in [
-        ("initContainers", spec.initContainers), ("containers", spec.containers),
-    ] {
-        for (index, container) in containers.enumerated() {
-            let place: String = "\(path).\(list)[\(index)]"
-            for kind in ["limits", "requests"] {
-                for name in ["memory", "ephemeral-storage"] {
-                    guard let amount = container.resources.json[kind][name].quantity,
-                        amount.billionths % 1_000_000_000 != 0
-                    else { continue }
-                    warnings.append(
-                        "\(place).resources.\(kind)[\(name)]: fractional byte value \"\(amount)\" is invalid, must be an integer"
-                    )
-                }
-            }
-            for (position, port) in container.ports.enumerated()
-            where !port.hostIP.isEmpty && port.hostPort == 0 && !spec.hostNetwork {
-                warnings.append(
-                    "\(place).ports[\(position)]: hostIP set without hostPort: {Name:\(port.name) "
-                        + "HostPort:0 ContainerPort:\(port.containerPort) "
-                        + "Protocol:\(port.protocol) HostIP:\(port.hostIP)}")
-            }
-            repeats((container.env as [CoreV1.EnvVar]).map(\.name)) {
-                "\(place).env[\($0)]: hides previous definition of \($1), which may be dropped when using apply"
-            }
-        }
-    }
-    if spec.terminationGracePeriodSeconds?.count ?? 0 < 0 {
-        warnings.append(
-            "\(path).terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1"
-        )
-    }
-    return warnings
 }

@@ -147,26 +147,32 @@ extension Findings {
         }
     }
 
-    mutating func metric(_ path: String, _ metric: JSON) {
-        let sources: [(name: String, type: String, targets: [String])] = [
-            ("resource", "Resource", ["averageUtilization", "averageValue"]),
-            ("containerResource", "ContainerResource", ["averageUtilization", "averageValue"]),
-            ("pods", "Pods", ["averageValue"]),
-            ("external", "External", ["value", "averageValue"]),
-            ("object", "Object", []),
-        ]
-        for (name, type, targets) in sources {
-            presence(path, metric, name, when: "type", is: type)
-            guard let target = metric[name]["target"] else { continue }
+    mutating func metric(_ path: String, _ metric: AutoscalingV2.MetricSpec) {
+        let ofPods: [String] = ["averageUtilization", "averageValue"]
+        let sources:
+            [(name: String, type: String, target: AutoscalingV2.MetricTarget?, union: [String])] = [
+                ("resource", "Resource", metric.resource?.target, ofPods),
+                (
+                    "containerResource", "ContainerResource", metric.containerResource?.target,
+                    ofPods
+                ),
+                ("pods", "Pods", metric.pods?.target, ["averageValue"]),
+                ("external", "External", metric.external?.target, ["value", "averageValue"]),
+                ("object", "Object", metric.object?.target, []),
+            ]
+        for (name, type, target, fields) in sources {
+            presence(path, metric.json, name, when: "type", is: type)
+            guard let target, !target.isAbsent else { continue }
             let place: String = "\(path).\(name).target"
-            if !targets.isEmpty {
-                union(place, target, of: targets, isRequired: true)
-            } else if target["value"] == nil, target["averageValue"] == nil {
+            if !fields.isEmpty {
+                union(place, target.json, of: fields, isRequired: true)
+            } else if target.value == nil, target.averageValue == nil {
                 required(place + ".averageValue", "must set either a target value or averageValue")
             }
-            for field in ["value", "averageValue"]
-            where target[field].quantity?.billionths ?? 1 <= 0 {
-                invalid(place.child(field), target[field], "must be positive")
+            for (field, amount) in [("value", target.value), ("averageValue", target.averageValue)]
+            {
+                guard let amount, amount.billionths <= 0 else { continue }
+                invalid(place.child(field), .string(amount.description), "must be positive")
             }
         }
     }
@@ -202,13 +208,14 @@ extension Findings {
         }
     }
 
-    mutating func wildcards(_ path: String, _ rule: JSON) {
-        for (name, all) in [
-            ("operations", "*"), ("apiGroups", "*"), ("apiVersions", "*"), ("resources", "*/*"),
+    mutating func wildcards(_ path: String, _ rule: AdmissionregistrationV1.RuleWithOperations) {
+        for (name, values, all) in [
+            ("operations", rule.operations, "*"), ("apiGroups", rule.apiGroups, "*"),
+            ("apiVersions", rule.apiVersions, "*"), ("resources", rule.resources, "*/*"),
         ]
-        where rule[name].list.count > 1 && rule[name].list.contains(.string(all)) {
+        where values.count > 1 && values.contains(all) {
             invalid(
-                path.child(name), rule[name],
+                path.child(name), .array(values.map(JSON.string)),
                 "if '\(all)' is present, must not specify other \(name)")
         }
     }

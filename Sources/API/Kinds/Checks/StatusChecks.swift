@@ -23,7 +23,7 @@ extension Findings {
         case "Deployment", "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet":
             replicaCounts(status, old)
         case "Job": jobStatus(Job(object), JobStatus(old ?? .null))
-        case "Pod": podStatus(Pod(object), old)
+        case "Pod": podStatus(Pod(object), PodStatus(old ?? .null))
         case "HorizontalPodAutoscaler": counts(status, except: "observedGeneration")
         case "PodDisruptionBudget":
             counts(status, except: "observedGeneration")
@@ -45,9 +45,13 @@ extension Findings {
             if let given = CoreV1.Namespace(object).status[raw: \.phase], given != .string(phase) {
                 unsupported("status.phase", given, [phase])
             }
-        case "Node": amounts(status, ["capacity", "allocatable"])
-        case "ResourceQuota": amounts(status, ["hard", "used"])
-        case "PersistentVolumeClaim": claimStatus(status)
+        case "Node":
+            amounts("capacity", Node(object).status.capacity)
+            amounts("allocatable", Node(object).status.allocatable)
+        case "ResourceQuota":
+            amounts("hard", CoreV1.ResourceQuota(object).status.hard)
+            amounts("used", CoreV1.ResourceQuota(object).status.used)
+        case "PersistentVolumeClaim": claimStatus(PersistentVolumeClaim(object).status)
         case "ResourceClaim":
             let claim = ResourceV1.ResourceClaim(object)
             let before = ResourceV1.ResourceClaimStatus(old ?? .null)
@@ -66,8 +70,10 @@ extension Findings {
                     "status.reservedFor",
                     "new entries may not be added while `deletionTimestamp` is set")
             }
-            for name in ["reservedFor", "devices"]
-            where status[name] != nil && claim.status.allocation == nil {
+            for (name, isEmpty) in [
+                ("reservedFor", claim.status.reservedFor.isEmpty),
+                ("devices", claim.status.devices.isEmpty),
+            ] where !isEmpty && claim.status.allocation == nil {
                 forbidden("status." + name, "may not be specified when `allocated` is not set")
             }
         default: break
@@ -80,37 +86,42 @@ extension Findings {
         }
     }
 
-    private mutating func amounts(_ status: JSON?, _ lists: [String]) {
-        for list in lists {
-            for member in status[list].entries
-            where member.value.stringValue?.hasPrefix("-") == true {
-                invalid(
-                    "status.\(list)[\(member.name)]", member.value,
-                    "must be greater than or equal to 0")
-            }
+    private mutating func amounts(_ field: String, _ amounts: ResourceAmounts) {
+        for (name, amount) in amounts.sorted where amount.billionths < 0 {
+            invalid(
+                "status.\(field)[\(name)]", .string(amount.description),
+                "must be greater than or equal to 0")
         }
     }
 
-    private mutating func atMost(_ status: JSON?, _ name: String, _ bound: String) {
-        guard status[name].integerValue ?? 0 > status[bound].integerValue ?? 0 else { return }
-        invalid("status." + name, status[name] ?? 0, "cannot be greater than status." + bound)
+    private mutating func atMost(_ name: String, _ count: Int, _ boundName: String, _ bound: Int) {
+        guard count > bound else { return }
+        invalid(
+            "status." + name, .integer(Int64(count)), "cannot be greater than status." + boundName)
     }
 
-    private mutating func notDecremented(_ name: String, _ status: JSON?, _ old: JSON?) {
-        guard status[name].integerValue ?? 0 < old[name].integerValue ?? 0 else { return }
-        invalid("status." + name, status[name] ?? 0, "cannot be decremented")
+    private mutating func notDecremented(_ name: String, _ count: Int?, was old: Int?) {
+        guard count ?? 0 < old ?? 0 else { return }
+        invalid("status." + name, .integer(Int64(count ?? 0)), "cannot be decremented")
     }
 
-    private mutating func replicaCounts(_ status: JSON?, _ old: JSON?) {
-        counts(status)
-        for name in [
-            "updatedReplicas", "currentReplicas", "fullyLabeledReplicas", "readyReplicas",
-            "availableReplicas",
+    /// The workloads name their counts alike. A StatefulSet has all but `fullyLabeledReplicas`.
+    private mutating func replicaCounts(_ json: JSON?, _ old: JSON?) {
+        let status = AppsV1.StatefulSetStatus(json ?? .null)
+        counts(json)
+        for (name, count) in [
+            ("updatedReplicas", status.updatedReplicas),
+            ("currentReplicas", status.currentReplicas),
+            ("fullyLabeledReplicas", ReplicaSetStatus(status.json).fullyLabeledReplicas),
+            ("readyReplicas", status.readyReplicas),
+            ("availableReplicas", status.availableReplicas),
         ] {
-            atMost(status, name, "replicas")
+            atMost(name, count, "replicas", status.replicas)
         }
-        atMost(status, "availableReplicas", "readyReplicas")
-        notDecremented("collisionCount", status, old)
+        atMost("availableReplicas", status.availableReplicas, "readyReplicas", status.readyReplicas)
+        notDecremented(
+            "collisionCount", status.collisionCount,
+            was: AppsV1.StatefulSetStatus(old ?? .null).collisionCount)
     }
 
     private mutating func conditions(_ status: JSON?) {
@@ -124,9 +135,8 @@ extension Findings {
                 unsupported(path + ".status", .string(condition.status), states)
             }
             notNegative(path + ".observedGeneration", .integer(Int64(condition.observedGeneration)))
-            for name in ["lastTransitionTime", "reason"] where condition.json[name].isUnset {
-                required(path.child(name))
-            }
+            if condition.lastTransitionTime == nil { required(path + ".lastTransitionTime") }
+            if condition.reason.isEmpty { required(path + ".reason") }
             let reason: String = condition.reason
             if reason.first?.isLetter == false
                 || !reason.allSatisfy({
@@ -169,14 +179,14 @@ extension Findings {
     }
 
     private mutating func deviceStatuses(_ status: ResourceV1.ResourceClaimStatus) {
-        func identity(_ device: JSON) -> JSON {
-            .string(
-                ["driver", "pool", "device", "shareID"].compactMap { device[$0]?.stringValue }
-                    .joined(separator: "/"))
+        func identity(_ parts: String?...) -> JSON {
+            .string(parts.compactMap { $0 }.joined(separator: "/"))
         }
-        let allocated: [JSON] = (status.allocation?.devices.results ?? []).map { identity($0.json) }
+        let allocated: [JSON] = (status.allocation?.devices.results ?? []).map {
+            identity($0.driver, $0.pool, $0.device, $0.shareID)
+        }
         let devices: [(String, JSON)] = status.devices.enumerated().map {
-            ("status.devices[\($0)]", identity($1.json))
+            ("status.devices[\($0)]", identity($1.driver, $1.pool, $1.device, $1.shareID))
         }
         distinct(devices)
         for (path, device) in devices where !allocated.contains(device) {
@@ -184,21 +194,26 @@ extension Findings {
         }
     }
 
-    private mutating func claimStatus(_ status: JSON?) {
-        amounts(status, ["capacity", "allocatedResources"])
-        for list in ["allocatedResources", "allocatedResourceStatuses"] {
-            for member in status[list].entries
-            where member.name != "storage" && !member.name.contains("/") {
-                unsupported("status.\(list)[\(member.name)]", .string(member.name), ["storage"])
+    private mutating func claimStatus(_ status: CoreV1.PersistentVolumeClaimStatus) {
+        amounts("capacity", status.capacity)
+        amounts("allocatedResources", status.allocatedResources)
+        for (list, names) in [
+            ("allocatedResources", status.allocatedResources.sorted.map(\.key)),
+            ("allocatedResourceStatuses", status.allocatedResourceStatuses.entries.map(\.key)),
+        ] {
+            for name in names where name != "storage" && !name.contains("/") {
+                unsupported("status.\(list)[\(name)]", .string(name), ["storage"])
             }
         }
     }
 
-    private mutating func podStatus(_ pod: Pod, _ old: JSON?) {
-        let status: JSON? = pod.status.json
-        counts(status)
-        if old["qosClass"] != nil {
-            immutable("status.qosClass", status["qosClass"], was: old["qosClass"])
+    private mutating func podStatus(_ pod: Pod, _ old: PodStatus) {
+        let status: PodStatus = pod.status
+        counts(status.json)
+        if let was = old.qosClass {
+            immutable(
+                "status.qosClass", status.qosClass.map { .string($0.rawValue) },
+                was: .string(was.rawValue))
         }
         form("status.nominatedNodeName", .string(pod.status.nominatedNodeName), .dns1123Subdomain)
         for (index, condition) in pod.status.conditions.enumerated() {
@@ -208,21 +223,27 @@ extension Findings {
                 "status.conditions[\(index)].observedGeneration",
                 .integer(Int64(condition.observedGeneration)))
         }
-        for list in ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] {
-            for (index, container) in status[list].list.enumerated() {
-                guard let user = ContainerStatus(container).user?.json else { continue }
+        for (list, containers) in [
+            ("containerStatuses", status.containerStatuses),
+            ("initContainerStatuses", status.initContainerStatuses),
+            ("ephemeralContainerStatuses", status.ephemeralContainerStatuses),
+        ] {
+            for (index, container) in containers.enumerated() {
+                guard let user = container.user?.json else { continue }
                 SchemaCatalog.type("core.v1.ContainerUser").validate(
                     user, old: nil, at: "status.\(list)[\(index)].user", &self)
             }
         }
-        for list in ["podIPs", "hostIPs"] where status[list] != old[list] {
-            let addresses: [String] = status[list].list.map { CoreV1.PodIP($0).ip }
+        for (list, addresses, before) in [
+            ("podIPs", status.podIPs.map(\.ip), old.podIPs.map(\.ip)),
+            ("hostIPs", status.hostIPs.map(\.ip), old.hostIPs.map(\.ip)),
+        ] where addresses != before {
             for (index, address) in addresses.enumerated() {
                 format("status.\(list)[\(index)]", .string(address), .ip)
             }
             if Set(addresses.map(IPAddress.isV4)).count < addresses.count {
                 invalid(
-                    "status." + list, status[list],
+                    "status." + list, .array(addresses.map(JSON.string)),
                     "may specify no more than one IP for each IP family")
             }
         }
@@ -242,10 +263,10 @@ extension Findings {
         let conditions = Conditions(job)
         let before = Conditions(old.conditions.map(\.json))
         counts(status)
-        atMost(status, "ready", "active")
-        notDecremented("failed", status, old.json)
+        atMost("ready", job.status.ready ?? 0, "active", job.status.active)
+        notDecremented("failed", job.status.failed, was: old.failed)
         if job.spec.completionMode != "Indexed" || job.spec.completions != job.spec.parallelism {
-            notDecremented("succeeded", status, old.json)
+            notDecremented("succeeded", job.status.succeeded, was: old.succeeded)
         }
         let uncounted: [String] =
             job.status.uncountedTerminatedPods.map { $0.succeeded + $0.failed } ?? []

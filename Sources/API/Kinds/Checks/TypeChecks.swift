@@ -15,7 +15,7 @@ let typeChecks: [String: TypeCheck] = [
     "core.v1.EnvVarSource": { $0.downwardField($1, .init($2), isFile: false) },
     "core.v1.DownwardAPIVolumeFile": { $0.downwardField($1, .init($2), isFile: true) },
     "core.v1.ResourceFieldSelector": { $0.resourceField($1, .init($2)) },
-    "core.v1.ResourceRequirements": { $0.extendedResources($1, $2) },
+    "core.v1.ResourceRequirements": { $0.extendedResources($1, .init($2)) },
     "core.v1.ProjectedVolumeSource": { $0.projectedPaths($1, .init($2)) },
     "core.v1.ISCSIVolumeSource": { $0.iscsiNames($1, $2) },
     "core.v1.ISCSIPersistentVolumeSource": { $0.iscsiNames($1, $2) },
@@ -47,7 +47,7 @@ let typeChecks: [String: TypeCheck] = [
     },
     "autoscaling.v1.HorizontalPodAutoscalerSpec": { $0.replicaBounds($1, .init($2)) },
     "autoscaling.v2.HorizontalPodAutoscalerSpec": { $0.replicaBounds($1, .init($2)) },
-    "autoscaling.v2.MetricSpec": { $0.metric($1, $2) },
+    "autoscaling.v2.MetricSpec": { $0.metric($1, .init($2)) },
     "batch.v1.JobSpec": { $0.jobPolicies($1, .init($2)) },
     "policy.v1.PodDisruptionBudgetSpec": { findings, path, spec in
         for name in ["minAvailable", "maxUnavailable"] {
@@ -68,8 +68,8 @@ let typeChecks: [String: TypeCheck] = [
     "networking.v1.NetworkPolicyPeer": { $0.policyPeer($1, $2) },
     "admissionregistration.v1.MutatingWebhook": { $0.webhook($1, .init($2)) },
     "admissionregistration.v1.ValidatingWebhook": { $0.webhook($1, .init($2)) },
-    "admissionregistration.v1.RuleWithOperations": { $0.wildcards($1, $2) },
-    "admissionregistration.v1.NamedRuleWithOperations": { $0.wildcards($1, $2) },
+    "admissionregistration.v1.RuleWithOperations": { $0.wildcards($1, .init($2)) },
+    "admissionregistration.v1.NamedRuleWithOperations": { $0.wildcards($1, .init($2)) },
     "admissionregistration.v1.ValidatingAdmissionPolicySpec": { $0.admissionPolicy($1, .init($2)) },
     "admissionregistration.v1.MutatingAdmissionPolicySpec": { findings, path, spec in
         guard

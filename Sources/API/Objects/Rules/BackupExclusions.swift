@@ -10,11 +10,10 @@ extension Resource {
 extension Pod {
     /// The names of its claims, by those of its volumes.
     package var claimsByVolume: [String: String] {
-        (json["spec"]["volumes"].arrayValue ?? []).reduce(into: [:]) { claims, volume in
-            let own: String = volume["name"].stringValue ?? ""
-            claims[own] =
-                volume["ephemeral"] == nil
-                ? volume["persistentVolumeClaim"]["claimName"].stringValue : "\(name)-\(own)"
+        spec.volumes.reduce(into: [:]) { claims, volume in
+            claims[volume.name] =
+                volume.ephemeral == nil
+                ? volume.persistentVolumeClaim?.claimName : "\(name)-\(volume.name)"
         }
     }
 

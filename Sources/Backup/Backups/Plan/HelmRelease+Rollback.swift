@@ -77,7 +77,7 @@ extension HelmRelease {
                 }
             }
             for case (let name, var old?) in outdated {
-                old["metadata"]["labels"]["status"] = "superseded"
+                old[as: Resource.self].metadata.labels["status"] = "superseded"
                 if var release = content(old), release["info"]["status"] != "superseded" {
                     release["info"]["status"] = "superseded"
                     old["data"]["release"] = encoded(release, isSecret: isSecret)
