@@ -54,10 +54,8 @@ extension VolumeService {
             situation.identity, situation.request?.overwrites == true
         )
         let isHeld: Bool = situation.annotation(VolumeKeys.hold) != nil
-        if !isHeld {
-            if overwrites { _ = try await replaceablePods(of: claim) }
-            try await annotate(situation, [VolumeKeys.hold: "true"])
-        }
+        if overwrites { _ = try await replaceablePods(of: claim, isHeld: isHeld) }
+        if !isHeld { try await annotate(situation, [VolumeKeys.hold: "true"]) }
         // One that was about to start has not seen the hold.
         let users: [Pod] = try await pods(of: claim).filter {
             Self.hasStarted($0) || $0.isTerminating

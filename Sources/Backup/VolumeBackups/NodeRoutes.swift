@@ -258,9 +258,11 @@ struct NodeRoutes {
     private func release(_ situation: VolumeBackupState) async throws -> KeelsonV1.VolumeRelease {
         guard let request = situation.request, request.overwrites || request.action == .handOver
         else { throw VolumeError("the volume has data, which no request allows to replace") }
-        _ = try await service.replaceablePods(of: situation.identity)
+        let isHeld: Bool =
+            request.action == .restore && situation.annotation(VolumeKeys.hold) != nil
+        _ = try await service.replaceablePods(of: situation.identity, isHeld: isHeld)
         try await service.annotate(situation, [VolumeKeys.hold: "true"])
-        let pods: [Pod] = try await service.replaceablePods(of: situation.identity)
+        let pods: [Pod] = try await service.replaceablePods(of: situation.identity, isHeld: isHeld)
         try await service.delete(pods, isForced: false)
         return KeelsonV1.VolumeRelease(pods: pods.map(\.uid))
     }

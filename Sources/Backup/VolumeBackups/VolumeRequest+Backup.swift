@@ -64,11 +64,17 @@ extension VolumeRequest {
     }
 
     /// Wakes the volume's node, which otherwise asks within half a minute.
-    func announce(onVolumeAt key: String, in store: any KeyValueClient) async throws {
-        var volume: StoredDocument = try await store.document(key)
-        guard var json = volume.value else { return }
-        VolumeRestores.annotate(&json, VolumeKeys.request, id)
-        volume.value = json
-        _ = try await store.save([volume])
+    /// - Parameter holds: whether pods that are created from now on wait until the request has ended.
+    func announce(onVolumeAt key: String, holds: Bool = false, in store: any KeyValueClient)
+        async throws
+    {
+        while true {
+            var stored: StoredDocument = try await store.document(key)
+            guard var volume = stored.value.map(PersistentVolume.init) else { return }
+            volume.metadata.annotations[VolumeKeys.request] = id
+            if holds { volume.metadata.annotations[VolumeKeys.hold] = "true" }
+            stored.value = volume.json
+            if try await store.save([stored]) { return }
+        }
     }
 }

@@ -129,7 +129,7 @@ package struct VolumeRestores {
                     overwrites: overwrites && exists))
             return label + text
         }
-        try await submit(for: identity, from: source, on: exists ? volume : nil, isCheck: false)
+        try await submit(for: identity, from: source, on: isLeaving ? nil : volume, isCheck: false)
         return label + text
     }
 
@@ -138,21 +138,25 @@ package struct VolumeRestores {
     {
         var node: String? = VolumeBackupState.node(of: volume)
         if VolumeKeys.isMounted(volume.json) {
-            // A pod that is encrypted at rest cannot be read from here.
-            node = try await store.range(
-                RangeRequest(.prefix("/registry/core/pods/\(claim.namespace)/")),
-                isSerializable: false
-            ).answer.keyValues.compactMap { try? Pod(JSON(parsing: $0.value)) }.first {
+            node = try await pods(of: claim).first {
                 $0.status.phase == .running && !$0.isTerminating
-                    && $0.claimsByVolume.values.contains(claim.name)
             }?.nodeName
         }
         guard let node, try await VolumeService.isReady(node, in: store) else { return nil }
         return node
     }
 
+    /// A pod that is encrypted at rest cannot be read from here.
+    private func pods(of claim: ClaimIdentity) async throws -> [Pod] {
+        try await store.range(
+            RangeRequest(.prefix("/registry/core/pods/\(claim.namespace)/")), isSerializable: false
+        ).answer.keyValues.compactMap { try? Pod(JSON(parsing: $0.value)) }.filter {
+            $0.claimsByVolume.values.contains(claim.name)
+        }
+    }
+
     /// Asks the volume's node, unless it is doing the same already.
-    /// - Parameter volume: nil if it does not exist yet.
+    /// - Parameter volume: nil or empty if the claim will get a new one.
     private mutating func submit(
         for claim: ClaimIdentity, from source: ClaimIdentity, on volume: StoredDocument?,
         isCheck: Bool
@@ -164,6 +168,7 @@ package struct VolumeRestores {
         request.isCheck = isCheck
         var record: StoredDocument = try await store.document(VolumeRequest.key(claim))
         let live = PersistentVolume(volume?.value ?? .null)
+        let exists: Bool = !live.isAbsent && !returned.contains(live.name)
         // A node that is reading the volume has found it, and may be busy for long.
         if isCheck, live.annotation(VolumeKeys.activity)?.hasSuffix("transferred") == true,
             record.value == nil
@@ -171,7 +176,8 @@ package struct VolumeRestores {
             return
         }
         let other: VolumeRequest? =
-            isCheck || live.annotation(VolumeKeys.error) == nil ? VolumeRequest(record.value) : nil
+            isCheck || !exists || live.annotation(VolumeKeys.error) == nil
+            ? VolumeRequest(record.value) : nil
         let isRepeated: Bool =
             other?.source == source && other?.seconds == seconds && other?.overwrites == overwrites
         if let other, isCheck || isRepeated {
@@ -179,22 +185,21 @@ package struct VolumeRestores {
             request.id = other.id
         } else if !isDryRun {
             record.value = request.json
-            guard volume == nil || other?.holdsClaim != true, try await store.save([record]) else {
+            guard !exists || other?.holdsClaim != true, try await store.save([record]) else {
                 throw VolumeError("claim \(claim.name): " + ClaimRoutes.busy)
             }
-            if let volume { try await request.announce(onVolumeAt: volume.key, in: store) }
+            if let volume {
+                // The pods that this run creates next wait for the data. One without a controller
+                // could not be stopped once it ran.
+                let holds: Bool = try await pods(of: claim).allSatisfy(\.isFinished) && overwrites
+                try await request.announce(onVolumeAt: volume.key, holds: holds, in: store)
+            }
         }
-        let replaces: Bool = overwrites && volume != nil
+        let replaces: Bool = overwrites && exists
         pending.append(
             Pending(
                 claim: claim, request: request.id, mark: nil, overwrites: replaces,
                 isRecreated: replaces && source != claim))
-    }
-
-    static func annotate(_ object: inout JSON, _ key: String, _ value: String) {
-        var annotated = Resource(object)
-        annotated.metadata.annotations[key] = value
-        object = annotated.json
     }
 
     private static func text(_ backup: VolumeBackup) -> String {

@@ -298,8 +298,11 @@ package struct VolumeService: Sendable {
     }
 
     /// - Throws: if one has no controller, so that deleting it would lose it.
-    func replaceablePods(of claim: ClaimIdentity) async throws -> [Pod] {
-        let pods: [Pod] = try await pods(of: claim)
+    /// - Parameter isHeld: whether a restore holds the volume, so that such a pod can stay if it waits.
+    func replaceablePods(of claim: ClaimIdentity, isHeld: Bool = false) async throws -> [Pod] {
+        let pods: [Pod] = try await pods(of: claim).filter {
+            !isHeld || $0.controller != nil || $0.isTerminating || Self.hasStarted($0)
+        }
         for pod in pods where !pod.isTerminating {
             guard pod.controller == nil else { continue }
             throw VolumeError(

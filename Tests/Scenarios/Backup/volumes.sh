@@ -57,6 +57,23 @@ rm "$copy/go"
 in_step() { local apart=$(($(stat -c %s "$1/a") - $(stat -c %s "$1/z"))); [ $apart = 0 ] || [ $apart = 1 ]; }
 eventually in_step "$copy"
 
+step "a deleted pod without a controller starts on the overwritten data"
+must k create namespace solo
+must k apply -n solo -f - <<END
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: solo}, spec: {terminationGracePeriodSeconds: 0, volumes: [{name: data, persistentVolumeClaim: {claimName: data}}],
+ containers: [{name: c, image: "localhost/hello:1", command: [sh, -c, 'cp /data/rows /data/at-start; exec sleep 9999'], volumeMounts: [{name: data, mountPath: /data}]}]}}
+END
+eventually k exec -n solo solo -- sh -c 'echo good > /data/rows'
+must k volume backup data -n solo
+good=$(newest)
+must k exec -n solo solo -- sh -c 'echo bad > /data/rows'
+must k delete pod solo -n solo
+must k restore -n solo --to "$good" --overwrite-volumes --yes
+eventually says '^good$' k exec -n solo solo -- cat /data/at-start
+must k delete namespace solo
+
 step "neither a tenant nor an agent reaches other data"
 as_tenant shop must fails_with Forbidden k volume list -n default
 as_tenant shop must fails_with Forbidden k volume move data-app-0
