@@ -11,7 +11,8 @@ import sys
 HERE = pathlib.Path(__file__).resolve().parent
 TOOLS = (HERE / "../../../.build/tools").resolve()
 UV, CACHE = TOOLS / "uv/bin/uv", TOOLS / "uv-cache"
-# A date gives the other packages as they were then. Without one they are today's, as for a user who pins one library.
+# A date gives the other packages as they were then. Without one, they are as of PINNED, so that a new release changes no test.
+PINNED = "--exclude-newer=2027-01-01"
 SKLEARN = ["scikit-learn==1.3.2 --exclude-newer=2024-01-01", "scikit-learn==1.5.2", "scikit-learn==1.9.1"]
 FLAVOURS = " lightgbm onnx onnxruntime "
 RELEASES = {
@@ -42,6 +43,7 @@ def trained(patterns):
                 draft = target.with_suffix(".draft")
                 shutil.rmtree(draft, ignore_errors=True)
                 words = [word if word[0] == "-" else "--with=" + word for word in ["pandas", *RELEASES[library][int(release) - 1].split()]]
+                words += [PINNED] * (not any(word.startswith("--exclude-newer") for word in words))
                 words += ["--find-links=" + link for link in os.environ.get("PIP_FIND_LINKS", "").split()]
                 subprocess.run([UV, "run", "--quiet", "--no-project", "--isolated", "--python=/usr/bin/python3", *words, "python", "-P",
                                 HERE / "training.py", library, draft], check=True,
@@ -56,7 +58,11 @@ def trained(patterns):
 def download(requirements):
     if not (mark := TRAINED / hashlib.sha256(requirements.encode()).hexdigest()[:12]).exists():
         words = [word for word in requirements.split() if word[0] != "-"]
-        subprocess.run(["/usr/bin/python3", "-m", "pip", "download", "--quiet", "--dest", WHEELS, *words], check=True)
+        pins = mark.with_suffix(".txt")
+        TRAINED.mkdir(parents=True, exist_ok=True)
+        subprocess.run([UV, "pip", "compile", "--quiet", "--python=/usr/bin/python3", PINNED, "--output-file", pins, "-"], check=True,
+                       input="\n".join(words), text=True, env={**os.environ, "UV_CACHE_DIR": str(CACHE)})
+        subprocess.run(["/usr/bin/python3", "-m", "pip", "download", "--quiet", "--no-deps", "--dest", WHEELS, "--requirement", pins], check=True)
         mark.touch()
 
 
