@@ -40,15 +40,20 @@ package struct DeploymentDraft {
         }.map(Int64.init).max() ?? 0
     }
 
-    /// Points the deployment at a source. A URI goes into the deployment itself, unless it has a schema.
-    /// - Returns: the Model that it needs otherwise.
+    /// Points the deployment at a source.
+    /// - Returns: the Model that it needs; nil if the URI goes into the deployment itself.
     package mutating func select(
         _ source: ModelsV1alpha1.ModelSpec, over present: ModelsV1alpha1.ModelDeployment,
         among models: () throws -> [ModelsV1alpha1.Model]
     ) rethrows -> VersionChoice? {
         var spec: ModelsV1alpha1.ModelSpec = source
         var version: VersionChoice?
-        if spec.sizeBytes > 0 || !spec.schema.isAbsent {
+        // A Model records the lock and the schema. A deployment follows a registry's alias only
+        // with a URI of its own, and would roll out again if its present URI moved to a Model.
+        let recordsLock: Bool =
+            usesPythonServer && !spec.uri.hasPrefix("models:/")
+            && spec.uri != present.spec.model.uri
+        if spec.sizeBytes > 0 || !spec.schema.isAbsent || recordsLock {
             spec.modelName = name
             version = VersionChoice(spec, among: try models(), for: present)
             model.name = name

@@ -33,6 +33,21 @@ import Testing
         #expect(draft.applied(to: object, now: "")["spec"]["rollout"]["maxChangedPercent"] == 7)
     }
 
+    @Test(arguments: [
+        ("s3://b/m.joblib", true, "", true), ("s3://b/m.gguf", false, "", false),
+        ("s3://b/m.joblib", true, "s3://b/m.joblib", false), ("models:/m@best", true, "", false),
+    ])
+    func `a new URI for the Python server becomes a Model`(
+        uri: String, isPython: Bool, served: String, makesModel: Bool
+    ) {
+        var draft = DeploymentDraft(name: "m", format: "sklearn")
+        draft.usesPythonServer = isPython
+        let present = ModelsV1alpha1.ModelDeployment(["spec": ["model": ["uri": .string(served)]]])
+        let version = draft.select(.init(["uri": .string(uri)]), over: present) { [] }
+        #expect(version?.model.spec.uri == (makesModel ? uri : nil))
+        #expect(draft.model.uri == (makesModel ? "" : uri))
+    }
+
     @Test func `an export has the serving revision, with its commit and its lock`() throws {
         let export = try ModelExport(
             .init([
