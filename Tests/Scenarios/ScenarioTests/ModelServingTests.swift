@@ -108,6 +108,10 @@ struct FullModelServingTests {
         try Scenario.run("Models/online", "guide")
     }
 
+    @Test func `the guide for a stock Kubernetes works as it stands`() throws {
+        try Scenario.run("Models/stock", "stock_guide")
+    }
+
     @Test func `models of three releases of each library answer as in training`() throws {
         try Scenario.run("Models/online", "predictions")
     }
