@@ -252,6 +252,19 @@ import Testing
         #expect(plan.description == "requeue 1s")
     }
 
+    @Test func `a pod of a deleted node fails as disrupted before it is removed`() throws {
+        let loop = try loop()
+        var observed = Observed()
+        _ = observed[.pod].replace(with: [try #require(loop.cluster.objects[pod])], resourceVersion: 100)
+        _ = observed[.node].replace(with: [], resourceVersion: 100)
+        let plan = NodeLifecyclePlanner().plan(node, in: observed, at: loop.cluster.now.adding(seconds: 40))
+        guard case .updateStatus(_, let status, _)? = plan.writes.first else {
+            Issue.record("\(plan)")
+            return
+        }
+        #expect(status["phase"] == "Failed" && Conditions(of: ["status": status]).isTrue("DisruptionTarget"))
+    }
+
     @Test func `pods of a node that is no more go once they are 40 seconds old`() throws {
         var loop = try loop()
         loop.cluster.delete(node, .background)
@@ -261,7 +274,7 @@ import Testing
         #expect(loop.log == [])
         loop.cluster.now = loop.cluster.now.adding(seconds: 40)
         #expect(loop.run() != nil)
-        #expect(loop.log == ["remove Pod a/p"])
+        #expect(loop.log.count == 2 && loop.log.last == "remove Pod a/p")
         #expect(loop.cluster[.pod, "a", "p"] == nil)
     }
 }

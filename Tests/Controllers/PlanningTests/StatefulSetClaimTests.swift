@@ -102,6 +102,19 @@ import Testing
         #expect(claims(loop).map(\.uid).filter(before.contains) == Array(before.prefix(2)))
     }
 
+    @Test(arguments: [("Pending", 1), ("Running", 0)])
+    func `a missing claim is made again for a pod that is pending`(phase: String, count: Int) throws {
+        var loop = try loop()
+        #expect(loop.run() != nil)
+        var pod = try #require(loop.cluster.objects[ObjectReference(.pod, "a", "db-0")])
+        pod["status"]["phase"] = .string(phase)
+        var observed = Observed()
+        _ = observed[.statefulSet].replace(with: loop.cluster.all(.statefulSet).map(\.json), resourceVersion: 100)
+        _ = observed[.pod].replace(with: [pod], resourceVersion: 100)
+        let plan = StatefulSetPlanner().plan(set, in: observed, at: loop.cluster.now)
+        #expect(plan.writes.count { $0.description.contains("PersistentVolumeClaim a/data-db-0") } == count)
+    }
+
     @Test func `a pod does not come back to a claim that is on its way out`() throws {
         var loop = try loop()
         #expect(loop.run() != nil)

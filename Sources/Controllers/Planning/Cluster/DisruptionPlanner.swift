@@ -68,6 +68,9 @@ package struct DisruptionPlanner: Planner {
         ] as [(String, Int?)] {
             status[name] = .integer(Int64(count ?? budget.integer("status." + name) ?? 0))
         }
+        if pods.isEmpty {
+            plan.emit(.normal, "NoPods", "No matching pods found", about: budget, by: Self.name)
+        }
         // The last counts stay, with the generation that they were for.
         if counts == nil {
             status[as: PolicyV1.PodDisruptionBudgetStatus.self][raw: \.observedGeneration] =

@@ -89,6 +89,14 @@ package struct NodeLifecyclePlanner: Planner {
             // A node may register after its pods; one that has reported on a pod was there.
             let left = pod.creation.adding(seconds: gracePeriodSeconds).seconds(since: now)
             let isAwaited = left > 0 && !pod.isTerminating && pod.json["status"]["startTime"] == nil
+            // The condition tells a Job that the pod is not to blame.
+            if !isAwaited, !pod.isFinished {
+                var conditions = Conditions(pod)
+                conditions.set("DisruptionTarget", "True", "DeletionByPodGC", "PodGC: node no longer exists", at: now)
+                var status = PodStatus(conditions.status(of: pod))
+                status.phase = .failed
+                plan.updateStatus(of: pod, to: status.json)
+            }
             plan.append(isAwaited ? .requeue(afterSeconds: left) : .remove(pod.reference, uid: pod.uid))
         }
     }
@@ -182,6 +190,7 @@ package struct NodeLifecyclePlanner: Planner {
             var status = pod.json["status"] ?? .emptyObject
             status["conditions"] = conditions.json
             plan.updateStatus(of: pod, to: status)
+            plan.emit(.warning, "NodeNotReady", "Node is not ready", about: pod, by: Self.name)
         }
     }
 

@@ -90,7 +90,12 @@ extension VolumePlanner {
         }
         // Who binds a pod by hand tells no claim of it.
         let used = observed.pods(using: claim).compactMap(\.nodeName).first
-        guard let nodeName = claim.selectedNode ?? used else { return plan }
+        guard let nodeName = claim.selectedNode ?? used else {
+            if observed.pods(using: claim).isEmpty {
+                plan.emit(.normal, "WaitForFirstConsumer", "waiting for first consumer to be created before binding", about: claim, by: Self.name)
+            }
+            return plan
+        }
         if let node = observed[.node][ObjectKey("", nodeName)],
             let volume = observed.freeVolumes(for: claim).smallest(on: node)
         {

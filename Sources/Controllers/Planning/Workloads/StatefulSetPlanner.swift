@@ -154,6 +154,8 @@ extension StatefulSetStep {
             return false
         }
         if pod.labels[StatefulSet.podNameLabel].stringValue != pod.name { label(pod, ordinal) }
+        // Deleting a claim is how a replica is moved off a lost machine's volume.
+        if pod.phase == .pending { _ = makeClaims(ordinal, onlyMissing: true) }
         return isAvailable(pod)
     }
 
@@ -269,7 +271,7 @@ extension StatefulSetStep {
     /// Makes what is missing of a pod's claims.
     /// - Returns: whether all are there. The pod comes only then: whoever gives it a node knows
     ///   them.
-    private mutating func makeClaims(_ ordinal: Int) -> Bool {
+    private mutating func makeClaims(_ ordinal: Int, onlyMissing: Bool = false) -> Bool {
         var areThere = true
         for claim in set.claims(ordinal) {
             let name = Resource(claim).name
@@ -277,7 +279,7 @@ extension StatefulSetStep {
                 let goesWithOldPod: Bool = present.owners.contains {
                     $0.kind == GroupVersionKind.pod && $0.name == set.podName(ordinal)
                 }
-                guard isLeaving(present) || goesWithOldPod else { continue }
+                guard !onlyMissing, isLeaving(present) || goesWithOldPod else { continue }
                 areThere = false
                 // One that is on its way out will go; this one stays until somebody does something.
                 let others = present.owners.filter { $0.uid != set.uid }
