@@ -282,7 +282,7 @@ let node: [Module] = [
     module(.node, "Mounting", .library, "Reconciliation Runtimes", release: "-Onone"),
     module(.node, "NodeCache", .library, "Authorization Encryption Reconciliation Runtimes", release: "-Osize"),
     module(.node, "NodeCacheTests", .tests, "APITestSupport ControllerHost NodeCache"),
-    module(.node, "NodeAgent", .library, "NetworkAgent NodeMetrics VolumeData", release: "-Osize"),
+    module(.node, "NodeAgent", .library, "Certificates NetworkAgent NodeMetrics VolumeData", release: "-Osize"),
     module(.node, "PodModelTests", .tests, "NodeMetrics PodModel"),
     module(.node, "RuntimesTests", .tests, "Runtimes", needs: "keelson"),
     module(.node, "NodeAgentTests", .tests, "APITestSupport NodeAgent"),
@@ -391,7 +391,7 @@ let cli: [Module] = [
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
     module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
     module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer Sync", release: "-Onone"),
-    module(.cli, "CommandsTests", .tests, "Commands"),
+    module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
         exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4"], needs: "keelson"),

@@ -22,6 +22,8 @@ package enum NodeRules {
         case ownPodList
         /// Allowed if the VolumeAttachment is for the node.
         case ownAttachment
+        /// Allowed if the PodCertificateRequest names the node.
+        case ownCertificateRequest
     }
 
     /// What every node reads whole, to route Services and find volumes.
@@ -56,6 +58,9 @@ package enum NodeRules {
             return reads && isNamed ? .usedByPod : .noOpinion
         case "/persistentvolumeclaims/status" where changes: return .usedByPod
         case "storage.k8s.io/volumeattachments" where verb == "get": return .ownAttachment
+        case "certificates.k8s.io/podcertificaterequests":
+            return ["get", "delete"].contains(verb)
+                ? .ownCertificateRequest : allowed(if: verb == "create")
         case "storage.k8s.io/csinodes" where verb == "delete":
             return allowed(if: request.name == node)
         case "/serviceaccounts/token": return .podToken
@@ -134,6 +139,31 @@ package enum NodeRules {
                 ? nil : "a node may only report the expansion of a claim's volume"
         default: return nil
         }
+    }
+
+    /// Why a node may not request a certificate. Signers trust what the request says of its pod.
+    /// - Parameters: `pod`, `account` and `own` are the stored objects that the request names.
+    package static func objection(
+        toRequesting json: JSON, pod stored: JSON?, account: JSON?, own: JSON?, node: String
+    ) -> String? {
+        let spec: CertificatesV1.PodCertificateRequestSpec = CertificatesV1.PodCertificateRequest(
+            json
+        ).spec
+        guard spec.nodeName == node, own.map({ Resource($0).uid }) == spec.nodeUID else {
+            return "a node may only request certificates in its own name"
+        }
+        guard let pod = stored.map(Pod.init), pod.uid == spec.podUID, pod.nodeName == node else {
+            return "a node may only request certificates for its own pods"
+        }
+        let name: String =
+            pod.spec.serviceAccountName.isEmpty ? "default" : pod.spec.serviceAccountName
+        guard spec.serviceAccountName == name,
+            account.map({ Resource($0).uid }) == spec.serviceAccountUID
+        else { return "the request does not name its pod's ServiceAccount" }
+        let isMounted: Bool = pod.spec.volumes.flatMap { $0.projected?.sources ?? [] }.contains {
+            $0.podCertificate?.signerName == spec.signerName
+        }
+        return isMounted ? nil : "the pod mounts no certificate of this signer"
     }
 
     /// The objects in its namespace that a pod needs, as `RESOURCE/NAME`.

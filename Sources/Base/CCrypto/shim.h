@@ -1,5 +1,6 @@
 #ifndef KEELSON_CCRYPTO_SHIM_H
 #define KEELSON_CCRYPTO_SHIM_H
+#include <string.h>
 #include <openssl/evp.h>
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
@@ -8,6 +9,17 @@
 /* A new key on the curve P-256; NULL if there is none to be had. */
 static inline EVP_PKEY *keelson_make_p256_key(void) {
     return EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+}
+
+/* A new key of a type that a pod certificate can have; NULL for another type. */
+static inline EVP_PKEY *keelson_make_key(const char *type) {
+    if (strcmp(type, "ED25519") == 0) return EVP_PKEY_Q_keygen(NULL, NULL, "ED25519");
+    if (strcmp(type, "RSA3072") == 0) return EVP_PKEY_Q_keygen(NULL, NULL, "RSA", (size_t)3072);
+    if (strcmp(type, "RSA4096") == 0) return EVP_PKEY_Q_keygen(NULL, NULL, "RSA", (size_t)4096);
+    if (strcmp(type, "ECDSAP256") == 0) return keelson_make_p256_key();
+    if (strcmp(type, "ECDSAP384") == 0) return EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-384");
+    if (strcmp(type, "ECDSAP521") == 0) return EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-521");
+    return NULL;
 }
 
 /* Frees what OpenSSL has allocated for its caller. */

@@ -18,6 +18,11 @@ final class SigningKey: @unchecked Sendable {
         unsafe self.key = key
     }
 
+    init(type: String) throws(CertificateError) {
+        guard CryptoLibrary.isReady, let key = unsafe keelson_make_key(type) else { throw .badKey }
+        unsafe self.key = key
+    }
+
     /// Reads an unencrypted key from a PEM file: PKCS #8, RFC 5915 or PKCS #1.
     init(pem text: String) throws(CertificateError) {
         // Each label but one is missing.
@@ -57,6 +62,19 @@ final class SigningKey: @unchecked Sendable {
     /// SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
     var publicInformation: Bytes {
         get throws(CertificateError) { try unsafe Self.take { unsafe i2d_PUBKEY(key, &$0) } }
+    }
+
+    /// A PKCS #10 request without a subject, in DER.
+    var stubRequest: Bytes {
+        get throws(CertificateError) {
+            guard let request = unsafe X509_REQ_new() else { throw .badKey }
+            defer { unsafe X509_REQ_free(request) }
+            // Without a digest, OpenSSL takes the key type's own.
+            guard unsafe X509_REQ_set_pubkey(request, key) == 1,
+                unsafe X509_REQ_sign(request, key, nil) > 0
+            else { throw .badKey }
+            return try unsafe Self.take { unsafe i2d_X509_REQ(request, &$0) }
+        }
     }
 
     /// ECDSA with SHA-256, in DER.

@@ -1,4 +1,5 @@
 internal import HostSystem
+internal import PodModel
 package import Runtimes
 
 extension CRIRuntime {
@@ -34,9 +35,10 @@ extension CRIRuntime {
             try HostFiles.makeFolder(sandbox.logDirectory + "/" + spec.name)
         }
         try await library.prepare()
+        let supported: ContainerSpec = try await fitted(spec, handler: sandbox.runtimeHandler)
         let id: String = try await client.call(CRI.CreateContainerRequest.self) {
             $0.podSandboxID = spec.sandboxID
-            $0.config = requests.config(of: spec, in: sandbox)
+            $0.config = requests.config(of: supported, in: sandbox)
             $0.sandboxConfig = requests.config(of: sandbox, cgroup: cgroup ?? legacy)
         }.containerID
         if let cgroup { watchOOMKills(of: id, in: cgroup) }
@@ -178,6 +180,11 @@ extension CRIRuntime {
         var record: ContainerRecord = ContainerRecord(
             id: status.id, spec: spec, createdAt: status.createdAt, state: state)
         record.imageReference = status.imageRef
+        // An engine that reports the user counts its primary group among these.
+        if case let user = status.user.linux, !user.supplementalGroups.numbers.isEmpty {
+            record.user = ContainerUser(
+                uid: user.uid, gid: user.gid, groups: user.supplementalGroups.numbers)
+        }
         return record
     }
 

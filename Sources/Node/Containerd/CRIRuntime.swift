@@ -41,6 +41,8 @@ package actor CRIRuntime: ContainerRuntime {
     package nonisolated let changes: AsyncStream<String>
 
     var knownEngine: Engine?
+    /// The engine's last response to `Status`.
+    private var reported = ProtobufMessage<CRI.StatusResponse>()
     var sandboxFaults: Set<SandboxFault> = []
     var stoppingSandboxes: Set<String> = []
     var sandboxDetails: [String: SandboxDetails] = [:]
@@ -93,12 +95,19 @@ package actor CRIRuntime: ContainerRuntime {
         status.name = knownEngine?.name ?? "containerd"
         status.version = knownEngine?.version ?? "unknown"
         status.handlers = knownEngine?.handlers ?? []
+        for handler in reported.runtimeHandlers {
+            status.handlerFeatures[handler.name] = RuntimeStatus.HandlerFeatures(
+                recursiveReadOnlyMounts: handler.features.recursiveReadOnlyMounts,
+                userNamespaces: handler.features.userNamespaces)
+        }
+        status.supportsGroupsPolicy = reported.features.supplementalGroupsPolicy
         status.problem = daemonProblem ?? problem
         return status
     }
 
     func unmetCondition() async throws(RuntimeFailure) -> String? {
-        try await client.call(CRI.StatusRequest.self, timeout: .seconds(10)).status.conditions
+        reported = try await client.call(CRI.StatusRequest.self, timeout: .seconds(10))
+        return reported.status.conditions
             .first { ["RuntimeReady", "NetworkReady"].contains($0.type) && !$0.status }
             .map { "\($0.type)=false: \($0.message)" }
     }

@@ -17,6 +17,8 @@ internal import ServiceModel
 struct NodeHeart {
     /// A failed attempt is repeated after this time.
     private static let retryMilliseconds: Int64 = 1_000
+    private static let deleted = APIFailure(
+        410, .unknown, "the Node has been deleted; restart Keelson on this machine to register it again")
 
     let settings: NodeSettings
     let client: ObjectClient
@@ -49,7 +51,7 @@ struct NodeHeart {
                     log.warning(
                         "failed to update node status", metadata: ["reason": "\(error.message)"])
                 }
-                await clockwork.pause(milliseconds: Self.retryMilliseconds)
+                await clockwork.pause(milliseconds: error == Self.deleted ? NodeLease.periodMilliseconds : Self.retryMilliseconds)
             }
         }
     }
@@ -88,6 +90,9 @@ struct NodeHeart {
         do throws(APIFailure) {
             if let known { node = known } else { node = try await client.get(address) }
         } catch where error.reason == .notFound {
+            // A Node that returned by itself would have lost its cordon and its taints. Its Lease
+            // outlives a deletion, but not a restore to a time before the machine joined.
+            if !isFirst, try await hasLease() { throw Self.deleted }
             node = try await client.create(newNode, at: ObjectClient.Address(.node))
         }
         var patch: JSON = .emptyObject
@@ -115,6 +120,16 @@ struct NodeHeart {
         var statusAddress = address
         statusAddress.subresource = "status"
         return try await client.update(node, at: statusAddress)
+    }
+
+    private func hasLease() async throws(APIFailure) -> Bool {
+        do throws(APIFailure) {
+            _ = try await client.get(
+                ObjectClient.Address(.leaseResource, namespace: NodeLifecyclePlanner.leaseNamespace, name: settings.name))
+            return true
+        } catch where error.reason == .notFound {
+            return false
+        }
     }
 
     private var newNode: JSON {
@@ -170,7 +185,11 @@ struct NodeHeart {
             status[list] = extended.reduce(into: amounts) { $0[$1.name] = $1.value }
         }
         status["runtimeHandlers"] =
-            runtime.handlers.isEmpty ? nil : .array(runtime.handlers.map { ["name": .string($0)] })
+            runtime.handlers.isEmpty ? nil : .array(runtime.handlers.map { handler(named: $0, of: runtime).json })
+        status[as: NodeStatus.self].features =
+            runtime.supportsGroupsPolicy ? .with { $0.supplementalGroupsPolicy = true } : nil
+        // Tools compare the release with the server's. Keelson knows its own nodes by the suffix.
+        let version: String = "v1.\(KubernetesRelease.newest.minor).0+\(settings.version)-keelson"
         let addresses: [(JSON, String?)] = [
             ("InternalIP", settings.address), ("ExternalIP", settings.registration.externalAddress), ("Hostname", settings.name),
         ]
@@ -180,8 +199,8 @@ struct NodeHeart {
             ("architecture", settings.architecture), ("bootID", settings.bootID),
             ("containerRuntimeVersion", "\(runtime.name)://\(runtime.version ?? settings.version)"),
             ("kernelVersion", settings.kernelVersion),
-            ("kubeProxyVersion", "v\(settings.version)-keelson"),
-            ("kubeletVersion", "v\(settings.version)-keelson"), ("machineID", settings.machineID),
+            ("kubeProxyVersion", version),
+            ("kubeletVersion", version), ("machineID", settings.machineID),
             ("operatingSystem", "linux"), ("osImage", settings.osImage),
             ("systemUUID", settings.machineID),
         ]
@@ -203,6 +222,17 @@ struct NodeHeart {
         }
         status["conditions"] = conditions.json
         return status
+    }
+
+    private func handler(named name: String, of runtime: RuntimeStatus) -> CoreV1.NodeRuntimeHandler {
+        var handler: CoreV1.NodeRuntimeHandler = .with { $0.name = name }
+        handler.features = runtime.handlerFeatures[name].map { given in
+            .with {
+                $0.recursiveReadOnlyMounts = given.recursiveReadOnlyMounts
+                $0.userNamespaces = given.userNamespaces
+            }
+        }
+        return handler
     }
 
     private func set(

@@ -1,3 +1,4 @@
+internal import Objects
 package import ResourceModel
 
 /// A container of a pod as its node sees it.
@@ -71,6 +72,9 @@ package struct ContainerObservation: Sendable, Equatable {
     package var isReady: Bool
     /// The digest of its image; empty for a host process.
     package var imageID = ""
+    package var user: ContainerUser?
+    /// Whether the runtime has honoured the `recursiveReadOnly` of its mounts.
+    package var hasRecursiveReadOnly: Bool = false
 
     /// Whether a restart of all containers has yet to start it again.
     package var isSuperseded: Bool = false
@@ -107,16 +111,30 @@ package struct ContainerObservation: Sendable, Equatable {
     }
 
     /// An item of `containerStatuses`.
-    func status(image: String) -> JSON {
+    func status(of spec: Container) -> JSON {
         var json: JSON = ["name": .string(name), "state": stateJSON]
         json["lastState"] = lastTermination.map { ["terminated": $0.json] } ?? .emptyObject
         json["ready"] = .bool(isReady)
         json["restartCount"] = .integer(Int64(restartCount))
-        json["image"] = .string(image)
+        json["image"] = .string(spec.image)
         json["imageID"] = .string(imageID)
         if !containerID.isEmpty { json["containerID"] = .string(containerID) }
         json["started"] = .bool(isStarted)
-        return json
+        var status = ContainerStatus(json)
+        status.user = user?.view
+        if !spec.volumeMounts.isEmpty { status.volumeMounts = spec.volumeMounts.map(mountStatus) }
+        return status.json
+    }
+
+    private func mountStatus(of mount: CoreV1.VolumeMount) -> CoreV1.VolumeMountStatus {
+        .with {
+            $0.name = mount.name
+            $0.mountPath = mount.mountPath
+            guard mount.readOnly else { return }
+            let isRecursive: Bool = hasRecursiveReadOnly && mount.recursiveReadOnly ?? "Disabled" != "Disabled"
+            $0.readOnly = true
+            $0.recursiveReadOnly = isRecursive ? "Enabled" : "Disabled"
+        }
     }
 
     private var stateJSON: JSON {

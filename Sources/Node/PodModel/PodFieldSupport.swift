@@ -81,10 +81,7 @@ package enum PodFieldSupport {
         } + [
             rows(
                 .honoured, .honoured, in: "securityContext.",
-                "fsGroup fsGroupChangePolicy supplementalGroups"),
-            rows(
-                .honoured, .refused, in: "securityContext.", "supplementalGroupsPolicy",
-                unless: "Merge"),
+                "fsGroup fsGroupChangePolicy supplementalGroups supplementalGroupsPolicy"),
             rows(.refused, .honoured, in: "securityContext.", "sysctls"),
             rows(.warned, .warned, in: "securityContext.", "seLinuxChangePolicy"),
             rows(
@@ -122,7 +119,7 @@ package enum PodFieldSupport {
             rows(.warned, .warned, in: "containers.\($0).", "grpc.mode httpGet.protocol")
         },
         rows(
-            .refused, .refused, in: "containers.volumeMounts.", "recursiveReadOnly",
+            .refused, .honoured, in: "containers.volumeMounts.", "recursiveReadOnly",
             unless: "Disabled", "IfPossible"),
     ]
 
@@ -142,8 +139,7 @@ package enum PodFieldSupport {
             """
             awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker
             gcePersistentDisk gitRepo glusterfs iscsi photonPersistentDisk portworxVolume
-            projected.sources.podCertificate quobyte rbd
-            scaleIO storageos vsphereVolume
+            quobyte rbd scaleIO storageos vsphereVolume
             """),
     ]
 

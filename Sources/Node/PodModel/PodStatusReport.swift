@@ -143,7 +143,7 @@ package enum PodStatusReport {
                 let observed =
                     containers.first { $0.name == name }
                     ?? ContainerObservation(name: name, state: unseen(pod, facts))
-                return observed.status(image: spec["image"].stringValue ?? "")
+                return observed.status(of: Container(spec))
             })
     }
 

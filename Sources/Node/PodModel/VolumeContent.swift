@@ -1,3 +1,4 @@
+internal import Objects
 package import Primitives
 package import ResourceModel
 
@@ -29,6 +30,8 @@ package struct VolumeSources: Sendable {
     package var claims: [String: VolumeContent] = [:]
     package var tokens: [TokenProjection: String] = [:]
     package var trustBundles: [JSON] = []
+    /// By `PodCredential.id`.
+    package var credentials: [String: PodCredential] = [:]
 
     /// No objects.
     package init() {}
@@ -138,6 +141,17 @@ package enum VolumeContent: Sendable, Equatable {
                     VolumeFile(
                         path: try path(part), bytes: try TrustBundles.file(part, among: sources.trustBundles),
                         mode: mode(part["defaultMode"]) ?? 0o644))
+            case "podCertificate":
+                let source = CoreV1.PodCertificateProjection(member.value)
+                guard let credential = sources.credentials[PodCredential.id(of: source)] else {
+                    throw ConfigurationFailure("no pod certificate was issued")
+                }
+                for file in credential.files(for: source) {
+                    try all.append(
+                        VolumeFile(
+                            path: try path(["path": .string(file.path)]), bytes: Bytes(file.text.utf8),
+                            mode: mode(part["defaultMode"]) ?? 0o644))
+                }
             case "serviceAccountToken":
                 guard let token = sources.tokens[TokenProjection(part)] else {
                     throw ConfigurationFailure("no ServiceAccount token was issued")

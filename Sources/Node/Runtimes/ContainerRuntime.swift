@@ -96,6 +96,16 @@ package struct RuntimeStatus: Sendable, Equatable {
         }
     }
 
+    package struct HandlerFeatures: Sendable, Equatable {
+        package var recursiveReadOnlyMounts: Bool
+        package var userNamespaces: Bool
+
+        package init(recursiveReadOnlyMounts: Bool, userNamespaces: Bool) {
+            self.recursiveReadOnlyMounts = recursiveReadOnlyMounts
+            self.userNamespaces = userNamespaces
+        }
+    }
+
     /// As in `process`.
     package var name: String
     /// Everything that may be missing, in a fixed order.
@@ -104,6 +114,9 @@ package struct RuntimeStatus: Sendable, Equatable {
     package var version: String?
     /// The names that a RuntimeClass may give as its handler.
     package var handlers: [String] = []
+    /// What the engine reports of its handlers, by name.
+    package var handlerFeatures: [String: HandlerFeatures] = [:]
+    package var supportsGroupsPolicy: Bool = false
     /// Why no pod can be started now.
     package var problem: String?
 

@@ -29,7 +29,7 @@ VERSION=$(k --version | sed -n 's/^keelson //p')
 for node in s1 s2 a1; do
     step "upgrading $node"
     stop $node; start $node ${COMMAND[$node]}
-    eventually says "^v$VERSION-" field node/$node .status.nodeInfo.kubeletVersion
+    eventually says "\+$VERSION-keelson" field node/$node .status.nodeInfo.kubeletVersion
     serves 1
 done
 

@@ -53,6 +53,14 @@ extension RequestAuthorizer {
                     "a node may only write its own report on a Service that its gateway serves"
             }
         }
+        if resource == "certificates.k8s.io/podcertificaterequests" {
+            let spec: CertificatesV1.PodCertificateRequestSpec =
+                CertificatesV1.PodCertificateRequest(object).spec
+            objection = try await NodeRules.objection(
+                toRequesting: object, pod: stored("pods", spec.podName, in: namespace),
+                account: stored("serviceaccounts", spec.serviceAccountName, in: namespace),
+                own: stored("nodes", node), node: node)
+        }
         guard let objection else { return }
         throw .forbidden(call.kind.groupVersionResource.groupResource, name, objection)
     }
@@ -146,7 +154,17 @@ extension RequestAuthorizer {
                 throw .notFound(
                     GroupName("volumeattachments", group: "storage.k8s.io"), attributes.name)
             }
-            return found["spec"]["nodeName"].stringValue == node
+            return StorageV1.VolumeAttachment(found).spec.nodeName == node
+        case .ownCertificateRequest:
+            guard
+                let found = try await stored(
+                    attributes.resource, group: attributes.group, attributes.name,
+                    in: attributes.namespace)
+            else {
+                throw .notFound(
+                    GroupName(attributes.resource, group: attributes.group), attributes.name)
+            }
+            return CertificatesV1.PodCertificateRequest(found).spec.nodeName == node
         case .podToken:
             let token = AuthenticationV1.TokenRequest(try decoder.body(of: request).json)
             let bound: AuthenticationV1.BoundObjectReference = token.spec.boundObjectRef

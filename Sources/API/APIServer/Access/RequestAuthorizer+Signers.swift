@@ -29,8 +29,9 @@ extension RequestAuthorizer {
             else { return }
             try await authorizeSigner("attest", of: object, call)
         case "PodCertificateRequest":
-            let before = old.map(CertificatesV1.PodCertificateRequest.init)
-            guard CertificatesV1.PodCertificateRequest(object).status.json != before?.status.json
+            // A new request has no status, whatever its body says.
+            guard let before = old.map(CertificatesV1.PodCertificateRequest.init),
+                CertificatesV1.PodCertificateRequest(object).status.json != before.status.json
             else { return }
             try await authorizeSigner("sign", of: object, call)
         default: break

@@ -221,7 +221,9 @@ extension Findings {
         for source in volume.sources {
             let keys: [CoreV1.KeyToPath] =
                 (source.secret?.items ?? []) + (source.configMap?.items ?? [])
-            let files: [String] = keys.map(\.path) + (source.downwardAPI?.items ?? []).map(\.path)
+            let files: [String] =
+                keys.map(\.path) + (source.downwardAPI?.items ?? []).map(\.path)
+                + (source.podCertificate?.paths ?? [])
             for file in files where !seen.insert(file.exact).inserted {
                 invalid(path, .string(file), "conflicting duplicate paths")
             }

@@ -28,9 +28,11 @@ extension Findings {
         case "PodDisruptionBudget":
             counts(status, except: "observedGeneration")
             conditions(status)
-        case "ValidatingAdmissionPolicy", "StorageVersionMigration", "DeviceTaintRule",
-            "PodCertificateRequest":
+        case "ValidatingAdmissionPolicy", "StorageVersionMigration", "DeviceTaintRule":
             conditions(status)
+        case "PodCertificateRequest":
+            conditions(status)
+            certificateStatus(.init(object), was: .init(old ?? .null))
         case "Service", "Ingress":
             let service = CoreV1.Service(object)
             let entries: [CoreV1.LoadBalancerIngress] = service.status.loadBalancer.ingress

@@ -17,6 +17,7 @@ let typeChecks: [String: TypeCheck] = [
     "core.v1.ResourceFieldSelector": { $0.resourceField($1, .init($2)) },
     "core.v1.ResourceRequirements": { $0.extendedResources($1, .init($2)) },
     "core.v1.ProjectedVolumeSource": { $0.projectedPaths($1, .init($2)) },
+    "core.v1.PodCertificateProjection": { $0.certificateProjection($1, .init($2)) },
     "core.v1.ISCSIVolumeSource": { $0.iscsiNames($1, $2) },
     "core.v1.ISCSIPersistentVolumeSource": { $0.iscsiNames($1, $2) },
     "core.v1.QuobyteVolumeSource": { findings, path, source in

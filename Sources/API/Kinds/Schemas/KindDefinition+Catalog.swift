@@ -184,7 +184,6 @@ extension KindTraits {
     private static let consequences: [String: String] = [
         "DeviceClass": "does not allocate devices",
         "DeviceTaintRule": "does not allocate devices",
-        "PodCertificateRequest": "its nodes do not mount the certificates",
         "IPAddress": "does not allocate Service addresses by them",
         "ResourceClaim": "does not allocate devices",
         "ResourceClaimTemplate": "does not allocate devices",

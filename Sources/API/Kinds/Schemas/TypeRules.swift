@@ -64,7 +64,7 @@ VolumeMount bindMountOptions inert
 HTTPGetAction protocol inert
 GRPCAction,EmptyDirVolumeSource mode inert
 ConfigMapVolumeSource,SecretVolumeSource,DownwardAPIVolumeSource,ProjectedVolumeSource defaultUser inert
-KeyToPath,DownwardAPIVolumeFile,ServiceAccountTokenProjection,ClusterTrustBundleProjection user inert
+KeyToPath,DownwardAPIVolumeFile,ServiceAccountTokenProjection,ClusterTrustBundleProjection,PodCertificateProjection user inert
 ObjectFieldSelector apiVersion default="v1" enum=v1
 ConfigMapKeySelector,SecretKeySelector,ConfigMapEnvSource,SecretEnvSource name subdomain
 VolumeMount recursiveReadOnly enum=Disabled,Enabled,IfPossible
@@ -86,7 +86,11 @@ ConfigMapVolumeSource,SecretVolumeSource,DownwardAPIVolumeSource,ProjectedVolume
 ServiceAccountTokenProjection expirationSeconds default=3600 min=600 max=4294967296
 HostPathVolumeSource type default=""
 EmptyDirVolumeSource sizeLimit min=0
-VolumeProjection podCertificate inert
+VolumeProjection podCertificate since=37
+PodCertificateProjection signerName domainPath
+PodCertificateProjection keyType enum=ECDSAP256,ECDSAP384,ECDSAP521,ED25519,RSA3072,RSA4096
+PodCertificateProjection maxExpirationSeconds min=3600 max=7862400
+PodCertificateProjection credentialBundlePath,keyPath,certificateChainPath relativePath
 VolumeProjection clusterTrustBundle,podCertificate since=37
 ClusterTrustBundleProjection . one=name,signerName atMostOne=name,labelSelector
 ClusterTrustBundleProjection name nonEmpty

@@ -40,7 +40,10 @@ struct ClusterOverview {
             let addresses = (node["status"]["addresses"].arrayValue ?? [])
                 .filter { $0["type"] == "InternalIP" }.compactMap { $0["address"].stringValue }
             let count = podCounts[node.objectName] ?? 0
-            let version = node["status"]["nodeInfo"]["kubeletVersion"].stringValue ?? ""
+            let reported: String = Node(node).status.nodeInfo.kubeletVersion
+            // Keelson's own version follows that of Kubernetes.
+            let own: Substring? = reported.hasSuffix("-keelson") ? reported.split(separator: "+").dropFirst().first : nil
+            let version: String = own.map { "v" + $0 } ?? reported
             return [
                 node.objectName, ObjectState.text(node), "\(count)", version,
                 addresses.joined(separator: ","),

@@ -55,6 +55,7 @@ extension CRI {
         let propagation: Field<MountPropagation> = 5
         let uidMappings: Field<[Message<IDMapping>]> = 6
         let gidMappings: Field<[Message<IDMapping>]> = 7
+        let recursiveReadOnly: Field<Bool> = 8
         let image: Field<Message<ImageSpec>> = 9
     }
 
@@ -97,6 +98,13 @@ extension CRI {
         let readonlyPaths: Field<[String]> = 14
         let seccomp: Field<Message<SecurityProfile>> = 15
         let apparmor: Field<Message<SecurityProfile>> = 16
+        let supplementalGroupsPolicy: Field<SupplementalGroupsPolicy> = 17
+    }
+
+    enum SupplementalGroupsPolicy: Int64, ProtobufEnum {
+        case merge, strict
+
+        static let unrecognized: Self = .merge
     }
 
     struct Capability: ProtobufSchema {
@@ -191,6 +199,17 @@ extension CRI {
         let message: Field<String> = 11
         let labels: Field<[String: String]> = 12
         let logPath: Field<String> = 15
+        let user: Field<Message<ContainerUser>> = 18
+    }
+
+    struct ContainerUser: ProtobufSchema {
+        let linux: Field<Message<LinuxContainerUser>> = 1
+    }
+
+    struct LinuxContainerUser: ProtobufSchema {
+        let uid: Field<Int64> = 1
+        let gid: Field<Int64> = 2
+        let supplementalGroups: Field<ProtobufPacked> = 3
     }
 
     struct ExecSyncRequest: ProtobufRequest {

@@ -35,6 +35,11 @@ enum CRI {
         let status: Field<Message<RuntimeStatus>> = 1
         let info: Field<[String: String]> = 2
         let runtimeHandlers: Field<[Message<RuntimeHandler>]> = 3
+        let features: Field<Message<RuntimeFeatures>> = 4
+    }
+
+    struct RuntimeFeatures: ProtobufSchema {
+        let supplementalGroupsPolicy: Field<Bool> = 1
     }
 
     struct RuntimeHandler: ProtobufSchema {
@@ -43,6 +48,7 @@ enum CRI {
     }
 
     struct RuntimeHandlerFeatures: ProtobufSchema {
+        let recursiveReadOnlyMounts: Field<Bool> = 1
         let userNamespaces: Field<Bool> = 2
     }
 

@@ -177,6 +177,7 @@ struct CRIRequests: Sendable {
             $0.uidMappings = ids
             $0.gidMappings = ids
             $0.readonly = mount.isReadOnly
+            $0.recursiveReadOnly = mount.recursiveReadOnly == "Enabled"
             $0.propagation = modes[mount.propagation] ?? .private
         }
     }
@@ -225,6 +226,7 @@ struct CRIRequests: Sendable {
         context.runAsUsername = spec.userName
         context.readonlyRootfs = security.hasReadOnlyRoot
         context.supplementalGroups = ProtobufPacked(numbers: security.supplementalGroups)
+        context.supplementalGroupsPolicy = security.hasStrictGroups ? .strict : .merge
         context.noNewPrivs = security.hasNoNewPrivileges
         if !security.hasUnmaskedProc {
             context.maskedPaths = Self.maskedPaths

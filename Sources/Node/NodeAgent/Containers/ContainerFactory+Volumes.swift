@@ -153,6 +153,7 @@ extension ContainerFactory {
             sources.trustBundles = try await client.list(TrustBundles.kind).objects
         }
         sources.tokens = try await currentTokens()
+        sources.credentials = try await currentCredentials()
         var surroundings: PodSurroundings = PodSurroundings()
         func text(_ entries: [String: Bytes]) -> [String: String] {
             entries.mapValues { String(decoding: $0, as: UTF8.self) }

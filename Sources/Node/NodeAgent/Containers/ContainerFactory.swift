@@ -18,6 +18,8 @@ actor ContainerFactory: VolumeInputs {
     var automounts: Bool?
     /// Each with the wall-clock second of its renewal.
     var tokens: [TokenProjection: (text: String, fresh: Range<Int64>)] = [:]
+    /// The PodCertificateRequests that await their signer, with their keys, by `PodCredential.id`.
+    var certificateRequests: [String: (name: String, key: String)] = [:]
     /// Volumes that were given to `fsGroup`.
     var ownedVolumes: Set<String> = []
     /// By volume name.

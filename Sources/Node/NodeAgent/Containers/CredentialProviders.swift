@@ -1,7 +1,8 @@
 internal import FoundationEssentials
 internal import HostNetwork
+internal import HostSystem
 package import PodModel
-internal import ResourceModel
+package import ResourceModel
 internal import Runtimes
 
 /// Runs a node's credential providers, and keeps their logins in memory for as long as they say.
@@ -10,15 +11,50 @@ package actor CredentialProviders {
     private static let timeout: [String] = ["timeout", "-s", "KILL", "60"]
 
     private let providers: [CredentialProvider]
+    /// It is read at each pull, so that a new password needs no restart.
+    private let authFile: String?
     private var cache: [String: (auth: JSON?, expiry: ContinuousClock.Instant)] = [:]
 
-    package init(_ providers: [CredentialProvider]) { self.providers = providers }
+    package init(_ providers: [CredentialProvider], authFile: String? = nil) {
+        self.providers = providers
+        self.authFile = authFile
+    }
+
+    /// The `auths` of a Docker configuration.
+    /// - Throws: a reason that quotes nothing of the file.
+    package static func auths(in path: String) throws(ConfigurationFailure) -> JSON {
+        let text: [UInt8]
+        do {
+            text = try HostFiles.read(path)
+        } catch {
+            throw ConfigurationFailure("\(error)")
+        }
+        // An editor may have put a byte order mark first.
+        let json: JSON? = try? JSON(parsing: Array(text.trimmingPrefix([0xEF, 0xBB, 0xBF])))
+        guard let auths = json["auths"], let entries = auths.objectValue?.members, !entries.isEmpty,
+            entries.allSatisfy({ entry in
+                ["auth", "password", "identitytoken"].contains { entry.value[$0] != nil }
+            })
+        else {
+            throw ConfigurationFailure(
+                "\(path) is not a Docker config.json with a login in each entry of auths; credential helpers are not run"
+            )
+        }
+        return auths
+    }
 
     /// A provider that fails does not stop the pull, which may need no login.
     func logins(for image: ImageReference) async -> (
         logins: [RegistryCredential], failures: [String]
     ) {
         var (logins, failures): ([RegistryCredential], [String]) = ([], [])
+        do throws(ConfigurationFailure) {
+            if let authFile {
+                logins = RegistryCredential.all(byPattern: try Self.auths(in: authFile), for: image)
+            }
+        } catch {
+            failures.append("--registry-auth-file: \(error)")
+        }
         for provider in providers where provider.matches(image) {
             do {
                 logins += RegistryCredential.all(

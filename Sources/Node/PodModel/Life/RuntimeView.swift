@@ -38,6 +38,8 @@ package struct ContainerRun: Sendable, Equatable {
     /// How often all containers of its pod had been restarted together when it was created.
     package var epoch: Int = 0
     package var logPath: String = ""
+    package var user: ContainerUser?
+    package var hasRecursiveReadOnly: Bool = false
     /// Set once the node has begun to stop it.
     package var stopRecord: StopRecord?
 
@@ -77,6 +79,8 @@ extension ContainerObservation {
                 lastTermination: attempts.dropLast().last.flatMap(\.termination),
                 restartCount: latest.attempt)
             observation.imageID = latest.imageID
+            observation.user = latest.user
+            observation.hasRecursiveReadOnly = latest.hasRecursiveReadOnly
             if latest.isRunning {
                 observation.isStarted = isStarted(latest)
                 observation.isReady = observation.isStarted && isReady(latest)

@@ -5,6 +5,8 @@ extension ContainerRecord {
     /// The label that has the image as the pod named it.
     package static let imageLabel: String = "dev.keelson.image"
     package static let epochLabel: String = "dev.keelson.epoch"
+    /// Set if the runtime has honoured `recursiveReadOnly`.
+    package static let recursiveReadOnlyLabel: String = "dev.keelson.recursive-read-only"
 
     package var run: ContainerRun {
         var run = ContainerRun(
@@ -12,6 +14,8 @@ extension ContainerRecord {
         (run.containerID, run.imageID) = (containerID, imageReference)
         (run.image, run.logPath) = (spec.labels[Self.imageLabel], spec.log.path)
         run.epoch = spec.labels[Self.epochLabel].flatMap { Int($0) } ?? 0
+        run.user = user
+        run.hasRecursiveReadOnly = spec.labels[Self.recursiveReadOnlyLabel] != nil
         return run
     }
 

@@ -1,3 +1,5 @@
+package import PodModel
+
 /// A container as a runtime knows it.
 package struct ContainerRecord: Sendable, Equatable {
     /// Given by the runtime.
@@ -12,6 +14,8 @@ package struct ContainerRecord: Sendable, Equatable {
     package var runtimeName = "process"
     /// As in `imageID` of a status.
     package var imageReference = ""
+    /// The user and groups of its first process; nil if the runtime does not report them.
+    package var user: ContainerUser?
 
     /// A container that is known.
     package init(id: String, spec: ContainerSpec, createdAt: Int64, state: ContainerState) {

@@ -17,6 +17,8 @@ package struct ContainerSecurity: Sendable, Equatable {
 
     /// With the pod's fsGroup.
     package var supplementalGroups: [Int64] = []
+    /// Whether the groups that the image gives its user are left out.
+    package var hasStrictGroups: Bool = false
     package var addedCapabilities: [String] = []
     package var droppedCapabilities: [String] = []
     package var isPrivileged: Bool = false
@@ -35,6 +37,7 @@ package struct ContainerSecurity: Sendable, Equatable {
         let shared: CoreV1.PodSecurityContext? = Pod(pod).spec.securityContext
         supplementalGroups = shared?.supplementalGroups.map { Int64($0) } ?? []
         if let group = shared?.fsGroup { supplementalGroups.append(Int64(group)) }
+        hasStrictGroups = shared?.supplementalGroupsPolicy == "Strict"
         addedCapabilities = try Self.capabilities(own?.capabilities?.add ?? [])
         droppedCapabilities = try Self.capabilities(own?.capabilities?.drop ?? [])
         isPrivileged = own?.privileged == true

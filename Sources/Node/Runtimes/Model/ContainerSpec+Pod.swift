@@ -150,6 +150,7 @@ extension ContainerSpec {
                     source: source, target: mount["mountPath"].stringValue ?? "",
                     isReadOnly: mount["readOnly"] == true || readOnly.contains(name)))
             mounts[mounts.count - 1].propagation = mount["mountPropagation"].stringValue ?? "None"
+            mounts[mounts.count - 1].recursiveReadOnly = mount["recursiveReadOnly"].stringValue ?? "Disabled"
         }
         return mounts
     }

@@ -86,6 +86,8 @@ package struct Mount: Sendable, Equatable {
     package var isReadOnly: Bool
     /// As in `mountPropagation`.
     package var propagation = "None"
+    /// `Disabled`, `IfPossible` or `Enabled`: whether the mounts below it are read-only too.
+    package var recursiveReadOnly: String = "Disabled"
     /// Whether `source` is the ID of an image.
     package var isImage: Bool = false
     /// Whether its files may get the container's SELinux label.

@@ -75,6 +75,21 @@ package struct ProtobufPacked: ProtobufValue {
         }
         content = ProtobufContent(runs: run.isEmpty ? [] : [run])
     }
+
+    package var numbers: [Int64] {
+        var numbers: [Int64] = []
+        var number: UInt64 = 0
+        var shift: Int = 0
+        for byte in content.runs.joined() {
+            number |= UInt64(byte & 0x7F) << shift
+            shift += 7
+            guard byte < 0x80 else { continue }
+            numbers.append(Int64(bitPattern: number))
+            number = 0
+            shift = 0
+        }
+        return numbers
+    }
 }
 
 extension Array: ProtobufValue where Element: ProtobufElement {
