@@ -64,6 +64,8 @@ package struct ServerRecord: ClusterRecord {
     package var peers: String?
     /// A hash of the CAs that its member trusts.
     package var peerAuthority: String?
+    /// The IDs of the keys that it can decrypt with; nil for a release that does not say.
+    package var encryptionKeys: [String]?
 
     package init(url: String) { self.url = url }
 
@@ -76,6 +78,7 @@ package struct ServerRecord: ClusterRecord {
         name = server.name
         peers = server.peers
         peerAuthority = server.peerAuthority
+        encryptionKeys = json["encryptionKeys"].arrayValue?.compactMap(\.stringValue)
     }
 
     package var message: KeelsonV1.Server {
@@ -84,7 +87,11 @@ package struct ServerRecord: ClusterRecord {
             peerAuthority: peerAuthority)
     }
 
-    package var json: JSON { message.json }
+    package var json: JSON {
+        var json: JSON = message.json
+        json["encryptionKeys"] = encryptionKeys.map { .array($0.map(JSON.string)) }
+        return json
+    }
 }
 
 /// Where a node serves logs and exec. It is written anew at each start.

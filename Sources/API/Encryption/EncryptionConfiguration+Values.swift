@@ -19,7 +19,7 @@ extension EncryptionConfiguration {
     package var keyIDs: [String] { rules.flatMap(\.providers).compactMap(\.id) }
 
     func stored(_ value: Bytes, at key: Bytes) -> Bytes {
-        guard case .aesgcm(let name, let secret)? = providers(for: key)?.first else { return value }
+        guard case .aesgcm(let name, let secret)? = writer(for: key) else { return value }
         return Self.header(name) + AESGCM.seal(value, key: secret, context: key)
     }
 
@@ -46,10 +46,16 @@ extension EncryptionConfiguration {
 
     /// Whether a stored value has the form that a write would give it now.
     func isCurrent(_ value: Bytes, at key: Bytes) -> Bool {
-        guard case .aesgcm(let name, _)? = providers(for: key)?.first else {
+        guard case .aesgcm(let name, _)? = writer(for: key) else {
             return !value.starts(with: Self.mark)
         }
         return value.starts(with: Self.header(name))
+    }
+
+    private func writer(for key: Bytes) -> Provider? {
+        guard let providers = providers(for: key) else { return nil }
+        guard !agreement.servers.isEmpty else { return providers.first }
+        return providers.first { $0.id.map(agreement.withholds) != true }
     }
 
     private func providers(for key: Bytes) -> [Provider]? {

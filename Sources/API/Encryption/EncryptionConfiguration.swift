@@ -30,6 +30,7 @@ package struct EncryptionConfiguration: Sendable {
     }
 
     private(set) var rules: [Rule] = []
+    package let agreement = KeyAgreement()
 
     /// Encrypts nothing, and refuses to read what is encrypted.
     package init() {}

@@ -6,18 +6,22 @@ package import ResourceModel
 
 /// `--join URL --token TOKEN`: a new machine's first requests.
 package struct JoinClient: Sendable {
+    package static let missingToken: String =
+        "--join needs --token; create one with: keelson token create"
+
     /// `https://HOST:PORT`.
     package let url: String
     package let host: String
     package let port: Int
     /// For how long a server that is down or has no quorum is tried.
     package var retryTime: Duration = .seconds(60)
-    private let token: JoinToken
+    /// Nil on a machine that has joined, and has been started without one.
+    private let token: JoinToken?
 
     /// The part of the token that is no secret.
-    package var tokenID: String { token.id }
+    package var tokenID: String? { token?.id }
 
-    package init(url given: String, token: String) throws(JoinError) {
+    package init(url given: String, token: String?) throws(JoinError) {
         let place: Substring = given.trimmingPrefix("https://").dropLast(
             given.hasSuffix("/") ? 1 : 0)
         let parts: [Substring] = place.split(separator: ":", omittingEmptySubsequences: false)
@@ -31,12 +35,12 @@ package struct JoinClient: Sendable {
         host = String(parts[0])
         port = Int(number)
         url = "https://\(host):\(port)"
-        self.token = try JoinToken(token)
+        if let token { self.token = try JoinToken(token) } else { self.token = nil }
     }
 
     /// Whether the token is for the cluster of this CA.
     package func pins(_ authority: String) -> Bool {
-        JoinToken.hash(authority) == token.authorityHash
+        JoinToken.hash(authority) == token?.authorityHash
     }
 
     /// Verifies the cluster by the token's CA hash, then asks to join it.
@@ -45,6 +49,7 @@ package struct JoinClient: Sendable {
         as role: JoinRole, _ parameters: [(name: String, value: String)], nodeSecret: String? = nil,
         onRetry: (String) -> Void
     ) async throws -> (authority: String, response: JSON) {
+        guard let token else { throw JoinError(Self.missingToken) }
         let query: String = ([("role", role.rawValue)] + parameters)
             .map { "\($0.0)=\(ObjectClient.escaped($0.1))" }.joined(separator: "&")
         var headers: [HTTPHeader] = [HTTPHeader(JoinToken.header, token.text)]

@@ -24,6 +24,7 @@ struct ClusterProblem: Sendable {
         case staleAddress = "StaleAddress"
         case awaitedMachine = "AwaitedMachine"
         case duplicateNode = "DuplicateNode"
+        case encryptionKeyMissing = "EncryptionKeyMissing"
         case unservedObjects = "UnservedObjects"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
@@ -203,6 +204,18 @@ extension ClusterService {
             add(.staleAddress, text)
         }
         for text in duplicateNodeProblems(cluster) { add(.duplicateNode, text) }
+        for text in status?.duplicates ?? [] {
+            add(
+                .duplicateNode,
+                text + ". Stop the clone, empty its data directory, and join it under another name")
+        }
+        if case let servers = cluster.hooks.serversWithoutKey(), !servers.isEmpty {
+            add(
+                .encryptionKeyMissing,
+                "its new encryption key is not in use, because it is missing on \(servers.joined(separator: ", ")): "
+                    + "restart each with the same --encryption-provider-config, or remove it with keelson node remove"
+            )
+        }
         // The leader speaks for all servers.
         if status?.leader == status?.id {
             for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }

@@ -85,6 +85,7 @@ struct ClusterService: Sendable {
             \.record)
         var own = ServerRecord(url: cluster.url)
         own.node = facts.nodeName
+        own.encryptionKeys = cluster.hooks.encryptionKeys
         if let administration = cluster.hooks.administration {
             let status: MemberStatus = try await administration.status()
             own.member = status.hexID
@@ -204,6 +205,13 @@ struct ClusterService: Sendable {
                     throw .badRequest("\(name) is the only server of the cluster")
                 }
                 result.member = member.hexID
+                // The client drains the node between the dry run and the removal.
+                if isDryRun, await administration.refusesToRemove(member.id) {
+                    throw .serviceUnavailable(
+                        "nothing was changed: without \(name), the store would lose its majority. "
+                            + "Start or remove the servers that are down first; keelson status names them"
+                    )
+                }
                 if !isDryRun { try await administration.remove(member.id) }
             }
         }

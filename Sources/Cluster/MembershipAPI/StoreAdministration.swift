@@ -18,6 +18,8 @@ package protocol StoreAdministration: Sendable {
     func addLearner(peerURLs: [String]) async throws(APIFailure)
     func promote(_ member: UInt64) async throws(APIFailure)
     func remove(_ member: UInt64) async throws(APIFailure)
+    /// Whether the members that stay would lack a majority that runs.
+    func refusesToRemove(_ member: UInt64) async -> Bool
     /// Makes one of the gRPC calls of `keelson endpoint` and `keelson defrag`.
     /// - Returns: the response message.
     func relay(_ method: String, _ request: [UInt8]) async throws(APIFailure) -> [UInt8]
@@ -54,6 +56,8 @@ package struct MemberStatus: Sendable {
     package var followerLags: [String: UInt64] = [:]
     /// A peer URL of each voter, by member name.
     package var voterURLs: [String: String] = [:]
+    /// A sentence for each member that a second machine claims.
+    package var duplicates: [String] = []
 
     package init() {}
 
@@ -66,6 +70,10 @@ package struct ClusterHooks: Sendable {
     package var administration: (any StoreAdministration)?
     /// Identifies the key that encrypts Secrets; empty for none. Joining servers must have it.
     package var encryptionKey: String = ""
+    /// Identify all the keys that this server can read.
+    package var encryptionKeys: [String] = []
+    /// The servers that lack a key with which this one is configured to write.
+    package var serversWithoutKey: @Sendable () -> [String] = { [] }
     /// The embedded member's page for Prometheus, which has the process's own series too.
     package var storeMetrics: (@Sendable () async -> String)?
     /// The name of this server's store member.

@@ -1,3 +1,4 @@
+import ClusterRecords
 import Primitives
 import Testing
 
@@ -19,6 +20,20 @@ import Testing
 
     private let place = Bytes("/registry/core/secrets/a/b".utf8)
     private let value = Bytes("{\"password\":1}".utf8)
+
+    @Test(arguments: [(2, "new"), (1, "old"), (0, nil), (nil, "new")] as [(Int?, String?)])
+    func `a key is written with only if every server has it`(known: Int?, used: String?) throws {
+        let own = try parse(
+            "secrets", "{aesgcm: {keys: [\(Self.key("new", 2)), \(Self.key("old"))]}}")
+        var other = ServerRecord(url: "https://b")
+        other.encryptionKeys = known.map { Array(own.keyIDs.suffix($0)) }
+        #expect(ServerRecord(json: other.json) == other)
+        #expect(own.agree(with: [other]) == (used == "new"))
+        let stored = own.stored(value, at: place)
+        #expect(stored.starts(with: used.map { Bytes("k8s:enc:aesgcm:v1:\($0):".utf8) } ?? value))
+        #expect(own.isCurrent(stored, at: place))
+        #expect(own.agree(with: []) && own.isCurrent(stored, at: place) == (used == "new"))
+    }
 
     @Test(arguments: [16, 24, 32])
     func `a value comes back, and no altered one does`(size: Int) throws {

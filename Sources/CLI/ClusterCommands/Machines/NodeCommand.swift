@@ -60,7 +60,7 @@ struct NodeRemoveCommand: ClusterCommand {
         var removal: ClusterClient.Request = ClusterClient.Request(
             "DELETE", "/keelson/v1/nodes/" + name)
         removal.query = [("dryRun", "All")]
-        let planned = try KeelsonV1.NodeRemoval(client.json(removal))
+        let planned = try KeelsonV1.NodeRemoval(retrying { try client.json(removal) })
         Standard.say(try ClaimVolume.advice(onLosing: name, client))
         if try send(ClusterClient.Request("GET", nodePath), client) != nil {
             try drain(client, until: .now + waitTimeout)

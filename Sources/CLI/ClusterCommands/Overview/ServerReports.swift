@@ -71,6 +71,12 @@ struct ServerReports {
                 default: problems.append("server \(name): \(message)")
                 }
             }
+            if report.problems.allSatisfy({ $0.reason != "NoLeader" }),
+                let failure = Self.readFailure(options)
+            {
+                store.problems.append(
+                    "server \(name): a read through it fails: \(failure). See its log")
+            }
             if let egress = report.rehearsal?.allowsEgress {
                 rehearsal =
                     "This cluster is a rehearsal: it writes no backups, and its pods have \(egress ? "" : "no ")egress."
@@ -94,6 +100,19 @@ struct ServerReports {
         store.problems += divergences.sorted()
         problems += ClockSkew.problems(ofServers: skews)
         store.rows.sort { $0[0] < $1[0] }
+    }
+
+    /// A server can report on itself and still fail every request that needs the other members.
+    private static func readFailure(_ options: ClusterOptions) -> String? {
+        do {
+            _ = try options.session(warns: false).client.json(
+                ClusterClient.Request("GET", "/api/v1/namespaces/kube-system"))
+            return nil
+        } catch let failure as APIFailure {
+            return failure.code < 500 ? nil : PlainText.line(failure.message)
+        } catch {
+            return PlainText.line("\(error)")
+        }
     }
 
     private static func get(_ route: String, _ options: ClusterOptions) -> JSON? {

@@ -20,6 +20,9 @@ struct ServerAddresses: Sendable {
         }
     }
 
+    /// That host, if the machine no longer has it.
+    var lostHost: IPv4Address? { joinedHost.flatMap { StaleAddress.isMissing($0) ? $0 : nil } }
+
     private var advertised: IPv4Address? {
         settings.api.advertiseAddress.flatMap { IPv4Address($0) }
     }

@@ -50,7 +50,10 @@ struct APIHost: Sendable {
             if case .refused(let reason) = error { throw LifecycleError(reason) }
         }
         let (options, wasRestored): (ServerSettings, Bool) = try await environment.interruptible {
-            try await settle(on: store)
+            [member = hooks.memberName] in
+            let settled: (ServerSettings, Bool) = try await settle(on: store)
+            try await settings.security.agreeOnKeys(store, member: member)
+            return settled
         }
         let machine: MachineSettings = options.machine
         var own: APIServerSettings = options.api
@@ -129,7 +132,7 @@ struct APIHost: Sendable {
             group.addTask { await overrides.run() }
             group.addTask { await addresses.publishPeerURL(hooks.administration) }
             group.addTask { await options.peerIdentity?.keepRenewed(log) }
-            group.addTask { await options.security.reencrypt(store, log) }
+            group.addTask { await options.security.reencrypt(store, member: hooks.memberName, log) }
             defer { group.cancelAll() }
             do {
                 try await serve(server, api, plane, lock, upkeep: upkeep)

@@ -23,6 +23,8 @@ package enum ClusterServer {
         var host: APIHost = APIHost(settings: given, environment: environment, log: log)
         host.hooks.audit = try given.security.openAuditLog(log).map { QueuedAudit($0, log: log) }
         host.hooks.encryptionKey = given.security.encryption.writeKeyID ?? ""
+        host.hooks.encryptionKeys = given.security.encryption.keyIDs
+        host.hooks.serversWithoutKey = { given.security.encryption.agreement.servers }
         // Checks the backup flags, and reads `--encryption-key-file`: once, since it may be a pipe.
         let keys: BackupKeys =
             try BackupService(given.store, log: log).flatMap { $0.keys.isEmpty ? nil : $0.keys }

@@ -197,7 +197,8 @@ struct NodeComponent: ComponentWork {
         if !context.isAgent {
             settings.registration.labels[NodeRegistration.controlPlaneLabel] = "true"
         }
-        settings.credentialProviders = CredentialProviders(machine.credentialProviders)
+        settings.credentialProviders = CredentialProviders(
+            machine.credentialProviders, authFile: machine.registryAuthFile)
         settings.eviction = machine.eviction
         settings.reserved = machine.reserved
         return settings

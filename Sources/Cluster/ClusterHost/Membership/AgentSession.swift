@@ -64,7 +64,10 @@ actor AgentSession {
             } ?? "",
         ]
         let startup = AgentStartup(
-            certificate, isTokenOfKnownCA: options.join.map { known.contains(where: $0.pins) })
+            certificate,
+            isTokenOfKnownCA: options.join.flatMap {
+                $0.tokenID == nil ? nil : known.contains(where: $0.pins)
+            })
         guard startup != .refuse else {
             throw LifecycleError("this machine is not in a cluster: \(joinAdvice)")
         }
@@ -295,7 +298,8 @@ actor AgentSession {
                 code: failure.code, message: failure.message,
                 hasMetUnknownCA: transport.takeDistrust())
             guard cause.callsForJoin(isTokenNew: hasNewToken),
-                var join = options.join, nextRejoin <= .now, !PlantedBug.neverRejoins.isActive
+                var join = options.join, join.tokenID != nil, nextRejoin <= .now,
+                !PlantedBug.neverRejoins.isActive
             else { throw failure }
             (nextRejoin, join.retryTime) = (.now + Self.rejoinInterval, .zero)
             var old: StoredV1.AgentState = state
@@ -338,7 +342,7 @@ actor AgentSession {
         for member in response.json.objectValue?.members ?? [] {
             next.json[member.name] = member.value
         }
-        if let join = options.join { next.token = join.tokenID }
+        if let token = options.join?.tokenID { next.token = token }
         guard next != state else { return }
         transport.use(servers: Self.servers(in: next))
         if let certificate = response.certificate,

@@ -51,6 +51,7 @@ actor EmbeddedAdministration: StoreAdministration {
         status.errors = answer.body.errors
         status.followerLags = (try? await node.followerLags()) ?? [:]
         status.voterURLs = (try? await node.voterURLs()) ?? [:]
+        status.duplicates = (try? await node.duplicateMembers()) ?? []
         return status
     }
 
@@ -89,6 +90,11 @@ actor EmbeddedAdministration: StoreAdministration {
 
     func remove(_ member: UInt64) async throws(APIFailure) {
         _ = try await call { try await $0.removeMember(member) }
+    }
+
+    func refusesToRemove(_ member: UInt64) async -> Bool {
+        // A store that has stopped removes nothing.
+        (try? await node.refusesToRemove(member)) ?? true
     }
 
     func relay(_ method: String, _ request: [UInt8]) async throws(APIFailure) -> [UInt8] {

@@ -45,6 +45,7 @@ struct Enrollment {
             try replacement.resetMembership()
         case .join, .rejoin:
             guard let join = settings.join else { break }
+            guard join.tokenID != nil else { throw LifecycleError(JoinClient.missingToken) }
             if startup == .rejoin {
                 // Held until the process ends.
                 _ = try ServerLock(taking: directory.root)
@@ -53,6 +54,14 @@ struct Enrollment {
                 try directory.moveAside(log)
             }
             try await ServerJoin(settings: settings, log: log).ask(join)
+        }
+        if let old = ServerAddresses(settings).lostHost,
+            await StaleMemberCheck(settings: settings).runsThisMember(
+                "https://\(old):\(settings.api.port)")
+        {
+            throw LifecycleError(
+                "this data directory is a clone of the server at \(old), which is still running: "
+                    + "to add this machine, empty \(directory.root) and join it under another name")
         }
         try completeStore(isEmpty: [.found, .join, .rejoin].contains(startup))
         return startup

@@ -75,6 +75,26 @@ actor StaleMemberCheck {
         }
     }
 
+    /// Whether the server at `url` is the member of this data directory. False if it does not respond in time.
+    func runsThisMember(_ url: String) async -> Bool {
+        guard let transport = try? await connect(to: url),
+            let own = try? settings.storeDirectory.identity().memberID.rawValue
+        else { return false }
+        return await withTaskGroup(of: Bool.self) { group in
+            group.addTask {
+                let servers: JSON? = try? await transport.get("/keelson/v1/servers")
+                return KeelsonV1.ServerList(servers ?? .null).items.first?.member
+                    == MemberRecord.hex(own)
+            }
+            group.addTask {
+                try? await Task.sleep(for: .seconds(3))
+                return false
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? false
+        }
+    }
+
     /// Ends the process once another server turns out to have been restored. Two old servers of
     /// three would otherwise keep their quorum, and serve the old cluster beside the new one.
     func exitWhenSuperseded(

@@ -21,6 +21,8 @@ package struct MachineSettings: Sendable {
     package var network: NetworkSettings = NetworkSettings()
     package var registration = NodeRegistration()
     package var credentialProviders: [CredentialProvider] = []
+    /// `--registry-auth-file`.
+    package var registryAuthFile: String?
     package var eviction: Eviction = Eviction()
     package var reserved: SystemReserved = SystemReserved()
     /// The most that pods get to stop when the machine shuts down.

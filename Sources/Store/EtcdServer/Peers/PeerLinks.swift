@@ -59,7 +59,8 @@ final class PeerLinks {
     private(set) var links: [PeerLink] = []
     private var incoming: [ObjectIdentifier: FrameConnection] = [:]
     /// The connection on which each member speaks.
-    private var speaking: [PeerID: FrameConnection] = [:]
+    private var speaking: [PeerID: (connection: FrameConnection, holder: MemberClaims.Holder)] = [:]
+    private(set) var claims = MemberClaims()
     /// Addresses that members gave in greetings, where the store knows none that works.
     private var told: [PeerID: [ServerURL]] = [:]
     private var problems: [String] = []
@@ -196,7 +197,7 @@ extension PeerLinks {
             patience.cancel()
             guard let self else { return }
             self.incoming[key] = nil
-            self.speaking = self.speaking.filter { ObjectIdentifier($0.value) != key }
+            self.speaking = self.speaking.filter { ObjectIdentifier($0.value.connection) != key }
         }
         connection.received = { [weak self, weak connection] body in
             guard let self, let connection else { return }
@@ -246,6 +247,11 @@ extension PeerLinks {
                 owner.sendHash(for: greeting, to: connection)
             case .messages:
                 try Self.check(greeting, facts)
+                if let objection = claims.objection(
+                    to: connection.remoteIP, as: greeting.from, heldBy: speaking[greeting.from]?.holder, at: now)
+                {
+                    throw PeerRefusal(.otherMember, objection)
+                }
                 learn(greeting)
                 listen(to: greeting.from, facts.id, connection)
                 let probes: Bool = greeting.peerURLs.contains(HistoryProbe.feature)
@@ -301,13 +307,15 @@ extension PeerLinks {
     private func listen(to peer: PeerID, _ me: PeerID, _ connection: FrameConnection) {
         // A member has one connection to speak on. Its last one may have broken without a word, by
         // a partition or a power cut: nothing is ever sent on it, so that nobody would notice.
-        let last = speaking[peer]
-        speaking[peer] = connection
+        let last = speaking[peer]?.connection
+        let holder = MemberClaims.Holder(address: connection.remoteIP, at: now)
+        speaking[peer] = (connection, holder)
         last?.close("the member reconnected")
         connection.acceptsBytesMax = FrameConnection.bodyBytesMax
         connection.received = { [weak self, weak connection] body in
             guard let self else { return }
             self.receivedBytes += UInt64(body.count)
+            holder.heardAt = self.now
             do throws(DecodingError) {
                 if body.first == HistoryProbe.kind, let connection {
                     let probe = try HistoryProbe(decoding: body)

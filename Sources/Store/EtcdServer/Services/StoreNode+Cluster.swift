@@ -132,7 +132,7 @@ extension StoreNode {
         behindBarrier(call) { try $0.removeMember(call, id) }
     }
 
-    private func checkRemoval(of id: PeerID) throws {
+    func checkRemoval(of id: PeerID) throws {
         if settings.checksReconfiguration,
             let objection = reconfiguration(member.memberList).objectionToRemoving(id)
         {
