@@ -12,4 +12,8 @@ struct FullKubeletTests {
     @Test func `a stock kubelet runs a Deployment with tokens, logs and exec`() throws {
         try Scenario.run("API/kubelet")
     }
+
+    @Test func `seeded pods live and end as under a kubelet`() throws {
+        try Scenario.run("Node/kubelet-comparison", "1", "96")
+    }
 }
