@@ -20,13 +20,16 @@ struct AgentCommand: ParsableCommand {
             return print(ServerHelp.agent)
         }
         let options: AgentSettings
+        let config: MachineConfig
         do {
-            options = try AgentSettings(arguments)
+            config = try MachineConfig(arguments, for: .agent)
+            options = try AgentSettings(config.arguments)
         } catch {
             StandardStream.error.offer("error: \(error)\n")
             Glibc.exit(2)
         }
         let log: Logger = LineLog.logger(level: options.logLevel)
+        for warning in config.warnings { log.warning("\(warning)") }
         try runToEnd {
             do {
                 try await ClusterAgent.run(options, in: host, log)

@@ -39,7 +39,11 @@ struct ServerCommand: ParsableCommand {
     /// Wrong flags end the process as they do in etcd: a line, and exit code 2.
     private func parsed() -> ServerSettings {
         do {
-            if let options = try ServerSettings(arguments) { return options }
+            let config = try MachineConfig(arguments, for: .server)
+            if var options = try ServerSettings(config.arguments) {
+                options.warnings += config.warnings
+                return options
+            }
             print(ServerHelp.text)
             Glibc.exit(0)
         } catch {

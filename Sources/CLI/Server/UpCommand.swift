@@ -44,6 +44,11 @@ struct UpCommand: ParsableCommand {
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
             ["data-dir"], from: arguments)
         guard values["data-dir"] != "" else { throw LifecycleError("--data-dir is empty") }
+        guard OwnFlags.names(rest, [:]).isDisjoint(with: ["config", "default-config"]) else {
+            throw LifecycleError(
+                "keelson up takes flags only; to use a configuration file, run: keelson server --config FILE"
+            )
+        }
         let directory: DataDirectory = DataDirectory(values["data-dir"])
         if let running = try ServerLock.holder(of: directory) {
             let words: [String] = (HostFiles.text("/proc/\(running.process)/cmdline") ?? "").split(

@@ -1,8 +1,8 @@
-# Pulls with a credential provider, and one that stalls.
+# Pulls with a credential provider, with the node's own login, and one that stalls.
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$SCENARIOS/Harness/images.sh"
 neighbour
-for name in private stalling; do layer; echo $name > "$LAYER/name"; push $name:1 sleep 1000; done
+for name in private stalling shared; do layer; echo $name > "$LAYER/name"; push $name:1 sleep 1000; done
 echo sesame > "$T/password"
 run_python guarded_registry "$T/password" 2> /dev/null &
 cat > "$T/provider" <<'END'
@@ -33,5 +33,16 @@ eventually says 'stalling.*the pull has stalled' k status
 must k wait --for=condition=Ready pod/stalling --timeout="${PATIENCE}s"
 must says '^1$' grep -c . "$T/requests"
 must grep '"image":"localhost:5001/library/private"' "$T/requests"
+
+step "the node's own login, which is read at each pull"
+must k down
+login() { echo "{\"auths\": {\"localhost:5001\": {\"auth\": \"$(printf 'AWS:%s' "$1" | base64)\"}}}" > "$T/logins.json"; }
+echo '{"credsStore": "pass", "auths": {"localhost:5001": {}}}' > "$T/logins.json"
+must fails_with 'credential helpers are not run' k up --runtime containerd --registry-auth-file "$T/logins.json"
+login expired; must k up --runtime containerd --registry-auth-file "$T/logins.json"
+run shared
+eventually says 'ErrImagePull|ImagePullBackOff' k get pod shared
+login sesame
+must k wait --for=condition=Ready pod/shared --timeout="${PATIENCE}s"
 must not grep -r sesame "$DATA/server.log" "$DATA/member"
 passed

@@ -13,6 +13,14 @@ struct FullClusterTests {
         try Scenario.run("Cluster/diverged")
     }
 
+    @Test func `servers agree beside a clone, a new key and a refused removal`() throws {
+        try Scenario.run("Cluster/agreement")
+    }
+
+    @Test func `pods get certificates from a signer, and renew them`() throws {
+        try Scenario.run("Node/certificates")
+    }
+
     @Test func `problems show in status, metrics and Events`() throws {
         try Scenario.run("Cluster/problems")
     }

@@ -1,5 +1,6 @@
 internal import APIServer
 package import ClusterHost
+internal import HostSystem
 internal import Joining
 internal import ServiceModel
 
@@ -9,7 +10,9 @@ extension AgentSettings {
         var arguments: [String] = try DefaultRuntime.resolved(in: given) {
             try Self.ranProcesses(in: $0 ?? "agent.keelson")
         }
-        let join: JoinClient? = try JoinFlags.client(taking: &arguments)
+        let join: JoinClient? = try JoinFlags.client(taking: &arguments) {
+            HostFiles.status(($0 ?? "agent.keelson") + "/agent.json") != nil
+        }
         let machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
             ["data-dir", "listen", "log-level", "node-cache"], from: arguments)

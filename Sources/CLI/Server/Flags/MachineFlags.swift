@@ -3,6 +3,7 @@ internal import Containerd
 internal import FoundationEssentials
 internal import HostSystem
 internal import MachineChecks
+internal import NodeAgent
 internal import PodModel
 internal import ResourceModel
 internal import StoreCommands
@@ -22,6 +23,7 @@ extension MachineSettings {
             [
                 "system-reserved", "shutdown-grace-period", "node-name", "pods-on-exit", "max-pods",
                 "model-cache", "eviction-hard", "process-memory-limit", "manifests",
+                "registry-auth-file",
             ], from: others)
         if let name = values["node-name"], !NodeName.isValid(name) {
             throw InvalidFlagValue(flag: "node-name", text: name, expected: NodeName.expected)
@@ -35,6 +37,12 @@ extension MachineSettings {
         (self.registration, credentialProviders) = (registration, providers)
         guard providers.isEmpty || runtime.usesContainerd else {
             throw FlagError("--image-credential-provider-config needs --runtime containerd")
+        }
+        if let path = values["registry-auth-file"] {
+            guard runtime.usesContainerd else {
+                throw FlagError("--registry-auth-file needs --runtime containerd")
+            }
+            registryAuthFile = path
         }
         flags = given
         if let path = values["manifests"] {
@@ -60,6 +68,11 @@ extension MachineSettings {
 
     /// - Throws: if the node's own containerd could not run pods from this data directory.
     func checkRuntime(in dataDirectory: String) throws(RuntimeFlags.Obstacle) {
+        do {
+            if let registryAuthFile { _ = try CredentialProviders.auths(in: registryAuthFile) }
+        } catch {
+            throw RuntimeFlags.Obstacle(description: "--registry-auth-file: \(error)")
+        }
         guard roles.contains(.node), runtime.usesContainerd, runtime.endpoint == nil,
             let obstacle = ContainerdHost.obstacle(
                 nodeDirectory: DataDirectory(dataDirectory).node, settings: runtime.containerd)

@@ -3,6 +3,7 @@ package import ClusterHost
 internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
+internal import HostSystem
 internal import Joining
 internal import ServiceModel
 internal import StoreCommands
@@ -28,7 +29,10 @@ extension ServerSettings {
         let (external, tls): (RemoteSettings?, ClientTLSFiles?) = try ExternalStore.settings(
             taking: &arguments)
         let overrides: [String]? = try ExternalStore.overrides(taking: &arguments)
-        let join: JoinClient? = try JoinFlags.client(taking: &arguments)
+        let name: String = try OwnFlags.take(["name"], from: arguments).values["name"] ?? "default"
+        let join: JoinClient? = try JoinFlags.client(taking: &arguments) {
+            HostFiles.status(($0 ?? name + ".keelson") + "/cluster.json") != nil
+        }
         var machine: MachineSettings = try MachineSettings(taking: &arguments)
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
             ["api-listen", "advertise-address", "token-auth-file", "roles", "default-backup-dir"]

@@ -1,0 +1,87 @@
+internal import EtcdServer
+internal import HostSystem
+internal import Manifests
+internal import ResourceModel
+
+/// The configuration file of a server or an agent: a YAML map from the names of flags to their values.
+struct MachineConfig {
+    enum Role { case server, agent }
+
+    private static let fileFlags: [String] = ["config", "default-config"]
+
+    /// The file's flags, followed by those of the command line, which win.
+    private(set) var arguments: [String] = []
+    /// One for each key that the command line overrides.
+    private(set) var warnings: [String] = []
+
+    init(_ given: [String], for role: Role) throws {
+        let (values, rest): ([String: String], [String]) = try OwnFlags.take(
+            Self.fileFlags, from: given)
+        let fallback: String? = values["default-config"].flatMap {
+            HostFiles.status($0) == nil ? nil : $0
+        }
+        let path: String? = values["config"] ?? fallback
+        let text: [UInt8]
+        do {
+            text = try path.map { try HostFiles.read($0) } ?? []
+        } catch {
+            throw FlagError("cannot read the configuration: \(error)")
+        }
+        try self.init(text, at: path ?? "", flags: rest, for: role)
+    }
+
+    /// Errors never quote a value, since one may be a token.
+    init(_ text: [UInt8], at path: String, flags: [String], for role: Role) throws(FlagError) {
+        let documents: [Manifest]
+        do {
+            documents = try Manifest.documents(in: text, keepsPlaces: true)
+        } catch {
+            throw FlagError("\(path):\(error.line): not valid YAML, or a key is given twice")
+        }
+        guard documents.count <= 1, documents.allSatisfy({ $0.value.objectValue != nil }) else {
+            throw FlagError("\(path): expected one map from the names of flags to their values")
+        }
+        let own: [ServerFlag] =
+            role == .agent ? ServerFlag.ofAgent : ServerFlag.sections.flatMap(\.flags)
+        let overridden: Set<String> = OwnFlags.names(flags, [:])
+        for member in documents.first?.value.objectValue?.members ?? [] {
+            let name: String = member.name
+            let place: String = "\(path):\(documents[0].places?.place(of: name).line ?? 1)"
+            let flag: ServerFlag? = own.first { $0.name == name && !Self.fileFlags.contains(name) }
+            let store: StoreFlag? = role == .server ? StoreFlag.all.first { $0.name == name } : nil
+            guard flag != nil || store != nil else {
+                throw FlagError(
+                    "\(place): unknown key \(GoText.quoted(name)); see keelson \(role) --help")
+            }
+            if overridden.contains(name), flag?.isRepeatable != true {
+                warnings.append("--\(name) on the command line overrides \(place)")
+                continue
+            }
+            guard let words = Self.words(name, member.value, flag, store) else {
+                let isSwitch: Bool = store?.isBoolean ?? flag?.isSwitch == true
+                throw FlagError(
+                    "\(place): \(name) must be "
+                        + (isSwitch
+                            ? "true or false" : "a text or a number; quote words such as no"))
+            }
+            arguments += words
+        }
+        arguments += flags
+    }
+
+    /// Nil for a value of the wrong type.
+    private static func words(
+        _ name: String, _ value: JSON, _ flag: ServerFlag?, _ store: StoreFlag?
+    ) -> [String]? {
+        if store?.isBoolean == true { return value.boolValue.map { ["--\(name)=\($0)"] } }
+        if flag?.isSwitch == true { return value.boolValue.map { $0 ? ["--" + name] : [] } }
+        let items: [JSON] = value.arrayValue ?? [value]
+        let texts: [String] = items.compactMap {
+            $0.stringValue ?? ($0.numberValue == nil ? nil : $0.encodedText)
+        }
+        guard texts.count == items.count else { return nil }
+        if flag?.isRepeatable == true { return texts.map { "--\(name)=\($0)" } }
+        guard value.arrayValue == nil || flag?.takesList ?? true else { return nil }
+        return ["--\(name)=" + texts.joined(separator: ",")]
+    }
+}
