@@ -52,10 +52,11 @@ refused 'clone of the server at 10.9.0.3' "${clone[@]}"
 
 step "a clone that cannot reach its original is refused by the others, and named"
 on s4 ip route add unreachable 10.9.0.3
+lost=$(grep -c 'lost connection' "$T/s3.log")
 launch "${clone[@]}"
 eventually fails_with 'two machines claim store member .*10.9.0.3 has it, and 10.9.0.4 is refused' k status
 creates at 10.9.0.3 create configmap beside-the-clone
-must not grep 'lost connection' "$T/s3.log"
+must says "^$lost$" grep -c 'lost connection' "$T/s3.log"
 stop s4 -KILL
 eventually says 'All is well' k status
 

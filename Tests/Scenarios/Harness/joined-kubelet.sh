@@ -25,13 +25,25 @@ users: [{name: u, user: {client-certificate: $T/node.crt, client-key: $T/node.ke
 contexts: [{name: c, context: {cluster: c, user: u}}]
 current-context: c
 END
+# A kubelet needs pod cgroups for a resize. It removes those that it does not know, so it gets a root of its own.
+CGROUP=kubelet-${T##*.} hierarchies=(/sys/fs/cgroup)
+[ -e /sys/fs/cgroup/cgroup.controllers ] || hierarchies=(/sys/fs/cgroup/*/)
+for hierarchy in "${hierarchies[@]}"; do must mkdir -p "$hierarchy/$CGROUP"; done
+for file in /sys/fs/cgroup/cpuset/cpuset.{cpus,mems}; do [ ! -e $file ] || cat $file > "/sys/fs/cgroup/cpuset/$CGROUP/${file##*/}"; done
+remove_kubelet() {
+    local groups=("${hierarchies[@]/%//$CGROUP}")
+    kill -KILL "$KUBELET"
+    find "${groups[@]}" -name cgroup.procs -exec cat {} + | sort -u | xargs -r kill -KILL
+    sleep 1
+    find "${groups[@]}" -depth -type d -delete
+} 2> /dev/null
 cat > "$T/kubelet.yaml" <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 containerRuntimeEndpoint: unix://$(echo /run/keelson/*/containerd.sock)
 authentication: {x509: {clientCAFile: $T/s1/pki/ca.crt}}
 cgroupDriver: cgroupfs
-cgroupsPerQOS: false
+cgroupRoot: /$CGROUP
 enforceNodeAllocatable: []
 failSwapOn: false
 protectKernelDefaults: true
@@ -53,4 +65,5 @@ start_kubelet() {
     disown
 }
 start_kubelet
+at_exit remove_kubelet
 eventually ready_nodes 1

@@ -12,6 +12,7 @@ for ((first = $2; first < $2 + $3; first += 16)); do
     last=$((first + 15 < $2 + $3 ? first + 15 : $2 + $3 - 1))
     step "seeds $first to $last"
     run_python kubelet_comparison start $first $last || differs=yes
+    must kill -0 "$KUBELET"
     if ((batches++ % 2)); then
         kill -KILL "$KUBELET"; stop a1 -KILL
         start_kubelet; start a1 agent --runtime containerd
