@@ -12,6 +12,10 @@ internal import ResourceModel
 package struct ModelCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "model", abstract: "Serve, call and export models.",
+        discussion: """
+            A served model is a ModelDeployment. List and remove them with keelson get and \
+            keelson delete.
+            """,
         subcommands: [
             ServeCommand.self, CallCommand.self, ExportModelCommand.self, UploadModelCommand.self,
             BundleModelCommand.self, RuntimesCommand.self, PrefetchCommand.self,

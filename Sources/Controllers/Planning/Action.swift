@@ -71,6 +71,8 @@ public struct EventNote: Sendable, Hashable {
     public var message: String
     /// Who tells it, as in `deployment-controller`.
     public var component: String
+    /// The part of the object that it concerns, as in `spec.containers{web}`. Empty for the whole.
+    package var fieldPath: String = ""
 
     /// Tells of something.
     public init(

@@ -87,10 +87,10 @@ extension PodWorker {
             let answer: ProbeAnswer = await runner(for: id).run(action, timeout: timeout)
             if answer.isGood || Task.isCancelled { return answer.isGood }
             let reason: String = hook == "preStop" ? "FailedPreStopHook" : "FailedPostStartHook"
-            take(.warned(.warning(reason, answer.message)))
+            take(.warned(.warning(reason, answer.message).about(name)))
             return answer.isExcused
         } catch {
-            take(.warned(.warning("FailedHook", error.description)))
+            take(.warned(.warning("FailedHook", error.description).about(name)))
             return false
         }
     }

@@ -4,6 +4,7 @@ internal import HostSystem
 internal import Logging
 internal import Mounting
 internal import NetworkAgent
+internal import Objects
 internal import Planning
 internal import PodModel
 internal import Reconciliation
@@ -120,11 +121,12 @@ actor PodWorker {
         switch effect {
         case .observe: return .observed(try await observe())
         case .record(let note):
-            await node.recorder.tell(
-                EventNote(
-                    about: Resource(life.pod).reference, uid: uid,
-                    type: note.isWarning ? .warning : .normal, reason: note.reason,
-                    message: note.message, component: "kubelet"))
+            var event = EventNote(
+                about: Resource(life.pod).reference, uid: uid,
+                type: note.isWarning ? .warning : .normal, reason: note.reason,
+                message: note.message, component: "kubelet")
+            event.fieldPath = note.fieldPath(in: Pod(life.pod))
+            await node.recorder.tell(event)
         case .driveVolumes:
             return .volumesDriven(
                 await node.driver?.prepare(life.pod, factory, now: node.now, wake: wake))

@@ -32,7 +32,7 @@ extension PodPhase {
             }
             let rules = RestartRules(spec, in: pod)
             // One that will start again counts as running.
-            if container.isSuperseded || rules.restarts(exitCode: end.exitCode)
+            if container.isSuperseded || container.isInterrupted || rules.restarts(exitCode: end.exitCode)
                 || container.isWaiting && rules.policy != .never
             {
                 running += 1
@@ -70,7 +70,8 @@ extension PodPhase {
         guard let end = container.termination ?? container.lastTermination, !container.isRunning else {
             return .underWay
         }
-        if end.exitCode == 0 { return container.isInterrupted ? .underWay : .done }
+        if container.isInterrupted { return .underWay }
+        if end.exitCode == 0 { return .done }
         return RestartRules(spec, in: pod).restarts(exitCode: end.exitCode) ? .underWay : .failed
     }
 

@@ -121,7 +121,7 @@ package enum PodPlan {
             if situation.failedHooks.contains(name) {
                 return [.stop(container: name, reason: .hookFailed)]
             }
-            if situation.withOldImage.contains(name), rules.policy != .never {
+            if situation.withOldImage.contains(name) {
                 return [.stop(container: name, reason: .imageChanged)]
             }
             if situation.resized.contains(name) { return [.stop(container: name, reason: .resized)] }

@@ -87,7 +87,8 @@ package enum PodStatusReport {
         status["containerStatuses"] = statuses(
             PodContainers.main(of: pod), containers, pod, facts)
         for (type, problem) in conditions(of: pod, containers, phase, facts) {
-            set(type, holds: problem == nil, problem, at: facts.now, in: &status)
+            let isCompleted: Bool = type == "Initialized" && phase == .succeeded
+            set(type, holds: problem == nil || isCompleted, problem, at: facts.now, in: &status)
         }
         let isRestarting: Bool = containers.contains(where: \.isSuperseded)
         if isRestarting || Conditions(of: pod)["AllContainersRestarting"] != nil {
@@ -172,8 +173,8 @@ package enum PodStatusReport {
         var initialized: Note?
         var containersReady: Note?
         if phase == .succeeded {
-            initialized = nil
             containersReady = Note(reason: "PodCompleted", message: "")
+            initialized = containersReady
         } else {
             if !incomplete.isEmpty {
                 initialized = Note(

@@ -1,3 +1,4 @@
+import Objects
 import ResourceModel
 import Testing
 
@@ -13,13 +14,15 @@ import Testing
         var failsToResize = false
         var resizes = 0
         var statuses: [JSON] = []
+        var events: [String] = []
         var now = Duration.zero
 
-        init(policy: JSON = []) {
+        init(policy: JSON = [], restartPolicy: JSON = "Always") {
             let container: JSON = [
                 "name": "app", "image": "a:1", "resizePolicy": policy, "resources": size("1"),
             ]
             pod = ["metadata": ["uid": "u", "generation": 1], "spec": ["containers": [container]]]
+            pod["spec"]["restartPolicy"] = restartPolicy
             life = Self.agent(pod)
             settle()
         }
@@ -71,7 +74,13 @@ import Testing
                     ContainerRun(
                         id: id, name: launch.name, attempt: launch.attempt, sandboxID: "s",
                         state: .running(startedAt: "t")))
+                runtime.containers[runtime.containers.count - 1].image =
+                    life.container(launch.name).image
+            case .record(let note): events.append(note.reason + " " + note.fieldPath(in: Pod(pod)))
             case .stop(let stop):
+                for (index, run) in runtime.containers.enumerated() where run.id == stop.id {
+                    runtime.containers[index].stopRecord = stop.record
+                }
                 end(stop.name)
                 return .stopped(container: stop.name)
             case .allocate(let wanted): return .allocated(wanted, refusal: refusal)
@@ -134,6 +143,25 @@ import Testing
         node.resize(to: "2")
         #expect(node.app["resources"] == Self.size("2") && node.app["restartCount"] == 1)
         #expect(node.resizes == 0)
+        node.settle()
+        #expect(node.events.count { $0 == "ResizeCompleted " } == 1)
+    }
+
+    @Test func `another image restarts a container even if the pod never restarts`() {
+        var node = Node(restartPolicy: "Never")
+        node.pod["spec"]?["containers"]?.withItems { $0[0]["image"] = "a:2" }
+        node.settle()
+        node.settle()
+        #expect(node.app["restartCount"] == 1 && node.app["state"]["running"] != nil)
+        #expect(node.statuses.allSatisfy { $0["phase"] != "Failed" })
+        node.end("app")
+        node.settle()
+        #expect(node.pod["status"]["phase"] == "Failed")
+    }
+
+    @Test func `the events of a start name their container`() {
+        #expect(
+            Node().events == ["Pulled", "Created", "Started"].map { $0 + " spec.containers{app}" })
     }
 
     @Test func `an ephemeral container runs once, even if the runtime forgets it`() {

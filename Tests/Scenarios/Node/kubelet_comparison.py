@@ -111,6 +111,7 @@ class Story:
     def look(self, node, pods, events):
         status = pods[self.name(node)]["status"]
         seen = {field: status.get(field) for field in ("phase", "reason", "qosClass")}
+        seen["is deleted"] = "deletionTimestamp" in pods[self.name(node)]["metadata"]
         for condition in status.get("conditions", []):
             seen["condition " + condition["type"]] = (condition["status"], condition.get("reason"))
         for container in status.get("initContainerStatuses", []) + status.get("containerStatuses", []):
@@ -125,9 +126,23 @@ class Story:
         return seen
 
 
+def without_kept_differences(theirs, ours):
+    """What the agent reports of a deleted pod beyond the kubelet, because it tells users more."""
+    ours = dict(ours)
+    if theirs["is deleted"] and theirs["phase"] in ("Succeeded", "Failed"):
+        for field in theirs:
+            # The kubelet forgets the earlier run when it removes the pod's containers.
+            if field.endswith(" lastState") and not theirs[field]:
+                ours[field] = {}
+            # The kubelet fails a pod that is deleted during initialization, but leaves the reason of these conditions as it was.
+            if field in ("condition Ready", "condition ContainersReady") and (theirs[field], ours.get(field)) == (("False", "ContainersNotReady"), ("False", "PodFailed")):
+                ours[field] = theirs[field]
+    return theirs, ours
+
+
 def look(stories):
     pods, events = {pod["metadata"]["name"]: pod for pod in send("GET", "pods")["items"]}, send("GET", "events")["items"]
-    return {story: [story.look(node, pods, events) for node in NODES] for story in stories}
+    return {story: without_kept_differences(*(story.look(node, pods, events) for node in NODES)) for story in stories}
 
 
 def compare(title, stories, has_begun):
@@ -151,6 +166,8 @@ def compare(title, stories, has_begun):
                     print("".join(f"    only {node} has the Event {event}\n" for event in own[field] if event not in other[field]), end="")
             elif theirs.get(field) != ours.get(field):
                 print(f"    {field}: kubelet {theirs.get(field)}, keelson {ours.get(field)}")
+        for event in send("GET", "events?fieldSelector=type=Warning,involvedObject.name=" + story.name(NODES[1]))["items"]:
+            print(f"    keelson warned: {event['reason']}: {event['message']}")
         if not has_begun(story, theirs):
             print("    the step has had no effect on the kubelet")
     return different

@@ -13,7 +13,10 @@ internal import VolumeProtocol
 package struct BackupCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "backup", abstract: "Take, list, verify and prune the backups of a cluster.",
-        discussion: "To bring something back, see keelson restore.",
+        discussion: """
+            The BackupPolicy says where backups go and how long they stay. To bring something back, \
+            see keelson restore.
+            """,
         subcommands: [
             BackupNowCommand.self, BackupListCommand.self, BackupStatusCommand.self,
             BackupVerifyCommand.self, BackupPruneCommand.self, BackupInstallCommand.self,

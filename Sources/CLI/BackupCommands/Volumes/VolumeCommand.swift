@@ -14,7 +14,8 @@ internal import VolumeProtocol
 /// `keelson volume`: the contents of claims.
 package struct VolumeCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "volume", abstract: "List, back up and move the contents of claims.",
+        commandName: "volume",
+        abstract: "List, back up and move the data of PersistentVolumeClaims.",
         discussion:
             "To restore a claim's data, run: keelson restore pvc/NAME --to 2h --overwrite-volumes",
         subcommands: [

@@ -14,7 +14,7 @@ package struct DriftCommand: ClusterCommand {
         commandName: "drift", abstract: "Show where the cluster differs from manifests.",
         discussion: """
             Shows what a person has added, removed or changed, with who did it and when, and what is \
-            declared but does not run. Exits with 1 if the cluster differs, and with 2 after an error.
+            declared but does not run. It changes nothing. Exits with 1 if the cluster differs, and with 2 after an error.
 
             keelson drift -f manifests/
             """)

@@ -25,7 +25,7 @@ package struct StatusCommand: ClusterCommand {
     var endpoints: String?
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
-    @Flag(help: "Do not read logs and history.") var brief: Bool = false
+    @Flag(help: "Skip pod logs and the search for the last change.") var brief: Bool = false
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

@@ -13,8 +13,8 @@ package struct SyncCommand: ParsableCommand {
         commandName: "sync",
         abstract: "Keep the cluster equal to manifests in git or in a directory.",
         discussion: """
-            A ManifestSet names a source. Each commit is validated, applied and checked, and goes back \
-            if it does not become Ready. Changes by hand are taken back.
+            A ManifestSet names a source. Each commit is validated, applied and checked, and is rolled back \
+            if it does not become Ready. Manual changes are reverted.
 
             keelson sync add shop --git https://git.example.org/shop --path deploy -n shop
             keelson sync show shop

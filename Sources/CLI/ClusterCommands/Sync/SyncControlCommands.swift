@@ -39,7 +39,7 @@ struct SyncWaitOptions: ParsableArguments {
 
 struct SyncTriggerCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "trigger", abstract: "Look at a set's source now, and wait for the result.",
+        commandName: "trigger", abstract: "Fetch a set's source now, and wait for the result.",
         discussion:
             "Exits with 1 if the newest commit does not become Ready.\n\nkeelson sync trigger shop")
     @Argument(help: "The set.") var name: String

@@ -84,7 +84,8 @@ package struct EventAggregator: Sendable {
     }
 
     private mutating func takeAllowance(_ note: EventNote, _ now: WallTime) -> Bool {
-        let source = note.component + " " + note.uid
+        // Normal events do not use up the allowance of warnings.
+        let source = note.component + " " + note.uid + " " + note.type.rawValue
         var allowance = allowances[source] ?? Allowance(tokens: Self.burstMax, last: now)
         let seconds = Double(max(0, now.seconds(since: allowance.last)))
         allowance.tokens = min(Self.burstMax, allowance.tokens + seconds / Self.refillSeconds)
@@ -113,7 +114,7 @@ package struct EventAggregator: Sendable {
     private func event(_ note: EventNote, _ now: WallTime) -> JSON {
         let namespace = note.object.namespace.isEmpty ? "default" : note.object.namespace
         var hasher = StableHasher()
-        for text in [note.uid, note.type.rawValue, note.reason, note.message, note.component] {
+        for text in [note.uid, note.type.rawValue, note.reason, note.message, note.component + note.fieldPath] {
             hasher.combine(Array(text.utf8))
         }
         hasher.combine(now.seconds)
@@ -124,6 +125,7 @@ package struct EventAggregator: Sendable {
             "apiVersion": .string(note.object.kind.groupVersion.description),
         ]
         if !note.object.namespace.isEmpty { object["namespace"] = .string(note.object.namespace) }
+        if !note.fieldPath.isEmpty { object["fieldPath"] = .string(note.fieldPath) }
         return [
             "apiVersion": "v1", "kind": "Event",
             "metadata": ["name": .string(name), "namespace": .string(namespace)],

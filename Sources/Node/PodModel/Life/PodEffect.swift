@@ -1,3 +1,4 @@
+package import Objects
 package import ResourceModel
 
 /// What `PodStateMachine` asks of its shell. The shell gives it the outcome as a `PodEvent` before it asks
@@ -124,6 +125,26 @@ package struct PodEventRecord: Sendable, Equatable {
     package var isWarning: Bool
     package var reason: String
     package var message: String
+    /// The container that it concerns. Nil for the whole pod.
+    package var container: String?
+
+    package func about(_ container: String) -> PodEventRecord {
+        PodEventRecord(isWarning: isWarning, reason: reason, message: message, container: container)
+    }
+
+    /// The Event's `involvedObject.fieldPath`.
+    package func fieldPath(in pod: Pod) -> String {
+        guard let container else { return "" }
+        let field: String =
+            if pod.spec.containers.contains(where: { $0.name == container }) {
+                "containers"
+            } else if pod.spec.initContainers.contains(where: { $0.name == container }) {
+                "initContainers"
+            } else {
+                "ephemeralContainers"
+            }
+        return "spec.\(field){\(container)}"
+    }
 
     package static func normal(_ reason: String, _ message: String) -> PodEventRecord {
         PodEventRecord(isWarning: false, reason: reason, message: message)

@@ -10,6 +10,8 @@ struct PodResourceAllocation: Sendable {
     /// With the ID of the container, as the runtime or a status has it.
     var applied: [String: (id: String, resources: JSON)] = [:]
     var refusal: ResizeRejection?
+    /// Whether the end of a resize has yet to be recorded.
+    var isResizing: Bool = false
     /// Why the runtime has not applied the allocation.
     var failures: [String: String] = [:]
 

@@ -52,7 +52,7 @@ extension PodStateMachine {
                     prober.machines[purpose] = seeded(purpose, ProbeTiming(probe), run)
                     outbox.append(.probe(ProbeKey(name: run.name, id: run.id, purpose: purpose)))
                 } catch {
-                    record(.warning("Unhealthy", error.description))
+                    record(.warning("Unhealthy", error.description).about(run.name))
                 }
             }
             prober.wasReady = prober.isReady
@@ -128,7 +128,9 @@ extension PodStateMachine {
         guard answer.isGood || !isEarly else { return }
         if prober.machines[key.purpose]?.answered(answer.isGood, at: now) == true { wake() }
         guard !answer.isGood else { return }
-        record(.warning("Unhealthy", "\(key.purpose.rawValue) probe failed: \(answer.message)"))
+        record(
+            .warning("Unhealthy", "\(key.purpose.rawValue) probe failed: \(answer.message)").about(
+                key.name))
     }
 }
 

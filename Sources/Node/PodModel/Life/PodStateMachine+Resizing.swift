@@ -53,6 +53,7 @@ extension PodStateMachine {
         }
         sizes.refusal = refusal
         if refusal == nil {
+            sizes.isResizing = true
             sizes.allocated = PodResourceAllocation.resources(in: wanted)
             pod = PodResourceAllocation.setting(sizes.allocated, in: pod)
         } else if refusal?.reason == "Deferred" {
@@ -74,7 +75,16 @@ extension PodStateMachine {
                 > ResourceRequirements(present).limits.units(of: "memory")
             if grows { growing.append(step) } else { shrinking.append(step) }
         }
+        recordCompletedResize()
         next(shrinking + growing)
+    }
+
+    mutating func recordCompletedResize() {
+        guard sizes.isResizing,
+            !view.containers.contains(where: { $0.isRunning && sizes.outdated($0) != nil })
+        else { return }
+        sizes.isResizing = false
+        record(.normal("ResizeCompleted", "Pod resize completed"))
     }
 
     func needsRestartToResize(_ run: ContainerRun) -> Bool {

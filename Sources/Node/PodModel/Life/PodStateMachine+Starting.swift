@@ -61,7 +61,9 @@ extension PodStateMachine {
             let message: String = RestartBackOff.message(
                 wait: wait, container: name, pod: metadata.name, namespace: metadata.namespace,
                 uid: metadata.uid)
-            if self[name].waiting?.message != message { record(.warning("BackOff", message)) }
+            if self[name].waiting?.message != message {
+                record(.warning("BackOff", message).about(name))
+            }
             self[name].waiting = ("CrashLoopBackOff", message)
             lookAgain(in: remaining)
         }
@@ -120,7 +122,9 @@ extension PodStateMachine {
         let policy: PullPolicy = PullPolicy(of: container, reference)
         if hasImage, pull == .done { return create(launch) }
         if hasImage, policy != .always {
-            record(.normal("Pulled", "Container image \(quoted) already present on machine"))
+            record(
+                .normal("Pulled", "Container image \(quoted) already present on machine").about(
+                    name))
             return create(launch)
         }
         guard policy != .never else {
@@ -129,7 +133,7 @@ extension PodStateMachine {
                 "Container image \(quoted) is not present with pull policy of Never")
         }
         self[name].pull = .running
-        record(.normal("Pulling", "Pulling image \(quoted)"))
+        record(.normal("Pulling", "Pulling image \(quoted)").about(name))
         outbox.append(.pull(container: name, image: given))
     }
 
@@ -156,7 +160,7 @@ extension PodStateMachine {
     }
 
     mutating func started(_ launch: Launch, id: String) {
-        record(.normal("Started", "Started container \(launch.name)"))
+        record(.normal("Started", "Started container \(launch.name)").about(launch.name))
         self[launch.name].hasFailedHook = false
         wake()
         guard container(launch.name).lifecycle?.postStart != nil else { return }
@@ -176,7 +180,7 @@ extension PodStateMachine {
         switch failure {
         case .transient, .podGone: return lookAgain(in: Self.retryInterval)
         case .delay(let reason, let message, let milliseconds):
-            if let reason { warnOnce(reason, message) }
+            if let reason { recordOnce(.warning(reason, message)) }
             if !message.isEmpty { self[name].waiting = ("ContainerCreating", message) }
             // An image that was just pulled is not pulled again for the next try.
             self[name].pull = .done
@@ -186,7 +190,7 @@ extension PodStateMachine {
         case .other(let message): refuse(name, "CreateContainerError", message)
         case .exited(let message):
             // Its next start waits as its back-off has it.
-            record(.warning("Failed", "Error: \(message)"))
+            record(.warning("Failed", "Error: \(message)").about(name))
             self[name].waiting = ("CreateContainerError", message)
         }
         wake()
@@ -194,7 +198,7 @@ extension PodStateMachine {
 
     private mutating func refuse(_ name: String, _ reason: String, _ message: String) {
         if self[name].waiting?.message != message {
-            record(.warning("Failed", "Error: \(message)"))
+            record(.warning("Failed", "Error: \(message)").about(name))
         }
         self[name].waiting = (reason, message)
         self[name].refusedUntil = now + Self.refreshInterval
@@ -207,11 +211,14 @@ extension PodStateMachine {
         case .interrupted: self[name].pull = nil
         case .pulled(let milliseconds):
             self[name].pullFailures = 0
-            record(.normal("Pulled", "Successfully pulled image \(quoted) in \(milliseconds)ms"))
+            record(
+                .normal("Pulled", "Successfully pulled image \(quoted) in \(milliseconds)ms").about(
+                    name))
         case .imported(let reason):
             record(
                 .warning(
-                    "Failed", "Failed to pull image \(quoted), using the imported one: \(reason)"))
+                    "Failed", "Failed to pull image \(quoted), using the imported one: \(reason)"
+                ).about(name))
         case .failed(let reason):
             let failures: Int = self[name].pullFailures
             self[name].pullFailures = failures + 1
@@ -219,7 +226,7 @@ extension PodStateMachine {
                 now + Backoff(first: pace.base, longest: pace.bound).delay(retry: failures)
             self[name].pull = .failed(reason: reason, backOffAt: now + pace.base / 2)
             self[name].waiting = ("ErrImagePull", reason)
-            record(.warning("Failed", "Failed to pull image \(quoted): \(reason)"))
+            record(.warning("Failed", "Failed to pull image \(quoted): \(reason)").about(name))
         }
         wake()
     }
@@ -246,7 +253,7 @@ extension PodStateMachine {
             }
             let message: String = "Back-off pulling image \(GoText.quoted(image))"
             self[name].waiting = ("ImagePullBackOff", "\(message): ErrImagePull: \(reason)")
-            record(.normal("BackOff", message))
+            record(.normal("BackOff", message).about(name))
         }
     }
 }

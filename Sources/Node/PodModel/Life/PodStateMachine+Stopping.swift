@@ -71,7 +71,7 @@ extension PodStateMachine {
             case .podEnds: "Stopping container \(run.name)"
             case .probeFailed(let purpose):
                 "Container \(run.name) failed \(purpose.rawValue.lowercased()) probe, will be restarted"
-            case .imageChanged: "Container \(run.name) definition changed, will be restarted"
+            case .imageChanged: Self.imageChangeMessage(run.name)
             case .resized: "Container \(run.name) resize requires restart"
             case .allRestart: "Stopping container \(run.name) to restart all containers"
             case .hookFailed: "FailedPostStartHook"
@@ -79,7 +79,7 @@ extension PodStateMachine {
             }
         // A restart of all containers is on record in their epochs.
         if reason != .podEnds, reason != .allRestart { stop.record = .restart(message: message) }
-        record(.normal("Killing", message))
+        record(.normal("Killing", message).about(run.name))
         stop.runsPreStop = graceSeconds > 0 && reason != .allRestart
         guard reason == .podEnds else { return stop }
         // At shutdown its endpoints may never leave, so hook and signal keep most of the time.

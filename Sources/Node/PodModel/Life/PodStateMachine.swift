@@ -103,7 +103,7 @@ package struct PodStateMachine: Sendable {
         case .rejected(let reason, let message): reject(reason, message)
         case .allocated(let wanted, let refusal): allocated(wanted, refusal)
         case .shutdownBegan: isShuttingDown = true
-        case .warned(let note): warnOnce(note.reason, note.message)
+        case .warned(let note): recordOnce(note)
         case .observed(let view): observed(view)
         case .volumesDriven(let driven):
             volumes = driven
@@ -116,12 +116,17 @@ package struct PodStateMachine: Sendable {
             (sandbox.current, sandbox.failures) = (made, 0)
             adoptAddress()
             create(launch)
-        case .containerCreated(let launch, let id): created(launch, id: id)
+        case .containerCreated(let launch, let id):
+            if hasEngine {
+                record(.normal("Created", "Created container \(launch.name)").about(launch.name))
+            }
+            created(launch, id: id)
         case .statusStored(let stored): _ = adopt(stored)
         case .performed(.startContainer(let launch, let id)): started(launch, id: id)
         case .performed(.stopSandbox(let id)): sandbox.stopped.insert(id)
         case .performed(.resize(let run, let resources)):
             (sizes.applied[run.name], sizes.failures[run.name]) = ((run.id, resources), nil)
+            recordCompletedResize()
         case .performed(.cleanUp): isDone = true
         case .performed: break
         case .failed(let effect, let failure): failed(effect, failure)
@@ -179,10 +184,10 @@ package struct PodStateMachine: Sendable {
         if !isShuttingDown { outbox.append(.record(note)) }
     }
 
-    mutating func warnOnce(_ reason: String, _ message: String) {
+    mutating func recordOnce(_ note: PodEventRecord) {
         // Messages of an engine may differ each time.
         if warnings.count > 256 { warnings = [] }
-        if warnings.insert(message).inserted { record(.warning(reason, message)) }
+        if warnings.insert(note.message).inserted { record(note) }
     }
 
     /// The next version of the pod counts, even if it is older.
@@ -287,7 +292,7 @@ package struct PodStateMachine: Sendable {
 
     private mutating func reject(_ reason: String, _ message: String) {
         rejection = (reason, message)
-        record(.warning(reason, message))
+        record(reason == "DeadlineExceeded" ? .normal(reason, message) : .warning(reason, message))
         wake()
     }
 
@@ -387,13 +392,14 @@ package struct PodStateMachine: Sendable {
         case .stopSandbox:
             lookAgain(in: Self.retryInterval)
             guard failure != .transient else { return }
-            warnOnce("FailedKillPod", "error stopping the pod sandbox: \(failure.message)")
+            recordOnce(
+                .warning("FailedKillPod", "error stopping the pod sandbox: \(failure.message)"))
         case .refreshVolumes:
             // The old files stay. A container that waits for the volume says why itself.
             guard failure != .transient, containers.values.allSatisfy({ $0.waiting == nil }) else {
                 return
             }
-            warnOnce("FailedMount", failure.message)
+            recordOnce(.warning("FailedMount", failure.message))
         // Tried again in the next round.
         case .removeSandbox, .releaseVolumes: break
         default:

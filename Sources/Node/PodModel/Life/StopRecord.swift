@@ -3,7 +3,8 @@ package import ResourceModel
 /// Why the node stopped a container. It is stored before the container gets its signal, because a
 /// process that exits with 0 on SIGTERM looks like one that has finished its work.
 package enum StopRecord: Sendable, Equatable {
-    /// The container is to start again, whatever its exit code, unless its restart policy is `Never`.
+    /// The container is to start again, whatever its exit code. Under the restart policy `Never`
+    /// it starts again only for another image.
     case restart(message: String)
     /// The node has failed the pod, as in an eviction.
     case podFailure(reason: String, message: String)
@@ -25,13 +26,19 @@ package enum StopRecord: Sendable, Equatable {
 }
 
 extension PodStateMachine {
-    /// Shows a container as waiting if only the node's stop has made it exit with 0.
+    static func imageChangeMessage(_ container: String) -> String {
+        "Container \(container) definition changed, will be restarted"
+    }
+
+    /// Shows a container as waiting if only the node's stop has made it exit with 0, or if it was
+    /// stopped for another image, which starts whatever the restart policy.
     func markInterrupted(_ observations: inout [ContainerObservation], in view: RuntimeView) {
         for (index, container) in observations.enumerated() {
             guard let run = view.latest(container.name),
                 case .restart(let message)? = run.stopRecord,
-                let end = run.termination, end.exitCode == 0,
-                let spec = spec(of: run.name), RestartRules(spec, in: pod).policy != .never
+                let end = run.termination, let spec = spec(of: run.name),
+                message == Self.imageChangeMessage(run.name)
+                    || end.exitCode == 0 && RestartRules(spec, in: pod).policy != .never
             else { continue }
             observations[index].isInterrupted = true
             guard !container.isWaiting else { continue }
