@@ -181,6 +181,16 @@ class Indexes(unittest.TestCase):
         self.assertRaisesRegex(Refusal, "3 GB of CUDA", self.install, *frozen, TORCH_CPU_INDEX=self.main)
         self.assertEqual(self.install(*frozen, TORCH_CPU_INDEX="none")[0], "2.0")
 
+    def test_a_newer_uv_is_taken_only_if_the_index_has_no_tested_one(self):
+        for versions, expected in ((["0.14.0"], "0.14.0"), (["0.13.1", "0.14.0"], "0.13.1")):
+            home = pathlib.Path(tempfile.mkdtemp(dir=self.root))
+            (home / "predict.py").touch()
+            for version in versions:
+                wheel(home / "index", "uv", version)
+            index = Index("127.0.0.1", directory=home / "index")
+            program = Installer(home, home, Requirements(home, "python"), {**os.environ, "UV_INDEX_URL": index.url}).install_uv()
+            self.assertEqual((pathlib.Path(program).parents[1] / "uv.py").read_text(), f"VERSION = {expected!r}")
+
     def test_each_package_comes_from_its_own_index(self):
         url = self.own.replace("team:hunter2@", "")
         project = f"""[project]\nname = "m"\nversion = "1"\ndependencies = ["fees"]\n[tool.uv.sources]\nfees = {{ index = "own" }}

@@ -10,7 +10,7 @@ import sys
 import tarfile
 from pathlib import Path
 
-from .environment import UV, Installer
+from .environment import Installer, obtain_uv
 from .errors import Refusal
 from .requirements import SUFFIXES, files_of, first
 
@@ -31,7 +31,7 @@ def write(installer: Installer) -> None:
             raise Refusal(f"{direct} is required by its URL. Put its wheel in wheels/ beside the model, and require it by name")
         installer.fetch(lock, download)
         # A blank node of the process runtime has no uv.
-        installer.fetch(UV, download)
+        obtain_uv(lambda uv: installer.fetch(uv, download))
     except Refusal as error:
         sys.exit(str(error))
     # In the node's cache a single file has lost its name.

@@ -21,7 +21,7 @@ from typing import Callable
 from .errors import Refusal
 from .requirements import CUDA, Requirements, first, name_of
 
-UV = "uv>=0.13,<0.14"
+TESTED_UV, ANY_UV = "uv>=0.13,<0.14", "uv>=0.13"
 # An environment variable, which carries a lock into its pods, holds 128 KiB.
 LOCK_BYTES_MAX = 120_000
 UNUSED_SECONDS_MAX = 30 * 86400
@@ -33,6 +33,16 @@ COMPILED = ("numpy", "scipy", "pandas", "scikit-learn", "xgboost", "xgboost-cpu"
 TORCH_CPU_INDEX = "https://download.pytorch.org/whl/cpu"
 PIP_SETTINGS = {"index-url": "UV_INDEX_URL", "extra-index-url": "UV_EXTRA_INDEX_URL", "find-links": "UV_FIND_LINKS",
                 "trusted-host": "UV_INSECURE_HOST", "cert": "SSL_CERT_FILE", "no-index": "PIP_NO_INDEX"}
+
+
+def obtain_uv(action: Callable[[str], None]) -> None:
+    """Asks for a tested release first. A mirror or a directory of wheels often has only the newest one."""
+    try:
+        action(TESTED_UV)
+    except Refusal as error:
+        if "from versions: none" in str(error):
+            raise
+        action(ANY_UV)
 
 
 def lock_file(path: Path, mode: int) -> int:
@@ -132,15 +142,15 @@ class Installer:
                  *self.sources, *("--trusted-host=" + host for host in plain))
 
     def install_uv(self) -> str:
-        target = self.cache / ("uv-" + first(r"([\d.]+)", UV) + "-" + platform.machine())
+        target = self.cache / ("uv-" + first(r"([\d.]+)", TESTED_UV) + "-" + platform.machine())
         with locked(self.cache / "uv.install"):
             if not (target / "complete").exists():
                 shutil.rmtree(target, ignore_errors=True)
+                offline = ["--no-index"] * any(file.name.startswith("uv-") for file in self.needs.wheels)
                 try:
-                    self.pip("install", "--target", str(target), "-r", self.write("uv.txt", [*self.needs.options, UV]),
-                             *["--no-index"] * any(file.name.startswith("uv-") for file in self.needs.wheels))
+                    obtain_uv(lambda uv: self.pip("install", "--target", str(target), "-r", self.write("uv.txt", [*self.needs.options, uv]), *offline))
                 except Refusal as error:
-                    raise OSError(f"cannot install {UV}. The node needs uv, or pip (python3-venv) and a package index:\n{error}") from None
+                    raise OSError(f"cannot install {ANY_UV}. The node needs uv, or pip (python3-venv) and a package index:\n{error}") from None
                 self.complete(target)
         return str(target / "bin/uv")
 
