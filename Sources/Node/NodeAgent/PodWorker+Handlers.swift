@@ -87,7 +87,9 @@ extension PodWorker {
             let answer: ProbeAnswer = await runner(for: id).run(action, timeout: timeout)
             if answer.isGood || Task.isCancelled { return answer.isGood }
             let reason: String = hook == "preStop" ? "FailedPreStopHook" : "FailedPostStartHook"
-            take(.warned(.warning(reason, answer.message).about(name)))
+            let message: String =
+                "\(hook) hook failed" + (answer.message.isEmpty ? "" : ": " + answer.message)
+            take(.warned(.warning(reason, message).about(name)))
             return answer.isExcused
         } catch {
             take(.warned(.warning("FailedHook", error.description).about(name)))
@@ -107,8 +109,10 @@ extension PodWorker {
             _ = await runHook(
                 "preStop", stop.name, stop.id, max(.seconds(1), stop.deadline - node.now))
         }
+        guard stop.sendsSignal else { return take(.stopped(container: stop.name)) }
         do {
-            let grace: Duration = max(.seconds(stop.runsPreStop ? 2 : 0), stop.deadline - node.now)
+            let least: Duration = .seconds(stop.runsPreStop || stop.followsPreStop ? 2 : 0)
+            let grace: Duration = max(least, stop.deadline - node.now)
             try await runtime.stopContainer(stop.id, grace: grace)
         } catch {
             if Task.isCancelled { return }

@@ -15,14 +15,16 @@ import Testing
         var resizes = 0
         var statuses: [JSON] = []
         var events: [String] = []
+        var actions: [String] = []
         var now = Duration.zero
 
-        init(policy: JSON = [], restartPolicy: JSON = "Always") {
+        init(policy: JSON = [], restartPolicy: JSON = "Always", sidecars: JSON = []) {
             let container: JSON = [
                 "name": "app", "image": "a:1", "resizePolicy": policy, "resources": size("1"),
             ]
             pod = ["metadata": ["uid": "u", "generation": 1], "spec": ["containers": [container]]]
             pod["spec"]["restartPolicy"] = restartPolicy
+            pod["spec"]["initContainers"] = sidecars
             life = Self.agent(pod)
             settle()
         }
@@ -77,7 +79,11 @@ import Testing
                 runtime.containers[runtime.containers.count - 1].image =
                     life.container(launch.name).image
             case .record(let note): events.append(note.reason + " " + note.fieldPath(in: Pod(pod)))
+            case .runPostStart: actions.append("postStart after \(statuses.count) reports")
             case .stop(let stop):
+                if stop.runsPreStop { actions.append("hook " + stop.name) }
+                guard stop.sendsSignal else { return .stopped(container: stop.name) }
+                actions.append("signal " + stop.name)
                 for (index, run) in runtime.containers.enumerated() where run.id == stop.id {
                     runtime.containers[index].stopRecord = stop.record
                 }
@@ -157,6 +163,29 @@ import Testing
         node.end("app")
         node.settle()
         #expect(node.pod["status"]["phase"] == "Failed")
+    }
+
+    @Test func `a status precedes postStart, and a sidecar has preStop before its turn`() {
+        let hook: JSON = ["sleep": ["seconds": 1]]
+        let sidecars: [JSON] = ["first", "second"].map { name in
+            [
+                "name": name, "image": "a:1", "restartPolicy": "Always",
+                "lifecycle": ["preStop": hook],
+            ]
+        }
+        var hooked = sidecars[0]
+        hooked["lifecycle"]["postStart"] = hook
+        var node = Node(sidecars: [hooked, sidecars[1]])
+        node.settle()
+        #expect(node.actions == ["postStart after 1 reports"])
+        node.actions = []
+        node.pod["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
+        node.settle()
+        #expect(
+            node.actions == [
+                "hook app", "signal app", "hook first", "hook second", "signal second",
+                "signal first",
+            ])
     }
 
     @Test func `the events of a start name their container`() {

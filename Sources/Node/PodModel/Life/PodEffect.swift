@@ -110,6 +110,10 @@ package struct ContainerStop: Sendable, Equatable {
     /// The longest waits for the gateway's requests and for Services' connections.
     package var drainMilliseconds: [Int64] = []
     package var runsPreStop: Bool = false
+    /// Whether the hook has run ahead of this stop.
+    package var followsPreStop: Bool = false
+    /// False for the hook of a sidecar whose turn has not come.
+    package var sendsSignal: Bool = true
     /// To be stored before anything else, and returned in `ContainerRun.stopRecord`.
     package var record: StopRecord?
 }

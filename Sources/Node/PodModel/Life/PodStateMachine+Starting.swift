@@ -28,6 +28,8 @@ struct ContainerLifecycleState: Sendable {
     var prober: ContainerProber?
     /// Set while it is being stopped.
     var stopsBy: Duration?
+    /// The ID of the run whose `preStop` hook was begun ahead of its stop.
+    var hookedRun: String?
 }
 
 /// A start: admit, pull, create the sandbox and the container, start it, run its hook.
@@ -98,6 +100,10 @@ extension PodStateMachine {
                 return created(launch, id: latest.id)
             }
             steps = [.effect(.removeContainer(latest))]
+        }
+        // The hook may take long, and the pod needs a status meanwhile.
+        if podStatus.containerStatuses.isEmpty, container(launch.name).lifecycle?.postStart != nil {
+            steps.append(.report)
         }
         var image: String? = container(launch.name).image
         if !hasEngine || ImageReference.isHost(image ?? "") { image = nil }

@@ -31,6 +31,22 @@ extension PodStateMachine {
         if let promised = self[name].stopsBy, promised <= deadline { return }
         let next: ContainerStop = stop(run, reason, by: deadline)
         outbox.append(.stop(next))
+        if reason == .podEnds, next.runsPreStop { beginSidecarHooks(beside: next) }
+    }
+
+    /// A sidecar gets its signal after the other containers, but its hook at once, as with the
+    /// kubelet. A proxy uses that time to drain its connections.
+    private mutating func beginSidecarHooks(beside first: ContainerStop) {
+        for run in view.containers where run.isRunning {
+            let spec: Container = container(run.name)
+            guard spec.isSidecar, spec.lifecycle?.preStop != nil, self[run.name].stopsBy == nil,
+                self[run.name].hookedRun != run.id
+            else { continue }
+            (self[run.name].hookedRun, self[run.name].stopsBy) = (run.id, first.deadline)
+            var hook: ContainerStop = first
+            (hook.id, hook.name, hook.sendsSignal) = (run.id, run.name, false)
+            outbox.append(.stop(hook))
+        }
     }
 
     /// The next stage of stops when the machine shuts down: the containers, then one sidecar after
@@ -80,7 +96,8 @@ extension PodStateMachine {
         // A restart of all containers is on record in their epochs.
         if reason != .podEnds, reason != .allRestart { stop.record = .restart(message: message) }
         record(.normal("Killing", message).about(run.name))
-        stop.runsPreStop = graceSeconds > 0 && reason != .allRestart
+        stop.followsPreStop = self[run.name].hookedRun == run.id
+        stop.runsPreStop = graceSeconds > 0 && reason != .allRestart && !stop.followsPreStop
         guard reason == .podEnds else { return stop }
         // At shutdown its endpoints may never leave, so hook and signal keep most of the time.
         let spare: Int64 =
