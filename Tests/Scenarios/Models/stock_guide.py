@@ -18,7 +18,7 @@ MODELS, REGISTRY = releases.TRAINED / "sklearn-1", "127.0.0.1:5000"
 def follow(block):
     commands = block.replace("registry.example.org", REGISTRY).replace("VERSION", "1").replace("s3://models", "s3://bucket")
     subprocess.run(["bash", "-exc", commands], cwd=SCRATCH, check=True, env={
-        **os.environ, "PATH": SCRATCH + "/bin:/usr/bin:/bin", "CONTAINERS_REGISTRIES_CONF": SCRATCH + "/registries.conf"})
+        **os.environ, "PATH": SCRATCH + "/bin:/usr/bin:/bin", "HOME": SCRATCH})
 
 
 with open(ROOT + "/docs/guides/STOCK-MODELS.md") as guide:
@@ -26,7 +26,7 @@ with open(ROOT + "/docs/guides/STOCK-MODELS.md") as guide:
 for directory, name, target in (("bin", "keelson", KEELSON), (".build", "dist", SCRATCH + "/dist")):
     os.makedirs(f"{SCRATCH}/{directory}")
     os.symlink(target, f"{SCRATCH}/{directory}/{name}")
-write("registries.conf", f'[[registry]]\nlocation = "{REGISTRY}"\ninsecure = true\n')
+write(".config/containers/registries.conf", f'[[registry]]\nlocation = "{REGISTRY}"\ninsecure = true\n')
 settings = write("registry.yaml", f"{{version: 0.1, storage: {{filesystem: {{rootdirectory: {SCRATCH}/registry}}}}, http: {{addr: '{REGISTRY}'}}}}")
 k("model", "uninstall")
 with subprocess.Popen(["docker-registry", "serve", settings], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as registry:

@@ -295,9 +295,14 @@ def load_encoder(file: Path) -> Model:
 def load_torchscript(file: Path) -> Model:
     import torch
 
+    try:
+        # PyTorch 2.16 has this function, but no longer exports it as torch.jit.load.
+        from torch.jit._serialization import load
+    except ImportError:
+        raise Refusal(f"PyTorch {torch.__version__} cannot load TorchScript. Put torch<2.17 in a requirements.txt beside the model") from None
     torch.set_grad_enabled(False)
     device = "cuda" if torch.cuda.is_available() else "cpu"
-    module = torch.jit.load(str(file), map_location=device).eval()
+    module = load(str(file), map_location=device).eval()
     arguments = [argument for argument in module.forward.schema.arguments[1:] if not argument.has_default_value()]
     if not arguments or any(str(argument.type) != "Tensor" for argument in arguments):
         raise Refusal("the module's `forward` takes more than tensors: serve a predict.py that calls it")
