@@ -58,6 +58,11 @@ struct InstallModelsCommand: ClusterCommand {
         let places: [ObjectPlace] = try objects.map(session.place)
         for (object, place) in zip(objects, places) {
             if change.dryRun == .none {
+                // After an uninstall, the namespace and the CRDs take a while to go.
+                try Blocking.poll(for: waitTimeout, onDelay: Blocking.printDelay) {
+                    try session.find(place).map(Resource.init)?.isTerminating == true
+                        ? "\(place.printed) is still being deleted" : nil
+                }
                 try session.apply(object, at: place, manager: change.manager("install"))
             }
             try change.say("applied", place, object, session)
