@@ -332,10 +332,11 @@ def predict(rows):
         write("requirements.txt", pin + "\n")
         note(".", test.texts, sentence_transformers.SentenceTransformer(".").encode(test.texts), embeds=True)
     if form("script"):
-        net = torch.jit._script.script(torch.nn.Sequential(torch.nn.Linear(4, 8), torch.nn.Dropout(), torch.nn.Linear(8, 2)))
+        # In 32 bits, PyTorch itself rounds a single row otherwise than a batch.
+        net = torch.jit._script.script(torch.nn.Sequential(torch.nn.Linear(4, 8), torch.nn.Dropout(), torch.nn.Linear(8, 2)).double())
         net.save("m.pt")
         write("requirements.txt", pin + "\n")
-        note("m.pt", test.array, net.eval()(torch.tensor(test.array, dtype=torch.float32)), needs_example=True)
+        note("m.pt", test.array, net.eval()(torch.tensor(test.array, dtype=torch.float64)), needs_example=True)
     images, rows = pictures()
     if form("pixels"):
         pixels = (torch.tensor(numpy.stack(images)).permute(0, 3, 1, 2) / 255 - 0.5) / 0.25
