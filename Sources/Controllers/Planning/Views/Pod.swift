@@ -10,6 +10,11 @@ extension Pod {
         status.containerStatuses.reduce(0) { $0 + Int64($1.restartCount) }
     }
 
+    var sidecarStatuses: [CoreV1.ContainerStatus] {
+        let names: [String] = spec.initContainers.filter(\.isSidecar).map(\.name)
+        return status.initContainerStatuses.filter { names.contains($0.name) }
+    }
+
     /// In how many seconds it will have been ready for long enough; 0 if it is available, nil if
     /// it is not ready.
     func secondsUntilAvailable(minReadySeconds: Int, at now: WallTime) -> Int64? {

@@ -6,10 +6,11 @@ enum DeletionOrder {
     private static let costAnnotation = "controller.kubernetes.io/pod-deletion-cost"
 
     /// The first `count` pods to delete.
-    static func first(_ count: Int, of pods: [Pod]) -> [Pod] {
+    /// - Parameter related: a pod goes sooner the more of these are on its node.
+    static func first(_ count: Int, of pods: [Pod], beside related: [Pod] = []) -> [Pod] {
         guard count < pods.count else { return pods }
         var onNode: [String: Int] = [:]
-        for pod in pods { onNode[pod.nodeName ?? "", default: 0] += 1 }
+        for pod in related { onNode[pod.nodeName ?? "", default: 0] += 1 }
         let ranked = pods.map { pod in (pod, rank(pod, onNode[pod.nodeName ?? ""] ?? 0)) }
         let sorted = ranked.sorted { left, right in
             left.1 == right.1
@@ -27,7 +28,12 @@ enum DeletionOrder {
         let readySince = isReady ? pod.readinessChange?.seconds ?? .max : 0
         return [
             pod.nodeName == nil ? 0 : 1, phases[pod.phase] ?? 2, isReady ? 1 : 0, cost,
-            Int64(-countOnNode), -readySince, -pod.restartCount, -pod.creation.seconds,
+            Int64(-countOnNode), -readySince, -mostRestarts(pod.status.containerStatuses),
+            -mostRestarts(pod.sidecarStatuses), -pod.creation.seconds,
         ]
+    }
+
+    private static func mostRestarts(_ statuses: [CoreV1.ContainerStatus]) -> Int64 {
+        Int64(max(0, statuses.map(\.restartCount).max() ?? 0))
     }
 }

@@ -105,10 +105,15 @@ struct Rollout {
 
 /// The replica set of the present template.
 extension Rollout {
+    /// The revisions that a ReplicaSet had before rollbacks returned to it.
+    private static let historyAnnotation: String = "deployment.kubernetes.io/revision-history"
+    private static let historyBytesMax: Int = 2_000
+    private static let createError: String = "ReplicaSetCreateError"
+
     /// Annotations that belong to the deployment alone.
     private static let ownAnnotations: Set<String> = [
         "kubectl.kubernetes.io/last-applied-configuration", Deployment.revisionAnnotation,
-        "deployment.kubernetes.io/revision-history", Deployment.desiredAnnotation,
+        historyAnnotation, Deployment.desiredAnnotation,
         Deployment.maxAnnotation, "deprecated.deployment.rollback.to",
     ]
 
@@ -161,13 +166,29 @@ extension Rollout {
         where present[member.name] != member.value {
             patch["metadata"]["annotations"][member.name] = member.value
         }
+        if set.revision > 0, set.revision < revision {
+            patch["metadata"]["annotations"][Self.historyAnnotation] = .string(Self.history(of: set))
+        }
         if set.minReadySeconds != deployment.minReadySeconds {
             patch["spec"]["minReadySeconds"] = .integer(Int64(deployment.minReadySeconds))
         }
         if patch != .emptyObject { plan.append(.patch(set.reference, patch)) }
-        if conditions["Progressing"] == nil, deployment.progressDeadlineSeconds != nil {
+        if conditions["Progressing"] == nil || progressReason == Self.createError,
+            deployment.progressDeadlineSeconds != nil
+        {
             setProgress("FoundNewReplicaSet", "Found new replica set \"\(set.name)\"")
         }
+    }
+
+    /// The history with the ReplicaSet's present revision at its end. The oldest entries make room.
+    private static func history(of set: ReplicaSet) -> String {
+        let earlier: [Substring] = (set.annotation(historyAnnotation) ?? "").split(separator: ",")
+        var text: String = "\(set.revision)"
+        for entry in earlier.reversed() {
+            guard entry.utf8.count + 1 + text.utf8.count <= historyBytesMax else { break }
+            text = "\(entry),\(text)"
+        }
+        return text
     }
 
     private mutating func createNew(replicas: Int, in observed: Observed) {
@@ -179,12 +200,24 @@ extension Rollout {
             collisionCount += 1
             return
         }
+        let failure: APIFailure? = observed.failures[deployment.reference]
+        if let failure { noteCreateError(name, failure) }
         plan.append(
             .create(newSet(name: name, hash: hash, template: template, replicas: replicas)))
         if replicas > 0 { tellOfScaling(name, from: 0, to: replicas) }
         if deployment.progressDeadlineSeconds != nil {
             setProgress("NewReplicaSetCreated", "Created new replica set \"\(name)\"")
         }
+    }
+
+    /// The creation may be refused again, which ends the plan, so the status is written before it.
+    private mutating func noteCreateError(_ name: String, _ failure: APIFailure) {
+        let message: String = "Failed to create new replica set \"\(name)\": \(failure.message)"
+        plan.emit(.warning, Self.createError, message, about: deployment, by: DeploymentPlanner.name)
+        // Only once: each write of the status starts the next attempt without a back-off.
+        guard deployment.progressDeadlineSeconds != nil, progressReason != Self.createError else { return }
+        setProgress(Self.createError, message, status: "False")
+        plan.updateStatus(of: deployment, to: conditions.status(of: deployment))
     }
 
     private func newSet(name: String, hash: String, template: JSON, replicas: Int) -> JSON {

@@ -63,7 +63,11 @@ package struct ReplicaSetPlanner: Planner {
                 create(count, for: set, in: observed[.pod], &plan)
             } else if pods.count > set.replicas {
                 let count = min(pods.count - set.replicas, Self.burstMax)
-                for pod in DeletionOrder.first(count, of: pods) { delete(pod, of: set, &plan) }
+                if let failure {
+                    plan.emit(.warning, "FailedDelete", "Error deleting: \(failure.message)", about: set, by: component)
+                }
+                let related: [Pod] = pods + siblingPods(of: set, in: observed)
+                for pod in DeletionOrder.first(count, of: pods, beside: related) { delete(pod, of: set, &plan) }
             }
         }
         if failure == nil { plan.updateStatus(of: set, to: status) }
@@ -75,6 +79,13 @@ package struct ReplicaSetPlanner: Planner {
         }
         if let wait = waits.filter({ $0 > 0 }).min() { plan.append(.requeue(afterSeconds: wait)) }
         return plan
+    }
+
+    /// The pods of the Deployment's other ReplicaSets: a rollout first frees the nodes that have new pods.
+    private func siblingPods(of set: ReplicaSet, in observed: Observed) -> [Pod] {
+        guard let owner = set.controller else { return [] }
+        return observed[.replicaSet].owned(by: owner.uid).filter { $0.uid != set.uid }
+            .flatMap { observed[.pod].owned(by: $0.uid) }.map { Pod($0) }.filter(\.isActive)
     }
 
     private func create(

@@ -14,7 +14,7 @@ extension Rollout {
         }
     }
 
-    private var progressReason: String? { conditions["Progressing"]["reason"].stringValue }
+    var progressReason: String? { conditions["Progressing"]["reason"].stringValue }
 
     mutating func setProgress(_ reason: String, _ message: String, status: String = "True") {
         conditions.set(

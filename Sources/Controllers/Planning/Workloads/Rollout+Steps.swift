@@ -46,9 +46,13 @@ extension Rollout {
             for set in old { scale(set, to: 0) }
             return
         }
-        let isSomeLeft = old.contains { set in
-            observed[.pod].owned(by: set.uid).contains { !Pod($0).isFinished }
-        }
+        // A ReplicaSet that is being deleted can still have pods, and its status can know of pods
+        // that the cache does not show yet.
+        let leaving: [Resource] = observed[.replicaSet].owned(by: deployment.uid).filter(\.isTerminating)
+        let isSomeLeft = old.contains { $0.observedReplicas > 0 }
+            || (old.map(\.uid) + leaving.map(\.uid)).contains { uid in
+                observed[.pod].owned(by: uid).contains { !Pod($0).isFinished }
+            }
         guard !isSomeLeft else { return }
         prepareNew(replicas: deployment.replicas, in: observed)
         if let new { scale(new, to: deployment.replicas) }
