@@ -83,7 +83,7 @@ struct JobTally {
                 heldFailures += isIgnored ? 0 : 1
                 continue
             }
-            if isIgnored {
+            if isIgnored || !job.hasIndex(of: pod) {
                 Self.release(pod, &plan)
                 continue
             }
@@ -102,6 +102,8 @@ struct JobTally {
 
     /// How a pod has ended; one that was deleted before has failed.
     static func outcome(of pod: Pod, in job: Job) -> Outcome? {
+        // A pod that its failing Job stops was cut off, even if it exits with 0 on SIGTERM.
+        if pod.isTerminating, Conditions(job).isTrue("FailureTarget") { return .failed }
         if pod.phase == .succeeded { return .succeeded }
         return pod.phase == .failed || pod.isTerminating && !job.awaitsEnd(of: pod) ? .failed : nil
     }

@@ -1,4 +1,3 @@
-internal import Primitives
 package import ResourceModel
 
 /// Runs pods until enough of them have succeeded, or too many have failed.
@@ -31,7 +30,8 @@ package struct JobPlanner: Planner {
             return releaseStrays(of: reference, among: pods, in: observed)
         }
         let job = Job(object.json)
-        guard let selector = job.selector, !selector.isEmpty, !job.isForeign else { return Plan() }
+        guard !job.isForeign else { return job.expiry(at: now) }
+        guard let selector = job.selector, !selector.isEmpty else { return Plan() }
         let selected: [Pod] = observed[.pod].candidates(for: job, selector)
         let conditions = Conditions(job)
         let isOver = conditions.isTrue("Complete") || conditions.isTrue("Failed")
@@ -44,7 +44,7 @@ package struct JobPlanner: Planner {
         let isComplete = observed[.pod].resourceVersion >= job.version
         var step = JobStep(
             of: job, pods: claim.owned, isComplete: isComplete, plan: claim.plan, at: now)
-        if observed.failures[reference] != nil { step.postponed = Plan() }
+        step.failure = observed.failures[reference]
         step.take(in: observed[.pod])
         if !isComplete { step.plan.append(.requeue(afterSeconds: 1)) }
         let label = LabelSelector([.init(Job.nameLabel, .equals, [reference.name])])
@@ -89,9 +89,11 @@ private struct JobStep {
     var startTime: WallTime?
     /// Nil unless the job is Indexed.
     let indexes: JobIndexes?
+    /// Why the last plan could not be performed.
+    var failure: APIFailure?
     /// After a refusal, creations come last: a full quota or a namespace that is being deleted must
     /// not keep ended pods from being counted and released.
-    var postponed: Plan?
+    var postponed = Plan()
 
     init(of job: Job, pods: [Pod], isComplete: Bool, plan: Plan, at now: WallTime) {
         self.job = job
@@ -110,13 +112,17 @@ private struct JobStep {
     mutating func take(in cache: ObjectCache) {
         if conditions.isTrue("Complete") || conditions.isTrue("Failed") {
             deleteActive(active)
-            expire()
-        } else if !job.isTerminating {
+            plan.append(job.expiry(at: now))
+        } else if job.isTerminating {
+            for pod in active where pod.finalizers.contains(Job.trackingFinalizer) {
+                JobTally.release(pod, &plan)
+            }
+        } else {
             noteSuspension()
             judge()
             let isEnding =
                 conditions.isTrue("FailureTarget") || conditions.isTrue("SuccessCriteriaMet")
-            if indexes != nil, conditions.isTrue("SuccessCriteriaMet") {
+            if conditions.isTrue("SuccessCriteriaMet") {
                 dismiss(active)
             } else if isEnding {
                 deleteActive(active)
@@ -130,27 +136,12 @@ private struct JobStep {
             if isEnding { finish() }
         }
         writeStatus()
-        if let postponed { plan.append(postponed) }
+        plan.append(postponed)
     }
 }
 
 /// How a job ends.
 extension JobStep {
-    /// A job that has ended is kept for a while, if it says so.
-    private mutating func expire() {
-        guard let seconds = job.ttlSeconds, !job.isTerminating else { return }
-        let end = ["Complete", "Failed"].compactMap { type in
-            conditions.isTrue(type) ? WallTime(conditions[type]["lastTransitionTime"]) : nil
-        }.min()
-        guard let end else { return }
-        let left = end.adding(seconds: Int64(seconds)).seconds(since: now)
-        if left > 0 {
-            plan.append(.requeue(afterSeconds: left))
-        } else {
-            plan.append(.delete(job.reference, uid: job.uid, .foreground))
-        }
-    }
-
     private mutating func noteSuspension() {
         if job.isSuspended {
             // A work queue with one success is complete once its other pods are dismissed.
@@ -280,9 +271,6 @@ extension JobStep {
 
 /// The pods of a job.
 extension JobStep {
-    /// The longest wait before a pod that failed is replaced.
-    private static let backoffSecondsMax: Int64 = 600
-
     private mutating func keepRunning(in cache: ObjectCache) {
         let wanted: Int
         if let completions = job.completions {
@@ -297,7 +285,7 @@ extension JobStep {
         }
         let missing: Int = wanted - active.count - pods.count(where: job.awaitsEnd)
         guard missing > 0 else { return }
-        let wait = secondsOfBackoff(after: pods)
+        let wait = JobBackoff.seconds(after: pods, at: now)
         if wait > 0 { return plan.append(.requeue(afterSeconds: wait)) }
         var slots: PodSlots<Job> = PodSlots(of: job, in: cache)
         for _ in 0..<min(missing, ReplicaSetPlanner.burst(for: job)) {
@@ -312,10 +300,12 @@ extension JobStep {
         let open: RangeSet<Int> = indexes.open
         var taken: Set<Int> = []
         var kept: [Pod] = []
-        for pod in active.sorted(by: { ($0.creation, $0.name) < ($1.creation, $1.name) }) {
-            if let index = JobIndexes.index(of: pod), open.contains(index),
-                taken.insert(index).inserted
-            {
+        let duplicates: [Pod] = Dictionary(grouping: active, by: JobIndexes.index).values
+            .filter { $0.count > 1 }.flatMap { DeletionOrder.first($0.count - 1, of: $0) }
+        let surplus = Set<String>(duplicates.map(\.uid))
+        for pod in active {
+            if let index = JobIndexes.index(of: pod), open.contains(index), !surplus.contains(pod.uid) {
+                taken.insert(index)
                 kept.append(pod)
             } else {
                 dismiss([pod])
@@ -328,11 +318,14 @@ extension JobStep {
         var room: Int = min(job.parallelism - taken.count, ReplicaSetPlanner.burst(for: job))
         let families: [Int?: [Pod]] = Dictionary(grouping: pods, by: JobIndexes.index)
         let commonWait: Int64? =
-            job.backoffLimitPerIndex == nil ? secondsOfBackoff(after: pods) : nil
+            job.backoffLimitPerIndex == nil ? JobBackoff.seconds(after: pods, at: now) : nil
         var slots: PodSlots<Job>?
         for index in open.ranges.joined() where !taken.contains(index) {
             guard room > 0 else { return }
-            let wait: Int64 = commonWait ?? secondsOfBackoff(after: families[index] ?? [])
+            let wait: Int64 =
+                commonWait
+                ?? JobBackoff.seconds(
+                    after: families[index] ?? [], recorded: indexes.attempts(of: index), at: now)
             if wait > 0 {
                 plan.append(.requeue(afterSeconds: wait))
                 if commonWait == nil { continue }
@@ -374,27 +367,12 @@ extension JobStep {
         creation.emit(
             .normal, "SuccessfulCreate", "Created pod: \(Pod(pod).name)", about: job,
             by: JobPlanner.name)
-        if postponed == nil { plan.append(creation) } else { postponed?.append(creation) }
-    }
-
-    /// How long to wait before pods that failed are replaced: 10 s, doubled with each failure
-    /// since a pod succeeded.
-    private func secondsOfBackoff(after pods: [Pod]) -> Int64 {
-        let ended = pods.filter(\.isFinished).sorted { ($0.end, $0.name) < ($1.end, $1.name) }
-        let failures = ended.reversed().prefix { $0.phase == .failed }
-        guard let last = failures.first else { return 0 }
-        let delay = Backoff(first: .seconds(10), longest: .seconds(Self.backoffSecondsMax))
-            .delay(retry: failures.count - 1).components.seconds
-        return max(0, last.end.adding(seconds: delay).seconds(since: now))
-    }
-}
-
-extension Pod {
-    /// When its last container ended; when it was last looked at, if nobody says.
-    fileprivate var end: WallTime {
-        let ends = (json.value(at: "status.containerStatuses").arrayValue ?? []).compactMap {
-            WallTime($0["state"]["terminated"]["finishedAt"])
+        guard let failure else { return plan.append(creation) }
+        if postponed.actions.isEmpty {
+            postponed.emit(
+                .warning, "FailedCreate", "Error creating: \(failure.message)", about: job,
+                by: JobPlanner.name)
         }
-        return ends.max() ?? readinessChange ?? creation
+        postponed.append(creation)
     }
 }

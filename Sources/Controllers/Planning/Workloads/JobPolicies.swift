@@ -40,11 +40,14 @@ struct PodFailure {
 struct JobIndexes {
     static let indexKey: String = "batch.kubernetes.io/job-completion-index"
     private static let failuresKey: String = "batch.kubernetes.io/job-index-failure-count"
+    private static let ignoredKey: String = "batch.kubernetes.io/job-index-ignored-failure-count"
 
     private(set) var completed: RangeSet<Int>
     private(set) var failed: RangeSet<Int>
     /// For `backoffLimitPerIndex`: how often each index has failed.
     private var failures: [Int: Int] = [:]
+    /// The failures of each index that the pod failure policy ignores.
+    private var ignored: [Int: Int] = [:]
     private let all: Range<Int>
     private let job: Job
 
@@ -65,9 +68,9 @@ struct JobIndexes {
                 let limit = job.backoffLimitPerIndex
             else { continue }
             let action: String = PodFailure(of: pod, in: job).action
-            let earlier: Int =
-                pod.annotation(Self.failuresKey).flatMap { Int32($0) }.map { Int($0) } ?? 0
-            let count: Int = earlier + (action == "Ignore" ? 0 : 1)
+            let count: Int = Self.count(Self.failuresKey, of: pod) + (action == "Ignore" ? 0 : 1)
+            let excused: Int = Self.count(Self.ignoredKey, of: pod) + (action == "Ignore" ? 1 : 0)
+            ignored[index] = max(excused, ignored[index] ?? 0)
             failures[index] = max(count, failures[index] ?? 0)
             if count > limit || action == "FailIndex" {
                 failed.insert(contentsOf: index..<index + 1)
@@ -78,6 +81,13 @@ struct JobIndexes {
     }
 
     static func index(of pod: Pod) -> Int? { pod.annotation(indexKey).flatMap { Int($0) } }
+
+    private static func count(_ key: String, of pod: Pod) -> Int {
+        max(0, pod.annotation(key).flatMap { Int32($0) }.map { Int($0) } ?? 0)
+    }
+
+    /// For `backoffLimitPerIndex`: how many pods of an index have failed, ignored or not.
+    func attempts(of index: Int) -> Int { failures[index, default: 0] + ignored[index, default: 0] }
 
     /// The indexes that still need a pod to succeed.
     var open: RangeSet<Int> { RangeSet(all).subtracting(completed).subtracting(failed) }
@@ -121,6 +131,7 @@ struct JobIndexes {
         pod.metadata.labels[Self.indexKey] = "\(index)"
         if job.backoffLimitPerIndex != nil {
             pod.metadata.annotations[Self.failuresKey] = "\(failures[index] ?? 0)"
+            if let count = ignored[index], count > 0 { pod.metadata.annotations[Self.ignoredKey] = "\(count)" }
         }
         let hostname: String = "\(job.name)-\(index)"
         if NameRule.dns1123Label.allows(hostname) { pod.spec.hostname = hostname }
@@ -168,6 +179,11 @@ extension RangeSet<Int> {
 
 extension Job {
     var backoffLimitPerIndex: Int? { spec.backoffLimitPerIndex }
+
+    /// False for a pod of an Indexed Job whose index is missing, or beyond a reduced `completions`.
+    func hasIndex(of pod: Pod) -> Bool {
+        !isIndexed || JobIndexes.index(of: pod).map { $0 >= 0 && $0 < completions ?? 0 } == true
+    }
 
     /// Whether a terminating pod counts, and is replaced, only once its node reports its end. No
     /// report comes of a pod that has no node or was deleted by force.
