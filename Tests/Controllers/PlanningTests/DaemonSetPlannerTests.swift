@@ -318,4 +318,11 @@ import Testing
             #expect(Set(pods.map { Resource($0).name }).count == Set(pods.map { Resource($0).uid }).count)
         }
     }
+
+    @Test func `a pod that has succeeded is replaced too`() {
+        let set = Samples.replicaSet(replicas: 1).with(["kind": "DaemonSet"])
+        let pod = Scene.pod("p").owned(by: set).with(["status": ["phase": "Succeeded"]])
+        let plan = Scene([set, pod, Samples.node("n1")]).plan(DaemonSetPlanner(), set)
+        #expect(plan.deleted == ["p"] && plan.reasons.first == "SucceededDaemonPod")
+    }
 }

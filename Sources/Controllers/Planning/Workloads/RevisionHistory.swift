@@ -27,7 +27,8 @@ struct RevisionHistory {
         let hash = same?.hash ?? ControllerRevision.hash(of: template)
         self.hash = hash
         self.revisions = revisions
-        let limit = max(0, set.integer("spec.revisionHistoryLimit") ?? 10)
+        // A StatefulSet may have a negative limit, which keeps all revisions.
+        let limit = set.integer("spec.revisionHistoryLimit").map { $0 < 0 ? Int.max : $0 } ?? 10
         // As a rule the newest is the present one and none is too many. Each change of a pod comes
         // here, and to hash a template takes long: those of the others are left alone then.
         let others = revisions.dropLast()

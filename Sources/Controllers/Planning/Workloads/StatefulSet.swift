@@ -95,6 +95,7 @@ extension StatefulSet {
                 "namespace": .string(namespace), "labels": labels,
             ]
             metadata["annotations"] = template["metadata"]["annotations"]
+            metadata["finalizers"] = template["metadata"]["finalizers"]
             if takesClaimsAlong { metadata["ownerReferences"] = [controllerReference] }
             return [
                 "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata,
@@ -115,14 +116,5 @@ extension StatefulSet {
         }
         let others = (given.arrayValue ?? []).filter { !names.contains($0["name"]) }
         return .array(claimed + others)
-    }
-}
-
-extension ObjectView {
-    /// As the controller, unless one of the other owners is that.
-    func ownerReference(among others: [JSON]) -> JSON {
-        var owner: JSON = controllerReference
-        if others.contains(where: { $0["controller"] == true }) { owner["controller"] = nil }
-        return owner
     }
 }

@@ -316,17 +316,8 @@ extension StatefulSetStep {
         for (ordinal, pod) in pods.sorted(by: { $0.key < $1.key }) {
             let isDue: Bool = set.deletesClaimsWhenScaled && !set.ordinals.contains(ordinal)
             for name in set.claimNames(ordinal) where mayScaleDown || !isDue {
-                guard let claim = claims[ObjectKey(set.namespace, name)], !isLeaving(claim),
-                    claim.owners.contains(where: { $0.uid == pod.uid }) != isDue
-                else { continue }
-                let dropped: String = isDue ? set.uid : pod.uid
-                var owners: [JSON] = claim.owners.filter { $0.uid != dropped }.map(\.json)
-                if isDue { owners.append(pod.ownerReference(among: owners)) }
-                let metadata: JSON = [
-                    "resourceVersion": .string(claim.resourceVersion),
-                    "ownerReferences": .array(owners),
-                ]
-                plan.append(.patch(claim.reference, ["metadata": metadata]))
+                guard let claim = claims[ObjectKey(set.namespace, name)], !isLeaving(claim) else { continue }
+                tie(claim, to: pod, if: isDue, replacing: [set.uid])
             }
         }
     }
@@ -342,20 +333,37 @@ extension StatefulSetStep {
                 set.isClaim($0.name, of: set.ordinals) || ofPods.contains($0.name)
             }
             : claims.owned(by: set.uid).filter { set.isClaim($0.name) }
+        let podUIDs = Set<String>(pods.values.map(\.uid))
         for claim in concerned where !isLeaving(claim) {
-            let others = claim.owners.filter { $0.uid != set.uid }.map(\.json)
-            let owners = takesAlong ? others + [set.ownerReference(among: others)] : others
-            guard owners.count != claim.owners.count else { continue }
-            plan.append(
-                .patch(
-                    claim.reference,
-                    [
-                        "metadata": [
-                            "resourceVersion": .string(claim.resourceVersion),
-                            "ownerReferences": .array(owners),
-                        ]
-                    ]))
+            tie(claim, to: set, if: takesAlong, replacing: podUIDs)
         }
+    }
+
+    /// Makes an owner the controller of a claim, or takes its reference away. The retention policy
+    /// does not apply to a claim that has a controller other than those to be replaced.
+    private mutating func tie(
+        _ claim: Resource, to owner: some ObjectView, if isWanted: Bool, replacing replaced: Set<String>
+    ) {
+        let present: OwnerReference? = claim.owners.first { $0.uid == owner.uid }
+        let others: [OwnerReference] = claim.owners.filter { $0.uid != owner.uid }
+        let rival: OwnerReference? = others.first { $0.isController && !replaced.contains($0.uid) }
+        // A deleted pod of the set is about to take its claim along.
+        if isWanted, let rival, rival.kind != GroupVersionKind.pod {
+            plan.emit(
+                .warning, "ConflictingController",
+                "The retention policy is ignored for PersistentVolumeClaim \(claim.name), which \(rival.name) controls",
+                about: set, by: StatefulSetPlanner.name)
+        }
+        let isTied: Bool = isWanted && rival == nil
+        guard isTied ? present?.isController != true : present != nil else { return }
+        let owners: [JSON] =
+            isTied
+            ? others.filter { !replaced.contains($0.uid) }.map(\.json) + [owner.controllerReference]
+            : others.map(\.json)
+        let metadata: JSON = [
+            "resourceVersion": .string(claim.resourceVersion), "ownerReferences": .array(owners),
+        ]
+        plan.append(.patch(claim.reference, ["metadata": metadata]))
     }
 }
 
