@@ -199,9 +199,26 @@ import Testing
         #expect(loop.plans()[0].1.description.contains("create Job a/tidy-\(time.seconds / 60)"))
     }
 
+    @Test(arguments: [
+        ("UTC", "2027-01-15T09:00:00Z"), ("America/New_York", "2027-01-15T04:00:00-05:00"),
+        ("Asia/Kathmandu", "2027-01-15T14:00:00+05:45"),
+    ])
+    func `a Job has its scheduled time in the local zone`(zone: String, timestamp: String) throws {
+        var loop = try loop(["timeZone": .string(zone)])
+        strike(&loop)
+        let job = try #require(loop.cluster.all(.job).first)
+        #expect(job.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp") == timestamp)
+        #expect(loop.cluster[.cronJob, "a", "tidy"]["status"]["active"].arrayValue?.count == 1)
+    }
+
     @Test(arguments: ["", "../../../etc/passwd", "/UTC", "Europe", "Local", "zone.tab", "leapseconds"])
     func `what is no zone is not found`(name: String) {
         #expect(ZoneDatabase.zone(named: name) == nil)
+    }
+
+    @Test func `a schedule that cannot be parsed is reported`() throws {
+        var loop = try loop(["schedule": "often"])
+        #expect(loop.plans()[0].1.reasons == ["UnparseableSchedule"])
     }
 
     @Test func `a time that never comes is told, and not waited for`() throws {

@@ -1,3 +1,4 @@
+import Primitives
 import ResourceModel
 
 /// What planners ask of a cron job.
@@ -40,15 +41,24 @@ extension CronJob {
         return time
     }
 
+    /// RFC 3339 with the zone's offset, so that a Job can read its local date from the annotation.
+    private static func timestamp(_ time: WallTime, in zone: TimeZoneRules) -> String {
+        let minutes: Int64 = zone.period(at: time.seconds).offset / 60
+        let local: String = Timestamp.text(seconds: time.seconds + minutes * 60)
+        guard minutes != 0 else { return local }
+        let parts: [String] = [abs(minutes) / 60, abs(minutes) % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
+        return "\(local.dropLast())\(minutes < 0 ? "-" : "+")\(parts[0]):\(parts[1])"
+    }
+
     /// The job for a time.
-    func job(at time: WallTime) -> JSON {
+    func job(at time: WallTime, in zone: TimeZoneRules) -> JSON {
         let template = json.value(at: "spec.jobTemplate")
         var metadata: JSON = [
             "name": .string(jobName(at: time)), "namespace": .string(namespace),
         ]
         metadata["labels"] = template["metadata"]["labels"]
         var annotations = template["metadata"]["annotations"] ?? .emptyObject
-        annotations[Self.timeAnnotation] = time.json
+        annotations[Self.timeAnnotation] = .string(Self.timestamp(time, in: zone))
         metadata["annotations"] = annotations
         metadata["ownerReferences"] = [controllerReference]
         return [

@@ -176,7 +176,7 @@ extension CronJobStep {
             status["active"] = nil
         }
         if let failure { tell("FailedCreate", "Error creating job: \(failure.message)", .warning) }
-        plan.append(.create(cronJob.job(at: time)))
+        plan.append(.create(cronJob.job(at: time, in: zone)))
         tell("SuccessfulCreate", "Created job \(cronJob.jobName(at: time))")
         // Not left to the next look at the job, which may be gone by then.
         status["lastScheduleTime"] = time.json
