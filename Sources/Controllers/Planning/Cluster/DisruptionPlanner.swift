@@ -17,13 +17,19 @@ package struct DisruptionPlanner: Planner {
 
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         if object.kind == .disruptionBudget { return [object.reference] }
-        return observed[.disruptionBudget].inNamespace(object.namespace)
+        let isTarget: Bool = object.kind == .pod && Pod(object).disruptionStart != nil
+        return (isTarget ? [object.reference] : [])
+            + observed[.disruptionBudget].inNamespace(object.namespace)
             .filter { object.kind != .pod || $0.selector?.matches(object.labels) == true }.map(
                 \.reference)
     }
 
     package func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan
     {
+        if reference.kind == .pod {
+            return observed.object(reference).map { clearStaleTarget(of: Pod($0), at: now) }
+                ?? Plan()
+        }
         guard let budget = observed.object(reference) else { return Plan() }
         var plan: Plan = Plan()
         let pods: [Pod] =
@@ -38,12 +44,19 @@ package struct DisruptionPlanner: Planner {
             let left: Int64 =
                 WallTime(time)?.adding(seconds: Self.deletionSecondsMax).seconds(since: now) ?? 0
             // A StatefulSet's next pod has the name of the one that was evicted.
-            if left > 0, WallTime(time).map({ pod.creation < $0 }) == true {
+            let isEvicted: Bool = WallTime(time).map { pod.creation < $0 } == true
+            if isEvicted, left > 0 {
                 disrupted[pod.name] = time
                 plan.append(.requeue(afterSeconds: left))
-            } else if pod.isReady {
-                healthy += 1
+                continue
             }
+            if isEvicted {
+                plan.emit(
+                    .warning, "NotDeleted",
+                    "The eviction that PodDisruptionBudget \(budget.key) allowed did not delete the pod",
+                    about: pod, by: Self.name)
+            }
+            if pod.isReady { healthy += 1 }
         }
         let counts: (expected: Int, desired: Int)? = Self.counts(for: budget, pods, in: observed)
         let allowed: Int = counts.map { $0.expected > 0 ? max(0, healthy - $0.desired) : 0 } ?? 0
@@ -98,6 +111,27 @@ package struct DisruptionPlanner: Planner {
         return plan
     }
 
+    /// An eviction or a preemption can fail after it has set `DisruptionTarget`. A Job's failure
+    /// policy would then take the pod's own failure for a disruption.
+    private func clearStaleTarget(of pod: Pod, at now: WallTime) -> Plan {
+        var plan = Plan()
+        guard let start = pod.disruptionStart else { return plan }
+        let left: Int64 = start.adding(seconds: Self.deletionSecondsMax).seconds(since: now)
+        guard left <= 0 else {
+            plan.append(.requeue(afterSeconds: left))
+            return plan
+        }
+        var conditions = Conditions(pod)
+        conditions.put(
+            CoreV1.PodCondition.with {
+                $0.type = "DisruptionTarget"
+                $0.status = "False"
+                $0.lastTransitionTime = now
+            }.json)
+        plan.updateStatus(of: pod, to: conditions.status(of: pod))
+        return plan
+    }
+
     /// Nil if the budget depends on the replicas of a controller that is unknown.
     private static func counts(
         for budget: Resource, _ pods: [Pod], in observed: Observed
@@ -128,6 +162,17 @@ package struct DisruptionPlanner: Planner {
     }
 }
 
+extension Pod {
+    /// Since when the pod has waited for the deletion that its `DisruptionTarget` announces. A
+    /// kubelet ends a pod without deleting it.
+    fileprivate var disruptionStart: WallTime? {
+        guard let condition = Conditions(self).condition("DisruptionTarget"),
+            condition.status == "True", condition.reason != "TerminationByKubelet", isActive
+        else { return nil }
+        return condition.lastTransitionTime ?? creation
+    }
+}
+
 enum DisruptionBudget {
     /// The UIDs of the pods that would break a budget if all were deleted in this order.
     static func violators(among pods: [Pod], in budgets: ObjectCache) -> Set<String> {
@@ -136,11 +181,13 @@ enum DisruptionBudget {
         for pod in pods where !pod.isTerminating {
             for budget in budgets.inNamespace(pod.namespace)
             where budget.selector?.matches(pod.labels) == true {
+                let status: PolicyV1.PodDisruptionBudgetStatus =
+                    PolicyV1.PodDisruptionBudget(budget.json).status
+                // Its eviction has already been taken from the budget.
+                guard status.disruptedPods[pod.name] == nil else { continue }
                 let count: Int = taken[budget.key, default: 0] + 1
                 taken[budget.key] = count
-                let allowed: Int = PolicyV1.PodDisruptionBudget(budget.json).status
-                    .disruptionsAllowed
-                if count > allowed { violators.insert(pod.uid) }
+                if count > status.disruptionsAllowed { violators.insert(pod.uid) }
             }
         }
         return violators

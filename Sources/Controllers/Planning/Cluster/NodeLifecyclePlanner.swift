@@ -224,7 +224,8 @@ package struct NodeLifecyclePlanner: Planner {
     ) -> WallTime? {
         let taint = Taint(json)
         guard taint.effect == .noExecute else { return nil }
-        let tolerations = pod.spec.tolerations.filter { $0.tolerates(taint) }
+        // As in Kubernetes, the first toleration that matches decides.
+        let tolerations = pod.spec.tolerations.filter { $0.tolerates(taint) }.prefix(1)
         // A pod that came later has its time as well: whoever keeps pods there, as a daemon set
         // does, would make and lose them without a pause.
         var since = max(taint.timeAdded ?? now, min(pod.creation, now))

@@ -133,6 +133,7 @@ package struct AttachmentPlanner: Planner {
         if node.isOutOfService {
             for pod in observed[.pod].pods(on: node.name)
             where pod.isTerminating && pod.metadata.deletionGracePeriodSeconds != 0 {
+                plan.markFailed(pod)
                 plan.append(.remove(pod.reference, uid: pod.uid))
             }
         }
