@@ -151,9 +151,9 @@ struct Placement {
     ) -> Int? {
         let full: Int64 = 100 * Self.preferenceWeight
         /// Nil if it tells no nodes apart.
-        func scaled(if applies: Bool, _ preference: (Resource) -> Int64) -> [Int64]? {
+        func scaled(if applies: Bool, from floor: Int64? = nil, _ preference: (Resource) -> Int64) -> [Int64]? {
             let raw: [Int64] = applies ? feasible.map { preference(nodes[$0].node) } : []
-            guard let low = raw.min(), let high = raw.max(), low < high else { return nil }
+            guard let low = floor ?? raw.min(), let high = raw.max(), low < high else { return nil }
             return raw.map { full * ($0 - low) / (high - low) }
         }
         let (caches, others): ([JSON], [JSON]) = NodeChoice.preferredTerms(of: pod.pod)
@@ -165,7 +165,8 @@ struct Placement {
         if locality != nil, let spreading, let high = spreading.max() {
             for index in feasible.indices where spreading[index] < high { locality?[index] = 0 }
         }
-        let preferred: [Int64]? = scaled(if: !others.isEmpty) { NodeChoice.weight(of: others, on: $0) }
+        // In proportion to the weights, so that a term of weight 1 stays a slight preference.
+        let preferred: [Int64]? = scaled(if: !others.isEmpty, from: 0) { NodeChoice.weight(of: others, on: $0) }
         let affinity: [Int64]? = scaled(if: !topology.isEmpty, topology.affinityScore)
         var best = Candidate()
         for index in feasible.indices {

@@ -118,6 +118,12 @@ struct PodTopology {
             }
             for term in state.terms where term.matches(pod.pod, namespaces) {
                 if let domain = note(term, on: state.node) { barred.insert(domain) }
+                // A pod's required affinity also draws the pods that it needs, with a weight of 1.
+                if term.weight == nil, !term.repels,
+                    let domain = Domain(term.topologyKey, of: state.node)
+                {
+                    weights[domain, default: 0] += 1
+                }
             }
         }
         isFirstOfGroup =

@@ -20,10 +20,13 @@ extension Placement {
             guard let found = victims(on: place, for: pod, budgets) else { continue }
             // Pods that are terminating already cost nothing: the pod waits for them.
             let victims: [SchedulingPod] = found.filter { !$0.pod.isTerminating }
+            let highest: Int = victims.map(\.priority).max() ?? .min
+            // Each victim adds to the sum, even if its priority is negative.
+            let sum: Int = victims.reduce(0) { $0 + $1.priority - Int(Int32.min) }
+            let start: Int = victims.filter { $0.priority == highest }.map(\.start).min() ?? 0
             let cost: [Int] = [
                 DisruptionBudget.violators(among: victims.map(\.pod), in: budgets).count,
-                victims.map(\.priority).max() ?? .min, victims.count,
-                nodes[place].node.name == nominated ? 0 : 1,
+                highest, sum, victims.count, nodes[place].node.name == nominated ? 0 : 1, -start,
             ]
             if best.map({ cost.lexicographicallyPrecedes($0.cost) }) ?? true {
                 best = (place, victims, cost)
@@ -53,7 +56,7 @@ extension Placement {
             state.traits, NodeLoad(state.residents.filter { $0.priority >= pod.priority }))
         guard fits(kept) else { return nil }
         func rank(_ other: SchedulingPod) -> [Int] {
-            [-other.priority, Int(other.pod.creation.seconds)]
+            [-other.priority, other.start, Int(other.pod.creation.seconds)]
         }
         // The least important pods of a budget use up the disruptions that it allows.
         let protected: Set<String> = DisruptionBudget.violators(
@@ -73,6 +76,11 @@ extension Placement {
         }
         return victims
     }
+}
+
+extension SchedulingPod {
+    /// In seconds. A pod that has not started loses the least work, so it counts as the latest.
+    fileprivate var start: Int { pod.status.startTime.map { Int($0.seconds) } ?? .max }
 }
 
 extension Plan {

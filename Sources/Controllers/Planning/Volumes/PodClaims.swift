@@ -69,6 +69,7 @@ struct PodClaims {
         if !volumes.allSatisfy({ $0.isReachable(from: node) }) {
             return "node(s) had volume node affinity conflict"
         }
+        if !volumes.allSatisfy({ $0.isInZone(of: node) }) { return "node(s) had no available volume zone" }
         if !canServeAll(on: node) {
             let lacksRoom: Bool = waiting.contains { !observed.hasCapacity(for: $0, on: node) }
             return lacksRoom

@@ -1,0 +1,126 @@
+import Planning
+import ResourceModel
+import Testing
+
+@testable import PlanningSupport
+
+/// How the scheduler chooses between two nodes.
+@Suite struct NodeChoiceTests {
+    private let nodes = ["n1", "n2"].map { Samples.node($0, labels: ["host": .string($0)]) }
+
+    private func plan(_ objects: [JSON]) -> Plan {
+        SchedulerPlanner().plan(SchedulerPlanner.key, in: Scene(objects).observed, at: Scene.now)
+    }
+
+    private func pod(_ name: String, on node: String?, cpu: JSON, priority: Int = 0) -> JSON {
+        Samples.pod(name, node: node).with([
+            "spec": [
+                "priority": .integer(Int64(priority)),
+                "containers": [["name": "web", "resources": ["requests": ["cpu": cpu]]]],
+            ]
+        ])
+    }
+
+    /// Each node has two pods, given by their priority and their age; all of a node must leave.
+    @Test(
+        arguments: [
+            ([5, 5, 1, 1], [0, 0, 0, 0], "n2"), ([5, 5, 5, 1], [0, 0, 0, 0], "n2"),
+            ([5, -9, 5, 1], [0, 0, 0, 0], "n1"), ([5, 5, 5, 5], [50, 50, 40, 40], "n2"),
+            ([5, 5, 5, 5], [10, 50, 40, 40], "n2"), ([5, 1, 5, 1], [50, 10, 40, 90], "n2"),
+        ] as [([Int], [Int64], JSON)])
+    func `preemption takes the least important and then the youngest pods`(
+        priorities: [Int], ages: [Int64], node: JSON
+    ) {
+        let residents = (0..<4).map { place in
+            pod("r\(place)", on: "n\(place / 2 + 1)", cpu: "2", priority: priorities[place])
+                .with(["status": ["startTime": Scene.ago(ages[place])]])
+        }
+        let plan = plan(nodes + residents + [pod("p", on: nil, cpu: "4", priority: 9)])
+        #expect(plan.status["nominatedNodeName"] == node)
+    }
+
+    @Test func `of equal pods on a node the one that started last is preempted`() {
+        let residents = [("a", 10), ("b", 90)].map { (name: String, age: Int64) in
+            pod(name, on: "n1", cpu: "2").with(["status": ["startTime": Scene.ago(age)]])
+        }
+        #expect(
+            plan([nodes[0], pod("p", on: nil, cpu: "2", priority: 9)] + residents).deleted == ["a"])
+    }
+
+    @Test func `a pod whose eviction was allowed does not break its budget again`() {
+        let budget = Scene.object(.disruptionBudget, "web").with([
+            "spec": ["selector": ["matchLabels": ["app": "web"]]],
+            "status": ["disruptionsAllowed": 0, "disruptedPods": ["b": Scene.ago(1)]],
+        ])
+        let pods = [
+            pod("a", on: "n1", cpu: "4"), pod("b", on: "n2", cpu: "4"),
+            pod("p", on: nil, cpu: "4", priority: 9),
+        ]
+        #expect(plan(nodes + pods + [budget]).deleted == ["b"])
+    }
+
+    @Test(arguments: [(100, 99, "n2"), (100, 10, "n1")] as [(JSON, JSON, String)])
+    func `preferred node affinity counts in proportion to its weights`(
+        first: JSON, second: JSON, node: String
+    ) {
+        let terms = [("n1", first), ("n2", second)].map { (name: String, weight: JSON) -> JSON in
+            let rule: JSON = ["key": "host", "operator": "In", "values": [.string(name)]]
+            return ["weight": weight, "preference": ["matchExpressions": [rule]]]
+        }
+        var waiting = pod("p", on: nil, cpu: "1")
+        waiting["spec"]["affinity"]["nodeAffinity"][
+            "preferredDuringSchedulingIgnoredDuringExecution"] = .array(terms)
+        #expect(
+            plan(nodes + [pod("a", on: "n1", cpu: "2"), waiting]).writes.map(\.description) == [
+                "bind Pod a/p to \(node)"
+            ])
+    }
+
+    @Test func `a pod is drawn to the pods that require it`() {
+        var client = pod("client", on: "n2", cpu: "1").with([
+            "metadata": ["labels": ["app": "client"]]
+        ])
+        client["spec"]["affinity"]["podAffinity"][
+            "requiredDuringSchedulingIgnoredDuringExecution"] = [
+                ["topologyKey": "host", "labelSelector": ["matchLabels": ["app": "web"]]]
+            ]
+        #expect(
+            plan(nodes + [client, pod("p", on: nil, cpu: "1")]).writes.map(\.description) == [
+                "bind Pod a/p to n2"
+            ])
+    }
+
+    @Test(
+        arguments: [
+            ("topology.kubernetes.io/zone", "east", ["topology.kubernetes.io/zone": "east"], true),
+            ("topology.kubernetes.io/zone", "west", ["topology.kubernetes.io/zone": "east"], false),
+            (
+                "topology.kubernetes.io/zone", "west__east",
+                ["topology.kubernetes.io/zone": "east"], true
+            ),
+            (
+                "failure-domain.beta.kubernetes.io/zone", "east",
+                ["topology.kubernetes.io/zone": "east"], true
+            ),
+            ("topology.kubernetes.io/region", "eu", ["topology.kubernetes.io/zone": "east"], false),
+            ("topology.kubernetes.io/zone", "west", [:], true),
+        ] as [(String, JSON, JSON, Bool)])
+    func `a volume's zone labels limit the nodes of its pods`(
+        key: String, value: JSON, labels: JSON, fits: Bool
+    ) {
+        var volume = Scene.object(.persistentVolume, "disk", in: "").with([
+            "spec": ["claimRef": ["uid": "data"]]
+        ])
+        volume["metadata"]["labels"][key] = value
+        let claim = Scene.object(.persistentVolumeClaim, "data").with([
+            "spec": ["volumeName": "disk"]
+        ])
+        let pod = Samples.pod("p").with([
+            "spec": ["volumes": [["persistentVolumeClaim": ["claimName": "data"]]]]
+        ])
+        let plan = plan([Samples.node("n1", labels: labels), volume, claim, pod])
+        #expect(
+            plan.description.contains(
+                fits ? "bind Pod a/p to n1" : "1 node(s) had no available volume zone"))
+    }
+}
