@@ -91,7 +91,12 @@ extension VolumePlanner {
         // Who binds a pod by hand tells no claim of it.
         let used = observed.pods(using: claim).compactMap(\.nodeName).first
         guard let nodeName = claim.selectedNode ?? used else {
-            if observed.pods(using: claim).isEmpty {
+            if let pod = observed.pods(using: claim).first(where: { !$0.isFinished }) {
+                // Most pods are scheduled at once, which is not worth an Event.
+                if Conditions(pod).condition("PodScheduled")?.status == "False" {
+                    plan.emit(.normal, "WaitForPodScheduled", "waiting for pod \(pod.name) to be scheduled", about: claim, by: Self.name)
+                }
+            } else {
                 plan.emit(.normal, "WaitForFirstConsumer", "waiting for first consumer to be created before binding", about: claim, by: Self.name)
             }
             return plan
@@ -127,6 +132,10 @@ extension VolumePlanner {
         if storageClass == nil, let name = claim.className, !name.isEmpty {
             plan.emit(
                 .warning, "ProvisioningFailed", "storageclass.storage.k8s.io \(GoText.quoted(name)) not found",
+                about: claim, by: Self.name)
+        } else if storageClass == nil {
+            plan.emit(
+                .normal, "FailedBinding", "no persistent volumes available for this claim and no storage class is set",
                 about: claim, by: Self.name)
         }
         guard let storageClass, storageClass.isExternal else { return plan }
@@ -180,20 +189,17 @@ extension VolumePlanner {
         var plan = Plan()
         let found = observed[.persistentVolume][ObjectKey("", claim.volumeName ?? "")]
         guard let volume = found.map({ PersistentVolume($0.json) }) else {
-            guard claim.phase == "Bound" else { return plan }
-            guard observed.knowsAll(.persistentVolume, asOf: claim) else {
-                plan.append(.requeue(afterSeconds: 1))
-                return plan
-            }
-            plan.updateStatus(of: claim, to: ["phase": "Lost"])
-            plan.emit(
-                .warning, "ClaimLost",
-                "Bound claim has lost its PersistentVolume. Data on the volume is lost!",
-                about: claim, by: Self.name)
-            return plan
+            return lose(
+                claim, "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!",
+                in: observed)
         }
         guard volume.isBound(to: claim) else {
             let isFree = volume.claimReference == nil || volume.isReserved(for: claim)
+            if !isFree, claim.phase != "Pending" {
+                return lose(
+                    claim, "ClaimMisbound", "volume \(GoText.quoted(volume.name)) is now bound to a different claim",
+                    in: observed)
+            }
             guard isFree else {
                 plan.emit(
                     .warning, "FailedBinding",
@@ -228,6 +234,19 @@ extension VolumePlanner {
                 at: "spec.volumeAttributesClassName")
         }
         plan.updateStatus(of: claim, to: status)
+        return plan
+    }
+
+    /// Marks a bound claim as Lost, once the cache of volumes is new enough to be believed.
+    private func lose(_ claim: VolumeClaim, _ reason: String, _ message: String, in observed: Observed) -> Plan {
+        var plan = Plan()
+        guard claim.phase == "Bound" else { return plan }
+        guard observed.knowsAll(.persistentVolume, asOf: claim) else {
+            plan.append(.requeue(afterSeconds: 1))
+            return plan
+        }
+        plan.updateStatus(of: claim, to: ["phase": "Lost"])
+        plan.emit(.warning, reason, message, about: claim, by: Self.name)
         return plan
     }
 
