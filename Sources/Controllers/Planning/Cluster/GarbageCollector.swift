@@ -1,3 +1,4 @@
+internal import Kinds
 package import ResourceModel
 
 /// Deletes what has lost all its owners, and sees to deletions that wait for dependents
@@ -14,10 +15,8 @@ package struct GarbageCollector: Planner {
     static let foregroundFinalizer = "foregroundDeletion"
     static let orphanFinalizer = "orphan"
     /// The built-in kinds that live in no namespace.
-    private static let clusterKinds: Set = [
-        "Namespace", "Node", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition",
-        "PersistentVolume", "StorageClass",
-    ]
+    private static let clusterKinds = Set<GroupName>(
+        BuiltInKinds.all.filter { !$0.isNamespaced }.map(\.groupVersionKind.groupKind))
 
     /// Makes a planner.
     package init() {}
@@ -74,7 +73,7 @@ package struct GarbageCollector: Planner {
         // What is the cluster's cannot belong to what lives in a namespace; Kubernetes leaves such
         // objects alone as well.
         let custom = observed.custom[kind.groupKind]
-        let isNamespaced = custom?.isNamespaced ?? !Self.clusterKinds.contains(kind.kind)
+        let isNamespaced = custom?.isNamespaced ?? !Self.clusterKinds.contains(kind.groupKind)
         if object.namespace.isEmpty, isNamespaced { return .solid }
         if let found = observed[kind].object(uid: owner.uid),
             found.namespace.isEmpty || found.namespace == object.namespace
@@ -99,6 +98,7 @@ package struct GarbageCollector: Planner {
         }
         let standings = object.owners.map { standing(of: $0, for: object, in: observed) }
         if standings.contains(.unknown) { return plan.append(.requeue(afterSeconds: 1)) }
+        warnOfForeignOwners(of: object, in: observed, &plan)
         if standings.contains(.solid) {
             let kept = zip(object.owners, standings).filter { $0.1 == .solid }.map(\.0.json)
             guard kept.count < standings.count else { return }
@@ -106,7 +106,10 @@ package struct GarbageCollector: Planner {
         }
         let dependents = observed.dependents(of: object)
         guard standings.contains(.waiting), !dependents.isEmpty else {
-            return plan.append(Self.deletion(of: object, .background))
+            // The object's own finalizer says what becomes of its dependents.
+            let orphans: Bool = object.finalizers.contains(Self.orphanFinalizer)
+            return plan.append(
+                Self.deletion(of: object, orphans ? .orphan : object.awaitsDependents ? .foreground : .background))
         }
         if dependents.contains(where: { $0.isTerminating && $0.awaitsDependents }) {
             // They wait for each other in a circle: this one does not hold its owner up.
@@ -120,6 +123,20 @@ package struct GarbageCollector: Planner {
             }
         }
         plan.append(Self.deletion(of: object, .foreground))
+    }
+
+    /// An owner in another namespace counts as gone, or is ignored for a cluster-scoped object.
+    private func warnOfForeignOwners(of object: Resource, in observed: Observed, _ plan: inout Plan) {
+        for owner in object.owners {
+            guard let kind = owner.kind.flatMap({ observed.watchedKind(for: $0) }),
+                let found = observed[kind].object(uid: owner.uid), !found.namespace.isEmpty,
+                found.namespace != object.namespace
+            else { continue }
+            plan.emit(
+                .warning, "OwnerRefInvalidNamespace",
+                "the owner \(kind.kind) \(owner.name) does not exist in namespace \"\(object.namespace)\"",
+                about: object, by: Self.name)
+        }
     }
 
     /// Only as it was judged: it may have got another owner since, or have been let go by the one
