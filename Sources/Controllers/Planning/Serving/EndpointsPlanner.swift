@@ -48,7 +48,8 @@ package struct EndpointsPlanner: Planner {
                     ? .delete(present.reference, uid: present.uid, .background)
                     : .requeue(afterSeconds: 1))
         } else if let present, service != nil,
-            present.labels["endpointslice.kubernetes.io/skip-mirror"] != "true"
+            present.labels["endpointslice.kubernetes.io/skip-mirror"] != "true",
+            present.annotation("control-plane.alpha.kubernetes.io/leader") == nil
         {
             mirrored = Self.slices(mirroring: present)
         }
@@ -145,10 +146,12 @@ package struct EndpointsPlanner: Planner {
         CoreV1.Endpoints(endpoints.json).subsets.enumerated().compactMap {
             index, subset -> JSON? in
             var items: [JSON] = []
+            var seen: Set<String> = []
             for (addresses, isReady) in [
                 (subset.addresses, true), (subset.notReadyAddresses, false),
             ] {
-                for address in addresses where IPAddress.isV4(address.ip) {
+                for address in addresses
+                where IPAddress.isV4(address.ip) && seen.insert(address.ip).inserted {
                     var item: JSON = [
                         "addresses": [.string(address.ip)], "conditions": ["ready": .bool(isReady)],
                     ]
@@ -164,10 +167,9 @@ package struct EndpointsPlanner: Planner {
                 port.name = given.name
                 return port.json
             }
-            let labels: JSON = [
-                EndpointSlicePlanner.serviceLabel: .string(endpoints.name),
-                EndpointSlicePlanner.managerLabel: mirrorName,
-            ]
+            var labels: JSON = endpoints.labels ?? [:]
+            labels[EndpointSlicePlanner.serviceLabel] = .string(endpoints.name)
+            labels[EndpointSlicePlanner.managerLabel] = mirrorName
             let metadata: JSON = [
                 "name": .string("\(endpoints.name)-mirror-\(index)"),
                 "namespace": .string(endpoints.namespace),
@@ -194,12 +196,16 @@ package struct EndpointsPlanner: Planner {
                 plan.append(.create(slice))
                 continue
             }
-            if ["endpoints", "ports"].contains(where: { old.json[$0] ?? [] != slice[$0] }) {
-                plan.append(
-                    .patch(
-                        old.reference,
-                        ["endpoints": slice["endpoints"] ?? [], "ports": slice["ports"] ?? []]))
+            var patch: JSON = .emptyObject
+            for field in ["endpoints", "ports"] where old.json[field] ?? [] != slice[field] {
+                patch[field] = slice[field]
             }
+            let labels: JSON? = Resource(slice).labels
+            for label in [labels, old.labels].flatMap({ $0.objectValue?.members ?? [] })
+            where old.labels[label.name] != labels[label.name] {
+                patch["metadata"]["labels"][label.name] = labels[label.name] ?? .null
+            }
+            if patch != .emptyObject { plan.append(.patch(old.reference, patch)) }
         }
         for old in present where !wanted.contains(where: { Resource($0).name == old.name }) {
             plan.append(.delete(old.reference, uid: old.uid, .background))
