@@ -77,7 +77,9 @@ import Testing
         arguments: [
             ([100, 100], 0, 4), ([54, 54], 0, 2), ([10, 10, 10, 10], 0, 1), ([0, 0], 0, 0),
             ([80, -1], 0, 2), ([10, 10, 10, -1], 0, 3), ([900, 60, 60], 1, 3),
-            ([900, 150, 150], 1, 6),
+            ([900, 150, 150], 1, 6), ([10, 10, 10, -1], 1, 3), ([10, 200, -1], 1, 4),
+            ([10, 45, -1], 1, 3), ([10, 30, 50, 25, 25], 2, 2), ([100, 101], 0, 4),
+            ([55, 56], 0, 2),
         ] as [([Int], Int, Int)])
     func `replicas follow utilization, damped by pods that are unknown`(
         usage: [Int], unready: Int, wanted: Int
@@ -89,6 +91,50 @@ import Testing
         let current = try proposal([100, 50]).status["resource"]["current"]
         #expect(current["averageUtilization"] == 75 && current["averageValue"] == "75m")
         #expect(throws: AutoscalingFailure.self) { try proposal([-1]) }
+    }
+
+    @Test func `an average for each pod is rounded up`() throws {
+        #expect(try queue(10, current: 3).status["external"]["current"]["averageValue"] == "3334m")
+    }
+
+    @Test func `a value is not divided among no pods`() {
+        let metric = Self.queue.with([
+            "external": ["target": ["type": "Value", "value": "10", "averageValue": .null]]
+        ])
+        #expect(
+            throws: AutoscalingFailure(
+                "FailedGetExternalMetric", "the target's selector matches no pods")
+        ) {
+            try ReplicaProposal(
+                for: MetricSpec(metric), items: [["value": "50"]], pods: [], current: 3,
+                behavior: nil, at: Scene.now)
+        }
+    }
+
+    @Test func `a pod that lacks the metric of one container has none`() throws {
+        let metric: JSON = [
+            "type": "Resource", "resource": ["name": "memory", "target": ["averageValue": "10"]],
+        ]
+        let used: JSON = ["name": "web", "usage": ["memory": "4"]]
+        let items: [JSON] = [
+            ["metadata": ["name": "p"], "containers": [used]],
+            ["metadata": ["name": "q"], "containers": [used, ["name": "other"]]],
+        ]
+        let proposal = try ReplicaProposal(
+            for: MetricSpec(metric), items: items,
+            pods: [Pod(Scene.pod("p")), Pod(Scene.pod("q"))], current: 2,
+            behavior: nil, at: Scene.now)
+        #expect(proposal.replicas == 2)
+    }
+
+    @Test func `an autoscaler without any metric says that it cannot compute a size`() {
+        var step = step(at: 0)
+        var history = ScalingHistory()
+        #expect(
+            step.decide(
+                current: 3, [.failure(MetricSpec(Self.cpu).failure("no metrics"))], &history) == 3)
+        #expect(
+            step.notes.map(\.reason) == ["FailedGetResourceMetric", "FailedComputeMetricsReplicas"])
     }
 
     /// The sizes after evaluations 15 seconds apart, each with a queue of the given length.
@@ -128,6 +174,7 @@ import Testing
         let failure = AutoscalingFailure("FailedGetResourceMetric", "away")
         let size = step.decide(
             current: 4, [.failure(failure), .success(try queue(length, current: 4))], &history)
-        #expect(size == wanted && step.notes.map(\.reason) == ["FailedGetResourceMetric"])
+        let held = size == 4 ? ["FailedComputeMetricsReplicas"] : []
+        #expect(size == wanted && step.notes.map(\.reason) == ["FailedGetResourceMetric"] + held)
     }
 }

@@ -120,6 +120,7 @@ package struct AutoscalerStep {
             best == nil ? nil : statuses.map(AutoscalingV2.MetricStatus.init)
         if let problem, best?.replicas ?? -1 < current {
             conditions.set("ScalingActive", "False", problem.reason, problem.message, at: now)
+            tell(.warning, "FailedComputeMetricsReplicas", problem.message)
             return nil
         }
         guard let best else { return nil }

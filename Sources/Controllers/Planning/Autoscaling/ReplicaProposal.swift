@@ -100,7 +100,7 @@ package struct ReplicaProposal: Sendable {
         let sum: Double = items.reduce(0) { $0 + (MetricSpec.thousandths($1["value"]) ?? 0) }
         let count: Double = Double(max(1, replicas))
         if let target = metric.target("averageValue"), target > 0 {
-            status = metric.status(["averageValue": Self.quantity(sum / count)])
+            status = metric.status(["averageValue": Self.quantity((sum / count).rounded(.up))])
             if replicas == 0 || !tolerated.contains(sum / (target * count)) {
                 replicas = Self.whole(sum / target)
             }
@@ -108,6 +108,9 @@ package struct ReplicaProposal: Sendable {
             status = metric.status(["value": Self.quantity(sum)])
             let ready: Int = replicas == 0 ? 1 : pods.count { $0.phase == .running && $0.isReady }
             if replicas == 0 || !tolerated.contains(sum / target) {
+                guard replicas == 0 || !pods.isEmpty else {
+                    throw metric.failure("the target's selector matches no pods")
+                }
                 replicas = Self.whole(sum / target * Double(ready))
             }
         } else {
@@ -156,11 +159,15 @@ package struct ReplicaProposal: Sendable {
                 Int64((usage * 100 / weight).saturated(to: Int32.self)))
         }
         status = metric.status(current)
-        let first: Double = usage / weight / target
+        // Kubernetes computes with the whole percentage that the status shows.
+        func ratioToTarget(_ usage: Double, _ weight: Double) -> Double {
+            percent.map { (usage * 100 / weight).rounded(.down) / $0 } ?? usage / weight / target
+        }
+        let first: Double = ratioToTarget(usage, weight)
         let assumed: [Double] = first > 1 ? missing + unready : first < 1 ? missing : []
         let added: Double = assumed.reduce(0, +)
         if first < 1 { usage += added * (percent == nil ? target : max(1, target)) }
-        let ratio: Double = usage / (weight + added) / target
+        let ratio: Double = ratioToTarget(usage, weight + added)
         guard !tolerated.contains(ratio), (ratio > 1) == (first > 1) else { return }
         let wanted: Int = Self.whole(ratio * Double(count + assumed.count))
         if assumed.isEmpty || (wanted > replicas) == (ratio > 1) { replicas = wanted }
@@ -168,11 +175,12 @@ package struct ReplicaProposal: Sendable {
 
     private static func value(in item: JSON, _ metric: MetricSpec) -> Double? {
         guard metric.isResource else { return MetricSpec.thousandths(item["value"]) }
-        let values: [Double] = (item["containers"].arrayValue ?? []).filter {
+        let values: [Double?] = (item["containers"].arrayValue ?? []).filter {
             metric.covers(container: $0["name"].stringValue ?? "")
         }
-        .compactMap { MetricSpec.thousandths($0["usage"][metric.name]) }
-        return values.isEmpty ? nil : values.reduce(0, +)
+        .map { MetricSpec.thousandths($0["usage"][metric.name]) }
+        // The sum of only some containers would make the pod look idle.
+        return values.isEmpty || values.contains(nil) ? nil : values.reduce(0) { $0 + ($1 ?? 0) }
     }
 
     private static func request(of pod: Pod, _ metric: MetricSpec) throws(AutoscalingFailure)
