@@ -127,12 +127,25 @@ package enum PodStatusReport {
         guard facts.rejection == nil else { return .failed }
         // Nothing of a deleted pod starts again, whatever its restart policy.
         guard pod["metadata"]["deletionTimestamp"] != nil, !containers.contains(where: \.isRunning) else {
-            return PodPhase(of: pod, containers)
+            return waitingForSidecars(PodPhase(of: pod, containers), of: pod, containers)
         }
         let hasSucceeded: Bool = PodContainers.main(of: pod).allSatisfy { spec in
             containers.first { .string($0.name) == spec["name"] }?.termination?.exitCode == 0
         }
         return hasSucceeded ? .succeeded : .failed
+    }
+
+    /// A pod has not ended while a sidecar runs, which may still be shipping its logs. The exception is
+    /// a pod with `RestartAllContainers`, where only a stored end keeps a sidecar's exit from restarting it.
+    private static func waitingForSidecars(
+        _ phase: PodPhase, of pod: JSON, _ containers: [ContainerObservation]
+    ) -> PodPhase {
+        guard phase.isFinal else { return phase }
+        let sidecars: [String] = PodContainers.sidecars(of: pod).map { Container($0).name }
+        guard containers.contains(where: { $0.isRunning && sidecars.contains($0.name) }),
+            !PodContainers.all(of: pod).contains(where: { RestartRules($0, in: pod).canRestartAll })
+        else { return phase }
+        return PodPhase.unfinishedInitialContainers(of: pod, containers).isEmpty ? .running : .pending
     }
 
     private static func statuses(

@@ -32,6 +32,20 @@ import Testing
         #expect(PodPhase(of: try pod(policy, initial: ["i1"]), containers).rawValue == phase)
     }
 
+    @Test(arguments: [
+        ("r", "0", "0", "Running"), ("r", "0", "1", "Running"), ("r", "1", "w", "Pending"),
+        ("1", "0", "0", "Succeeded"), ("0", "0", "1", "Failed"), ("0", "1", "w", "Failed"),
+    ])
+    func `a pod ends only when its sidecars have stopped`(
+        _ sidecar: String, _ initial: String, _ main: String, _ phase: String
+    ) throws {
+        var pod = try pod("Never")
+        pod["spec"]["initContainers"] = [["name": "side", "restartPolicy": "Always"], ["name": "i1"]]
+        let containers = [container("side", sidecar), container("i1", initial), container("a", main), container("b", main)]
+        #expect(PodStatusReport.status(of: pod, containers, facts())["phase"].stringValue == phase)
+        #expect(PodPhase.isOver(pod, containers))
+    }
+
     @Test func `a final phase stays, a rejection makes one`() throws {
         var done = try pod("Never")
         done.setValue("Succeeded", at: "status.phase")
