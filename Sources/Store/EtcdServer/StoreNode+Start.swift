@@ -6,6 +6,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Primitives
+internal import Raft
 internal import ReplicatedStore
 internal import Storage
 internal import StoreModel
@@ -211,6 +212,7 @@ extension StoreNode {
         configuration.commitTicks = max(1, 5_000 / settings.heartbeatMilliseconds)
         configuration.quietCommitTicks = settings.quietCommitMilliseconds / settings.heartbeatMilliseconds
         configuration.raft.electionTicks = electionTicks
+        configuration.raft.termBlock = RaftConfiguration.standardTermBlock
         configuration.raft.snapshotPauseTicksMax = 60_000 / settings.heartbeatMilliseconds
         configuration.limits.transactionOperationsMax = settings.transactionOperationsMax
         configuration.entriesKept = settings.catchUpEntries

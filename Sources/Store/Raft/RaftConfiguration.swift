@@ -27,10 +27,17 @@ public struct RaftConfiguration: Sendable {
     public var snapshotPauseTicksMax: Int
     /// Entries behind the leader within which a learner counts as caught up.
     public var promotionLagMax: UInt64
-    /// Feeds the generator of election timeouts.
+    /// A campaign among several members draws its term from the next block of so many numbers; 1 counts
+    /// terms one by one. After disks were reverted, two leaders could otherwise write different
+    /// entries under one index and term.
+    public var termBlock: UInt64 = 1
+    /// Feeds the generator of election timeouts and terms.
     public var seed: UInt64
     /// A deliberate bug; only simulator builds honour it.
     public var mutation: Mutation?
+
+    /// The `termBlock` of a server: the last six digits of a term are random.
+    public static let standardTermBlock: UInt64 = 1_000_000
 
     /// A configuration with etcd's defaults: heartbeat 1 tick, election 10 ticks.
     public init(id: PeerID, seed: UInt64) {

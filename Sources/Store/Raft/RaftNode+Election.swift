@@ -43,7 +43,7 @@ extension RaftNode {
 
     private mutating func becomeCandidate(isTransfer: Bool) {
         forgetLeader()
-        term = term.next
+        term = drawTerm()
         votedFor = id
         var ballot = Ballot()
         ballot.ownVoteWrite = requiredWrite
@@ -56,6 +56,13 @@ extension RaftNode {
             sendWhenDurable(.voteRequest(request), to: voter)
         }
         if isDurable(requiredWrite) { countOwnVote() }
+    }
+
+    /// Raft needs terms to rise, not to be consecutive.
+    private mutating func drawTerm() -> Term {
+        let block: UInt64 = configuration.termBlock
+        guard block > 1, membership.everyone.count > 1 else { return term.next }
+        return Term((term.rawValue / block + 1) * block + random.next() % block)
     }
 
     mutating func forgetLeader() {

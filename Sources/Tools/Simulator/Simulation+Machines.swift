@@ -101,6 +101,8 @@ extension Simulation {
             }
         }
         configuration.raft.electionTicks = knobs.electionTicks
+        // Members of earlier releases count their terms one by one.
+        configuration.raft.termBlock = seed.isMultiple(of: 4) ? 1 : RaftConfiguration.standardTermBlock
         configuration.raft.appendBytesMax = knobs.appendBytesMax
         configuration.raft.inflightAppendsMax = knobs.inflightAppendsMax
         configuration.raft.uncommittedBytesMax = knobs.uncommittedBytesMax
