@@ -44,22 +44,34 @@ package struct DNSMain {
         }
     }
 
+    /// The process that serves a directory, if it runs another binary than the caller.
+    package static func predecessor(in directory: String) -> Int32? {
+        GatewayProcess.holder(directory: directory).flatMap {
+            HostFiles.link("/proc/\($0)/exe") == HostFiles.link("/proc/self/exe") ? nil : $0
+        }
+    }
+
     private static func run(in directory: String) throws {
         _ = signal(SIGPIPE, SIG_IGN)
         guard unsafe chdir(directory) == 0 else {
             throw IOError(errnoCode: errno, reason: directory)
         }
+        let predecessor: Int32? = predecessor(in: ".")
         let lock: Int32 = unsafe open(lockName, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard lock >= 0 else { throw IOError(errnoCode: errno, reason: lockName) }
         // Another process serves this directory.
-        guard lockf(lock, F_TLOCK, 0) == 0 else { return }
-        _ = ftruncate(lock, 0)
+        guard predecessor != nil || lockf(lock, F_TLOCK, 0) == 0 else { return }
         let changes: Int32 = inotify_init1(Int32(O_CLOEXEC | O_NONBLOCK))
         let isWatching: Bool =
             unsafe inotify_add_watch(changes, ".", UInt32(IN_MOVED_TO | IN_DELETE | IN_MODIFY)) >= 0
         var process: DNSMain = try DNSMain()
         guard try process.reload() else { return }
-        _ = try process.server.bind(host: process.settings.host, port: process.settings.port).wait()
+        if let predecessor {
+            try process.takeOver(from: predecessor, lock: lock)
+        } else {
+            try process.listen()
+        }
+        _ = ftruncate(lock, 0)
         let pid: String = "\(getpid())\n"
         _ = unsafe write(lock, pid, pid.utf8.count)
         var events: [UInt8] = [UInt8](repeating: 0, count: 4_096)
@@ -70,6 +82,23 @@ package struct DNSMain {
             _ = unsafe poll(&watched, 1, isWatching ? resolvConfMilliseconds : 500)
             while unsafe read(changes, &events, 4_096) > 0 {}
         } while try process.reload()
+    }
+
+    private func listen() throws {
+        _ = try server.bind(host: settings.host, port: settings.port).wait()
+    }
+
+    /// Listens beside the predecessor before it ends that, since a query to a closed port fails at once.
+    /// One of version 0.3.0 does not share its port.
+    private func takeOver(from predecessor: Int32, lock: Int32) throws {
+        var isListening: Bool = (try? listen()) != nil
+        kill(predecessor, SIGKILL)
+        for _ in 0..<5_000 {
+            isListening = isListening || (try? listen()) != nil
+            if isListening, lockf(lock, F_TLOCK, 0) == 0 { return }
+            usleep(1_000)
+        }
+        throw Failure(description: "cannot take the place of process \(predecessor)")
     }
 
     private init() throws {
@@ -85,7 +114,8 @@ package struct DNSMain {
             domain: domain, serverAddress: address,
             reverseRanges: settings.reverseRanges.compactMap { IPv4Range(cidr: $0) })
         server = DNSServer(
-            loop: MultiThreadedEventLoopGroup(numberOfThreads: 1).next(), zone: emptyZone)
+            loop: MultiThreadedEventLoopGroup(numberOfThreads: 1).next(), zone: emptyZone,
+            sharesPort: true)
     }
 
     /// The whole lines that the file has gained.

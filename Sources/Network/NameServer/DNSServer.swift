@@ -1,3 +1,4 @@
+internal import Glibc
 package import NIOCore
 internal import NIOPosix
 package import NameService
@@ -20,8 +21,12 @@ package final class DNSServer: Sendable {
         package init() {}
     }
 
+    private static let reusePort = NIOBSDSocket.Option(rawValue: SO_REUSEPORT)
+
     private let loop: any EventLoop
     private let limits: Limits
+    /// Whether a successor may listen on the same port.
+    private let sharesPort: Bool
     private let zone: Mutex<Zone>
     private let forwarder: DNSForwarder
     private let open = Mutex(OpenChannels())
@@ -29,8 +34,10 @@ package final class DNSServer: Sendable {
     /// A server of the given zone that does not listen yet.
     /// - Parameter upstreams: where other names are looked up; without any they are refused.
     package init(
-        loop: any EventLoop, zone: Zone, limits: Limits = Limits(), upstreams: [SocketAddress] = []
+        loop: any EventLoop, zone: Zone, limits: Limits = Limits(), upstreams: [SocketAddress] = [],
+        sharesPort: Bool = false
     ) {
+        self.sharesPort = sharesPort
         forwarder = DNSForwarder(loop: loop, upstreams: upstreams)
         self.loop = loop
         self.limits = limits
@@ -127,6 +134,7 @@ package final class DNSServer: Sendable {
 
     private var datagrams: DatagramBootstrap {
         DatagramBootstrap(group: loop)
+            .channelOption(.socketOption(Self.reusePort), value: sharesPort ? 1 : 0)
             // Several queries for one system call, each as long as we say that we take.
             .channelOption(.datagramVectorReadMessageCount, value: 16)
             .channelOption(
@@ -143,6 +151,7 @@ package final class DNSServer: Sendable {
 
     private var streams: ServerBootstrap {
         ServerBootstrap(group: loop)
+            .serverChannelOption(.socketOption(Self.reusePort), value: sharesPort ? 1 : 0)
             .serverChannelOption(.backlog, value: 128)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)

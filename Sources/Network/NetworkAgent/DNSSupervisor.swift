@@ -62,12 +62,9 @@ actor DNSSupervisor: SupervisedProcess {
         try HostFiles.replace(path, with: configuration.takeContents(header))
         (written, isWhole) = (host, true)
         guard isFirst else { return }
-        // A process of the binary that this one has replaced.
-        if let process = GatewayProcess.holder(directory: directory),
-            HostFiles.link("/proc/\(process)/exe") != HostFiles.link("/proc/self/exe")
-        {
-            GatewayProcess.stop(directory: directory)
-        }
+        // The new process takes the place of one whose binary has been replaced. If it cannot be
+        // started, the old one serves on.
+        if DNSMain.predecessor(in: directory) != nil { try? start() }
         for _ in 0..<1_000 where starts < 3 && !Task.isCancelled && !isListening {
             probeRequests.send()
             await clockwork.pause(milliseconds: 10)
@@ -78,7 +75,8 @@ actor DNSSupervisor: SupervisedProcess {
     func run() async { await Supervisor.run(self, log: log) }
 
     private var isListening: Bool {
-        GatewayProcess.holder(directory: directory).map {
+        guard DNSMain.predecessor(in: directory) == nil else { return false }
+        return GatewayProcess.holder(directory: directory).map {
             HostFiles.text(directory + "/" + DNSMain.lockName) == "\($0)\n"
         } ?? false
     }
