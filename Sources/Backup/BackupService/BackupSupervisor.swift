@@ -198,9 +198,12 @@ package actor BackupSupervisor {
     }
 
     private func runDrills() async {
-        let began: Int64 = BackupService.now
+        var began: Int64 = BackupService.now
         var ended: Int64 = 0
         while await Ticks.next(every: .seconds(1)) {
+            // The clock may have been set back.
+            began = min(began, BackupService.now)
+            ended = min(ended, BackupService.now)
             guard drillResult == nil, let running,
                 let due = Self.drillDue(running.resolved.policy, began: began, ended: ended),
                 BackupService.now >= due,
@@ -234,7 +237,9 @@ package actor BackupSupervisor {
     private static func drillDue(_ policy: BackupPolicy, began: Int64, ended: Int64) -> Int64? {
         guard let interval = policy.drillMilliseconds else { return nil }
         let last: BackupV1alpha1.DrillResult = policy.object.status.lastDrill
-        let time: Int64? = ArchiveTime.milliseconds(last.time)
+        let time: Int64? = ArchiveTime.milliseconds(last.time).flatMap {
+            $0 > BackupService.now + 60_000 ? nil : $0
+        }
         let pause: Int64 = last.passed ? interval : min(interval, drillRetryMilliseconds)
         let earliest: Int64 = max(began, ended) + min(interval, firstDrillMilliseconds)
         return max(earliest, time.map { $0 + pause } ?? 0)

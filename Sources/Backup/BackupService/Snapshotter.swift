@@ -20,6 +20,8 @@ final class Snapshotter {
     private var store: (any BackupStore)?
     /// Nil until the location has been listed.
     private var due: Int64?
+    /// The time of day at the last step.
+    private var lastLook: Int64 = 0
     private var failures: Int = 0
     /// Another member takes the snapshots.
     private var isIdle: Bool = false
@@ -59,8 +61,11 @@ final class Snapshotter {
         }
         // Without a leader, this member's data may be stale.
         guard state.hasLeader, ContinuousClock.now >= retry else { return }
+        // After the clock was set back, the time that is due could be hours away.
+        let now: Int64 = BackupService.now
+        if exchange(&lastLook, with: now) > now { due = nil }
         let wanted: Revision? = service.wantedRevision.withLock { $0 }
-        guard wanted != nil || BackupService.now >= min(due ?? .min, audit.dueMilliseconds) else {
+        guard wanted != nil || now >= min(due ?? .min, audit.dueMilliseconds) else {
             return
         }
 
