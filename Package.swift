@@ -232,10 +232,12 @@ let api: [Module] = [
 
 let cluster: [Module] = [
     module(.cluster, "Joining", .library, "APIClient HTTPClient VolumeProtocol", release: "-Osize"),
+    module(.cluster, "ClusterPlanning", .pure, "Authorization ClusterRecords Kinds ServiceModel", release: "-Onone"),
+    module(.cluster, "ClusterPlanningTests", .tests, "ClusterPlanning"),
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Onone"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),
     module(
-        .cluster, "ClusterHost", .library, "ChildProcesses Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
+        .cluster, "ClusterHost", .library, "ChildProcesses ClusterPlanning Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
@@ -390,7 +392,7 @@ let cli: [Module] = [
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
     module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
-    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer Sync", release: "-Onone"),
+    module(.cli, "ClusterCommands", .library, "BackupSource ClusterPlanning Containerd DashboardServer Sync", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
@@ -399,7 +401,7 @@ let cli: [Module] = [
 
 let tools: [Module] = [
     module(.tools, "simulate", .executable, "ArgumentParser Simulator"),
-    module(.tools, "Generate", .executable, "ModelKinds"),
+    module(.tools, "Generate", .executable, "ClusterPlanning ModelKinds"),
     module(.tools, "CVirtualHost", .c),
     module(.tools, "ClusterSimulator", .executable, "CVirtualHost Commands Server", release: "-Onone"),
     module(.tools, "Paxos", .pure, "Primitives"),

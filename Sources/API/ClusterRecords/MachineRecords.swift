@@ -81,6 +81,9 @@ package struct ServerRecord: ClusterRecord {
         encryptionKeys = json["encryptionKeys"].arrayValue?.compactMap(\.stringValue)
     }
 
+    /// What users call it.
+    package var title: String { node ?? name ?? url }
+
     package var message: KeelsonV1.Server {
         KeelsonV1.Server(
             url: url, node: node, member: member, name: name, peers: peers,
@@ -160,6 +163,13 @@ package struct CredentialsRecord: ClusterRecord {
 
     package var json: JSON {
         KeelsonV1.Credentials(authorities: authorities, client: client, server: server).json
+    }
+}
+
+extension KeelsonV1.Release: ClusterRecord {
+    package init?(json: JSON?) {
+        guard let json, json.objectValue != nil else { return nil }
+        self.init(json)
     }
 }
 

@@ -9,6 +9,8 @@ package enum RecordKey {
     package static let previousTokenKey: String = root + "token-key-previous"
     package static let network: String = root + "network"
     package static let storeOverrides: String = root + "store-overrides"
+    package static let epochs: String = root + "epochs"
+    package static let formatVersion: String = root + "format-version"
     package static let lastRestore: String = root + "restore"
     package static let restorePoint: String = root + "restore-point"
     package static let lineage: String = root + "lineage"
@@ -29,5 +31,5 @@ package enum RecordKey {
 
     /// All other records are credentials or addresses of the original: its CAs, its key for service
     /// account tokens, join tokens, machines, and the store of its Events.
-    package static let keptInRehearsal: [String] = [network, lastRestore, lineage]
+    package static let keptInRehearsal: [String] = [network, lastRestore, lineage, formatVersion]
 }

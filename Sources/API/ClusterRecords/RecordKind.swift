@@ -1,3 +1,4 @@
+package import Messages
 package import ResourceModel
 
 /// A value under `/keelson/`, stored as JSON.
@@ -56,4 +57,9 @@ extension RecordKind<ClaimRecord> {
 
 extension RecordKind<CredentialsRecord> {
     package static var credentials: Self { Self("agent-credentials") }
+}
+
+extension RecordKind where Record == KeelsonV1.Release {
+    /// A server without a node has its member's name.
+    package static var releases: RecordKind<KeelsonV1.Release> { Self("releases") }
 }

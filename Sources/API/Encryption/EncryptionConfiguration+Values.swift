@@ -18,6 +18,13 @@ extension EncryptionConfiguration {
     /// The same for every key that can be read.
     package var keyIDs: [String] { rules.flatMap(\.providers).compactMap(\.id) }
 
+    /// The names of those keys, sorted.
+    package var keyNames: [String] {
+        var names: Set<String> = []
+        for case .aesgcm(let name, _) in rules.flatMap(\.providers) { names.insert(name) }
+        return names.sorted()
+    }
+
     func stored(_ value: Bytes, at key: Bytes) -> Bytes {
         guard case .aesgcm(let name, let secret)? = writer(for: key) else { return value }
         return Self.header(name) + AESGCM.seal(value, key: secret, context: key)

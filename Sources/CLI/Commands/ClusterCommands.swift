@@ -22,7 +22,7 @@ package enum ClusterCommands {
         SyncCommand.self, TreeCommand.self,
     ]
     package static let machines: [any ParsableCommand.Type] = [
-        TokenCommand.self, NodeCommand.self, CertificateCommand.self,
+        TokenCommand.self, NodeCommand.self, CertificateCommand.self, UpgradeCommand.self,
     ]
     package static let maintenance: [any ParsableCommand.Type] = [
         CordonCommand.self, UncordonCommand.self, DrainCommand.self,

@@ -15,7 +15,7 @@ struct AgentCommand: ParsableCommand {
 
     func run() throws {
         // Before any other thread is there: threads inherit the signal mask.
-        let host = LinuxHost()
+        let host = LinuxHost(commit: BuildInfo.commit)
         guard Set(arguments).isDisjoint(with: ["-h", "--help", "-help"]) else {
             return print(ServerHelp.agent)
         }

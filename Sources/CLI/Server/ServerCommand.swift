@@ -22,7 +22,7 @@ struct ServerCommand: ParsableCommand {
 
     func run() throws {
         // Before any other thread is there: threads take over from this one what they block.
-        let host = LinuxHost()
+        let host = LinuxHost(commit: BuildInfo.commit)
         let options = parsed()
         try runToEnd {
             let log = LineLog.logger(outputs: options.store.logOutputs, writesJSON: options.store.logsJSON, level: options.store.logLevel)

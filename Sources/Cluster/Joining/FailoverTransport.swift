@@ -174,7 +174,7 @@ package final class FailoverTransport: APITransport {
     private static func isMultiplexed(_ request: APIRequest) -> Bool {
         request.body.count <= 32 << 10
             && (request.target.hasPrefix("/api")
-                || ["/keelson/v1/node", "/keelson/v1/time"].contains(request.target))
+                || ["node", "time", "epochs"].contains { request.target == "/keelson/v1/" + $0 })
     }
 
     private func leave(_ failed: String, _ reason: String) {

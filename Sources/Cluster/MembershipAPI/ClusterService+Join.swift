@@ -68,6 +68,10 @@ extension ClusterService {
             registration: given.renew && !PlantedBug.letsAgentCertificateExpire.isActive
                 || isOutdated ? registration : nil, cluster)
         if needsTunnel { result.tunnel = true }
+        if let release = given.release {
+            result.upgrade = cluster.hooks.upgradeOrder(node, release)
+            result.registryMirrors = cluster.hooks.registryMirrors()
+        }
         if given.certifyAddress, let address = given.address {
             result.serving = try await servingCertificate(
                 for: node, at: address, request, cluster)
@@ -102,11 +106,24 @@ extension ClusterService {
             try await endpoint.publish(for: node, store)
         }
         // A full store must not fail the check-in. The next one writes it.
-        guard (try? await noteCredentials(of: node, given.credentials)) != nil else {
+        guard (try? await noteCredentials(of: node, given.credentials)) != nil,
+            (try? await noteRelease(of: node, given)) != nil
+        else {
             return needsTunnel
         }
         cluster.changing.withLock { $0.checkIns[node]?.recorded = (digest, now, needsTunnel) }
         return needsTunnel
+    }
+
+    private func noteRelease(of node: String, _ given: KeelsonV1.CheckIn) async throws(APIFailure) {
+        let stored: KeelsonV1.Release? = try await store.records(.releases).get(node, isLocal: true)
+        if let release = given.release {
+            guard release != stored, release.json.encoded.count <= 4_096 else { return }
+            try await store.records(.releases).set(node, release)
+        } else if stored != nil, given.address != nil {
+            // The machine has gone back to a version that reports none.
+            try await store.records(.releases).delete(node)
+        }
     }
 
     private func checkToken(_ text: String, for role: JoinRole) async throws(APIFailure)

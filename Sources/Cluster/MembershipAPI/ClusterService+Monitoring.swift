@@ -25,6 +25,8 @@ struct ClusterProblem: Sendable {
         case awaitedMachine = "AwaitedMachine"
         case duplicateNode = "DuplicateNode"
         case encryptionKeyMissing = "EncryptionKeyMissing"
+        case settingUnmet = "SettingUnmet"
+        case upgradeFailed = "UpgradeFailed"
         case unservedObjects = "UnservedObjects"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
@@ -216,8 +218,11 @@ extension ClusterService {
                     + "restart each with the same --encryption-provider-config, or remove it with keelson node remove"
             )
         }
+        for text in cluster.hooks.unmetSettings() { add(.settingUnmet, text) }
         // The leader speaks for all servers.
         if status?.leader == status?.id {
+            if let text = cluster.hooks.upgradeProblem() { add(.upgradeFailed, text) }
+            for text in await unfinishedJoinProblems(cluster) { add(.awaitedMachine, text) }
             for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }
             for text in await expiredAgentProblems(cluster) { add(.certificateExpiring, text) }
         }

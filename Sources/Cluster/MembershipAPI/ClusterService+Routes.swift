@@ -41,6 +41,7 @@ extension ClusterService: APIRoutes {
     }
 
     func prepare() async throws(APIFailure) {
+        try await beginEpoch()
         await cluster.certificates.include(address: settledNetwork.network.apiAddress.octets)
         try await cluster.settle(store)
     }

@@ -34,6 +34,25 @@ extension ClusterService {
         }.sorted().map { ClusterProblem(reason: .componentFailing, message: $0) }
     }
 
+    /// Of the servers that began to join a minute ago or more, and have no vote yet.
+    func unfinishedJoinProblems(_ cluster: ClusterState) async -> [String] {
+        // Without a quorum nothing is known, and that is reported by itself.
+        guard let members = try? await cluster.hooks.administration?.members() else { return [] }
+        // A member that an operator has added as a learner has a name once it runs.
+        let joining: [StoreMember] = members.filter { $0.isLearner && $0.name.isEmpty }
+        let now: Int64 = surroundings.monotonic()
+        let since: [UInt64: Int64] = cluster.changing.withLock { state in
+            state.learners = Dictionary(joining.map { ($0.id, state.learners[$0.id] ?? now) }) {
+                $1
+            }
+            return state.learners
+        }
+        return joining.filter { now - since[$0.id, default: now] >= 60_000_000_000 }.map {
+            "the server at \($0.peerURLs.joined(separator: ",")) has not finished joining: allow that port "
+                + "between the servers and start it again, or run: keelson member remove \($0.hexID)"
+        }
+    }
+
     /// Finds out which other servers respond, for the Service `kubernetes`, and lists all in the kubeconfig,
     /// until the task is cancelled.
     func probeOtherServers() async {

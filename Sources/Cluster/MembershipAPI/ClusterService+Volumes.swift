@@ -6,13 +6,16 @@ internal import VolumeProtocol
 
 extension ClusterService {
     /// Hands a request under `/keelson/v1/volumes` to the volume service, which authorizes it by
-    /// the claim or the volume that it names; and one under `uploads` to theirs.
+    /// the claim or the volume that it names; and one under `uploads` or `releases` to theirs.
     func volumeAnswer(
         to request: HTTPRequest, from user: UserInfo, _ cluster: ClusterState
     ) async throws(APIFailure) -> Answer {
         guard user.groups.contains(UserInfo.authenticatedGroup) else { throw .unauthorized }
-        let isUpload: Bool = request.segments[2] == "uploads"
-        guard let respond = isUpload ? cluster.hooks.uploads : cluster.hooks.volumes else {
+        let (hooks, service): (ClusterHooks, String) = (cluster.hooks, request.segments[2])
+        guard
+            let respond = service == "uploads"
+                ? hooks.uploads : service == "releases" ? hooks.releases : hooks.volumes
+        else {
             throw .pageNotFound
         }
         guard let transport = cluster.changing.withLock({ $0.transport }) else {
@@ -34,7 +37,9 @@ extension ClusterService {
                 user)
         }
         var answer: Answer = Answer(body: try await respond(call, transport))
-        if request.isVolumeFile { answer.contentType = "application/octet-stream" }
+        if request.isVolumeFile || service == "releases" && !call.path.isEmpty {
+            answer.contentType = "application/octet-stream"
+        }
         return answer
     }
 }

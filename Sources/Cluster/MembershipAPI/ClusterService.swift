@@ -32,7 +32,7 @@ struct ClusterService: Sendable {
         }
         let path: [String] = Array(request.segments.dropFirst(2))
         let route: String = "\(request.method) \(path.first ?? "")" + (path.count > 1 ? "/" : "")
-        if path.first == "volumes" || path.first == "uploads" {
+        if ["volumes", "uploads", "releases"].contains(path.first) {
             return try await volumeAnswer(to: request, from: user, cluster)
         }
         guard path.count <= 2 else { throw .pageNotFound }
@@ -44,6 +44,8 @@ struct ClusterService: Sendable {
         case "POST join": return Answer(body: try await join(request, cluster).encoded)
         case "POST node" where user.registration != nil:
             return Answer(body: try await checkIn(request, user, cluster).json.encoded)
+        case "GET epochs" where user.registration != nil:
+            return Answer(body: try await epochs().json.encoded)
         default:
             try await authorizer.require(
                 AccessAttributes(verb: request.method.lowercased(), path: request.path), user)
@@ -53,6 +55,7 @@ struct ClusterService: Sendable {
         case "GET status": result = try await report(cluster)
         case "GET servers":
             result = KeelsonV1.ServerList(items: try await servers(cluster).map(\.message))
+        case "GET epochs": result = try await epochs()
         case "GET restore": result = try await restoreReport(cluster)
         case "GET certificates": result = try await certificateReport(cluster)
         case "POST certificates/":
@@ -227,6 +230,7 @@ struct ClusterService: Sendable {
         try await store.records(.endpoints).delete(name)
         try await store.records(.credentials).delete(name)
         try await store.records(.claims).delete(name)
+        try await store.records(.releases).delete(name)
         try await store.deleteRecord(RecordKey.keptVolumes + name)
         return result
     }

@@ -26,6 +26,8 @@ final class ClusterState: Sendable {
         var duplicates: [String: (problem: String, nanoseconds: Int64)] = [:]
         /// The agents that know this server only by an address that it had before.
         var strandedAgents: [String] = []
+        /// By member, when this server first saw it as a learner. Monotonic.
+        var learners: [UInt64: Int64] = [:]
         /// The other API servers that respond, on the same port.
         var otherServers: [IPv4Address] = []
     }

@@ -98,6 +98,18 @@ package struct ClusterHooks: Sendable {
     /// Serves uploaded files in the same way.
     package var uploads:
         (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
+    /// Serves the files of an upgrade in the same way.
+    package var releases:
+        (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?
+    /// What the upgrade asks of an agent that runs this release.
+    package var upgradeOrder:
+        @Sendable (_ node: String, KeelsonV1.Release) -> KeelsonV1.UpgradeOrder? = { _, _ in nil }
+    /// Why the upgrade has stopped.
+    package var upgradeProblem: @Sendable () -> String? = { nil }
+    /// Those of ClusterSettings.
+    package var registryMirrors: @Sendable () -> JSON? = { nil }
+    /// What ClusterSettings ask and this server cannot do, each with its remedy.
+    package var unmetSettings: @Sendable () -> [String] = { [] }
     /// The objects that uploads belong to. Their `spec.sizeBytes` counts as `requests.storage`.
     package var uploadResource: GroupName?
     /// Set in a rehearsal. `refusal` says why a pod may not be created.

@@ -1,5 +1,7 @@
 internal import APIClient
+internal import ClusterRecords
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -30,6 +32,8 @@ struct Feed {
     private var recent: [(version: Int64, line: Bytes)] = []
     /// A watch can start at this version or a later one.
     private var floor: Int64 = 0
+    /// The epoch of the store's history that `objects` are known to be of.
+    private var epoch: String?
     private var hasWatchedSinceList: Bool = false
     /// The second at which a resumed watch gives way to a list.
     private var relistSecond: Int64?
@@ -51,18 +55,27 @@ struct Feed {
         if !isOrderly { renewalSecond = nil }
     }
 
+    /// Whether the next watch resumes one that has ended, and the server's epochs could prove it sound.
+    var needsEpochs: Bool { hasWatchedSinceList && epoch != nil }
+
     /// While no watch was open the store may have been reverted, and have reached the same revision
-    /// by other writes. Only a list shows that. Large selections put it off in proportion to their
-    /// size, so that the nodes of a large cluster do not all list at a failover.
-    mutating func nextWatch(now: Int64, isUrgent: Bool) -> NextWatch {
+    /// by other writes. Unless its epochs rule that out, only a list shows it. Large selections put that off
+    /// in proportion to their size, so that the nodes of a large cluster do not all list at a failover.
+    mutating func nextWatch(
+        now: Int64, isUrgent: Bool, after version: Int64 = 0, epochs: KeelsonV1.EpochList? = nil
+    ) -> NextWatch {
         let isOnTime: Bool = renewalSecond.take().map { (0...2).contains(now - $0) } ?? false
-        guard exchange(&hasWatchedSinceList, with: true), !isOnTime,
-            !PlantedBug.resumesWatchesBlindly.isActive
+        let isProven: Bool = epoch.map { epochs?.contains(version, of: $0) == true } ?? false
+        guard hasWatchedSinceList, !isOnTime, !isProven, !PlantedBug.resumesWatchesBlindly.isActive
         else {
             let seconds: Int64 = .random(in: 1_800..<3_600)
             renewalSecond = now + seconds
+            if exchange(&hasWatchedSinceList, with: true), let newest = epochs?.items.last {
+                epoch = newest.id
+            }
             return .unbroken(seconds: seconds)
         }
+        epoch = nil
         let count: Int = objects?.count ?? 0
         guard !isUrgent, count > Self.smallCountMax else { return .listInstead }
         let due: Int64 = relistSecond ?? now + Int64(Int.random(in: count / 4...count / 2))
@@ -76,6 +89,9 @@ struct Feed {
 
     /// A list has shown that the server has the same.
     mutating func confirm() { (hasWatchedSinceList, relistSecond) = (false, nil) }
+
+    /// A list has followed this response at once.
+    mutating func listed(in epochs: KeelsonV1.EpochList?) { epoch = epochs?.items.last?.id }
 
     /// Local watches have to list again.
     mutating func replace(with list: [JSON], version: Int64) {

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import HostSystem
 internal import Logging
+internal import Messages
 internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
@@ -35,12 +36,17 @@ extension NodeCache {
         ).run(
             list: { () async throws(APIFailure) in
                 try await reporting(selection) { () async throws(APIFailure) in
-                    try await list(selection)
+                    // One object is listed as quickly as the epochs are read.
+                    let epochs: KeelsonV1.EpochList? = try await epochs(
+                        mayAsk: selection.objectPath == nil)
+                    let version: Int64 = try await list(selection)
+                    await change(selection) { $0.listed(in: epochs) }
+                    return version
                 }
             },
             watch: { (version) async throws(APIFailure) in
                 try await reporting(selection) { () async throws(APIFailure) in
-                    let timeout: String = try await watchTimeout(selection)
+                    let timeout: String = try await watchTimeout(selection, after: version)
                     let answer: any APIAnswer = try await client.stream(
                         selection.target(
                             ObjectWatch.query(after: "\(version)") + timeout
@@ -49,6 +55,7 @@ extension NodeCache {
                     await endTurn(of: selection)
                     return ObjectWatch(
                         UpstreamWatch(answer: answer) { isOrderly in
+                            await self.forgetEpochs()
                             await self.change(selection) { $0.watchEnded(isOrderly: isOrderly) }
                         })
                 }
@@ -81,10 +88,16 @@ extension NodeCache {
 
     /// The end of the next watch's query.
     /// - Throws: 410 if a list is due instead.
-    private func watchTimeout(_ selection: Selection) throws(APIFailure) -> String {
+    private func watchTimeout(_ selection: Selection, after version: Int64) async throws(APIFailure)
+        -> String
+    {
+        let epochs: KeelsonV1.EpochList? = try await epochs(
+            mayAsk: feeds[selection]?.needsEpochs == true)
         guard !Task.isCancelled else { throw .serviceUnavailable("cancelled") }
         let now: Int64 = now
-        switch feeds[selection]?.nextWatch(now: now, isUrgent: selection.isNodePods) {
+        switch feeds[selection]?.nextWatch(
+            now: now, isUrgent: selection.isNodePods, after: version, epochs: epochs)
+        {
         case nil: return ""
         case .unbroken(let seconds), .resumed(let seconds): return "&timeoutSeconds=\(seconds)"
         case .listInstead: throw APIFailure(410, .expired, "the watch has ended")

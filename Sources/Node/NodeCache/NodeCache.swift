@@ -30,6 +30,8 @@ package actor NodeCache: APITransport {
     var turnWaiters: [Selection: AsyncStream<Void>.Continuation] = [:]
     /// Whether the last request has found no server.
     var isAway: Bool = false
+    /// Nil where the cache ends with its server, and so never resumes a watch after a restart.
+    var epochCheck: EpochCheck?
     /// Why the disk does not take the cache, while that is so.
     package internal(set) var diskProblem: String?
     let starts: AsyncStream<(Selection, AsyncStream<Void>)>
@@ -37,8 +39,11 @@ package actor NodeCache: APITransport {
     private var watchCount: Int = 0
 
     /// - Parameter disk: nil keeps everything in memory.
-    package init(_ upstream: any APITransport, disk: CacheDisk?, clockwork: Clockwork, log: Logger)
-    {
+    package init(
+        _ upstream: any APITransport, disk: CacheDisk?, checksEpochs: Bool = false,
+        clockwork: Clockwork, log: Logger
+    ) {
+        epochCheck = checksEpochs ? EpochCheck() : nil
         (self.upstream, self.disk, self.clockwork, self.log) = (upstream, disk, clockwork, log)
         (starts, start) = AsyncStream.makeStream()
     }

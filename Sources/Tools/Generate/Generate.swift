@@ -7,10 +7,11 @@ internal import ResourceModel
 enum Generate {
     private static let objects: String = "Sources/API/Types/Generated"
     private static let models: String = "Sources/Models/ModelTypes/Generated"
+    private static let cluster: String = "Sources/Cluster/ClusterPlanning/Generated"
     private static let messages: [MessageSchema] = [
         .keelson, .stored, .component, .external, .kserve, .serving,
     ]
-    static let directories: [String] = [objects, models] + messages.map(\.directory)
+    static let directories: [String] = [objects, models, cluster] + messages.map(\.directory)
 
     static func main() throws {
         for (path, text) in sources()
@@ -32,7 +33,9 @@ enum Generate {
             let declarations: [String] = views.sorted { $0.key.type < $1.key.type }.map {
                 view($0.key, of: $0.value, apiVersion: catalog.apiVersions[$0.key], access: access)
             }
-            sources["\(isOfModels ? models : objects)/\(namespace).swift"] = """
+            let directory: String =
+                isOfModels ? models : namespace == "ClusterV1alpha1" ? cluster : objects
+            sources["\(directory)/\(namespace).swift"] = """
                 // Generated from the schemas by `make views`. Do not edit.
                 // swift-format-ignore-file
 

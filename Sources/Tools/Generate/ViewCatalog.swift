@@ -1,3 +1,4 @@
+internal import ClusterPlanning
 internal import Kinds
 internal import ModelKinds
 internal import ResourceModel
@@ -24,7 +25,7 @@ struct ViewCatalog {
     private(set) var apiVersions: [ViewName: String] = [:]
 
     init() {
-        for kind in BuiltInKinds.served + [AutoscalerVersions.olderKind] {
+        for kind in BuiltInKinds.served + ClusterKinds.all + [AutoscalerVersions.olderKind] {
             apiVersions[add(kind.schema)] = kind.apiVersion
         }
         for kind in BuiltInKinds.virtual {

@@ -93,7 +93,9 @@ struct NodeSimulator: AsyncParsableCommand {
             label: name, factory: { StreamLogHandler.standardError(label: $0) })
         return SimulatedNode(
             number: number, name: name, transport: transport, isOnKeelson: token != nil,
-            cache: NodeCache(transport, disk: nil, clockwork: Self.clockwork, log: log),
+            cache: NodeCache(
+                transport, disk: nil, checksEpochs: token != nil, clockwork: Self.clockwork,
+                log: log),
             clockwork: Self.clockwork, log: log)
     }
 

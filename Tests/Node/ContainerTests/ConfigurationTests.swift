@@ -16,6 +16,22 @@ import Testing
         #expect(lines.count { $0 == "override_path = true" } == (isKept ? 2 : 0))
     }
 
+    @Test func `the cluster's mirrors come before the registry, and give way to the node's own`() {
+        var registries = RegistrySettings()
+        registries.clusterMirrors = [
+            "docker.io": ["https://shared"], "quay.io": ["https://shared"],
+        ]
+        registries.mirrors = ["quay.io": ["https://own"]]
+        let hosts = registries.hostFiles.mapValues {
+            $0.split(separator: "\n").filter { $0.hasPrefix("[host") }
+        }
+        #expect(
+            hosts["docker.io"] == [
+                #"[host."https://shared"]"#, #"[host."https://registry-1.docker.io"]"#,
+            ])
+        #expect(hosts["quay.io"] == [#"[host."https://own"]"#])
+    }
+
     /// The settings as `table.key=value`, for what `containerd --version` prints.
     private func settings(
         _ version: String, defaultRuntime: String = "runc", dropIns: [String] = [],

@@ -1,5 +1,6 @@
 # Usage: systemd-boot.sh DIRECTORY CGROUP. Boots systemd on an overlay of this machine's files, as
 # process 1 of new namespaces. It sees its own cgroups alone, and can set only network sysctls.
+# With MACHINE=NAME it keeps the caller's network, and its files are those of the last boot in DIRECTORY.
 set -eu
 if [ "$$" != 1 ]; then
     for hierarchy in $(awk '$3 ~ /^cgroup2?$/ { print $2 }' /proc/mounts); do
@@ -9,12 +10,13 @@ if [ "$$" != 1 ]; then
         done
         echo $$ > "$hierarchy/$2/cgroup.procs"
     done
-    exec unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child bash "$0" "$@"
+    network=(--net); [ -z "${MACHINE:-}" ] || network=()
+    exec unshare "${network[@]}" --mount --pid --uts --ipc --cgroup --fork --kill-child bash "$0" "$@"
 fi
 hierarchies=$(awk '$3 ~ /^cgroup2?$/ { print $2, $3, $4 }' /proc/mounts)
-mount -t tmpfs tmpfs "$1"
+if [ -n "${MACHINE:-}" ]; then hostname "$MACHINE"; else mount -t tmpfs tmpfs "$1"; fi
 cd "$1"
-mkdir upper work root lib
+mkdir -p upper work root lib
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root
 mount -t proc proc root/proc
 for path in sys sys/net; do mount --bind root/proc/$path root/proc/$path; done
@@ -30,8 +32,12 @@ done <<< "$hierarchies"
 cp -a /dev/{null,zero,full,random,urandom,tty,fd} root/dev
 mkdir root/dev/shm
 # containerd's overlays cannot lie on an overlay.
-cp -a /var/lib/dpkg lib && mount --bind lib root/var/lib
-rm -rf root/{etc,lib}/systemd/system/*.wants root/etc/fstab root/etc/default/keelson-*
+if [ ! -d lib/dpkg ]; then
+    cp -a /var/lib/dpkg lib
+    rm -rf root/{etc,lib}/systemd/system/*.wants root/etc/fstab root/etc/default/keelson-*
+    [ -z "${MACHINE:-}" ] || { echo "$MACHINE" > root/etc/hostname; echo "$MACHINE" | md5sum | cut -c-32 > root/etc/machine-id; }
+fi
+mount --bind lib root/var/lib
 ip link set lo up
 cd root && mkdir -p old && pivot_root . old && umount --lazy /old
 exec env -i container=other /lib/systemd/systemd --unit=multi-user.target

@@ -47,6 +47,7 @@ STEPS: dict[str, Callable[[Lab], None]] = {
     "join": steps_install.join,
     "removal": steps_install.removal,
     "upgrade": steps_install.upgrade,
+    "rolling": steps_install.rolling,
     "archive": steps_archive.archive,
     "wireguard": steps_archive.wireguard,
     "selinux": steps_archive.selinux,
@@ -54,7 +55,7 @@ STEPS: dict[str, Callable[[Lab], None]] = {
 BARE_STEPS: list[str] = ["archive", "wireguard"]
 OF_ARCHIVE: set[str] = {*BARE_STEPS, "selinux"}
 # The others get the machine that the step before them left, or else a new one with a server.
-BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", *OF_ARCHIVE}
+BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "rolling", *OF_ARCHIVE}
 
 
 def parse() -> argparse.Namespace:
@@ -89,6 +90,16 @@ def make_packages(options: argparse.Namespace, work: Path) -> None:
         subprocess.run(["make", "-C", ROOT, "dist", *places], stdout=subprocess.DEVNULL, check=True)
     if set(options.steps) - OF_ARCHIVE:
         package(ROOT / "Sources/Tools/Packaging", options.keelson, "current")
+    if "rolling" in options.steps:
+        # Another binary, in a package of a later version.
+        unpacked: Path = work / "next"
+        current: Path = next((work / "files/current").glob("*.deb"))
+        subprocess.run(["dpkg-deb", "--raw-extract", current, unpacked], check=True)
+        with (unpacked / "usr/bin/keelson").open("a") as binary:
+            binary.write("next\n")
+        subprocess.run(["sed", "-i", "s/^Version: .*/&.next/", unpacked / "DEBIAN/control"], check=True)
+        (work / "files/next").mkdir()
+        subprocess.run(["dpkg-deb", "-Zzstd", "--build", unpacked, work / "files/next"], stdout=subprocess.DEVNULL, check=True)
     if "upgrade" in options.steps:
         # With that commit's own units and scripts. Without git its version is the lower one.
         tree: Path = work / "previous"

@@ -49,8 +49,7 @@ def backup(lab: Lab) -> None:
     expect_equal("the volume's page", workloads.site_by_name(lab), page)
 
 
-def join(lab: Lab) -> None:
-    workloads.site(lab)
+def join_agent(lab: Lab) -> Machine:
     printed: str = follow(lab.server, "listen")
     command: re.Match[str] | None = re.search(r"--join (\S+) --token (\S+)", printed)
     expect(command, f"no command to join with in:\n{printed}")
@@ -59,6 +58,12 @@ def join(lab: Lab) -> None:
     follow(agent, "install")
     follow(agent, "join", {"https://10.0.0.1:6443": command[1], "K1.…": command[2]})
     lab.ready_node("two")
+    return agent
+
+
+def join(lab: Lab) -> None:
+    workloads.site(lab)
+    agent: Machine = join_agent(lab)
 
     spec: Object = workloads.web_server(workloads.PULLED, nodeName="two")
     spec["containers"][0]["command"][2] = "echo started; exec httpd -f -p 8080 -h /www"
@@ -135,4 +140,28 @@ def upgrade(lab: Lab) -> None:
     expect_equal("the page", workloads.response(lab, "old", "/hostname"), "one")
     workloads.remove(lab, "old")
     eventually("its process ends", lambda: lab.server.attempt(f"test -e /proc/{process}")[0] != 0)
+    lab.close()
+
+
+def rolling(lab: Lab) -> None:
+    """`keelson upgrade`, with a power cut on the agent while dpkg replaces its files."""
+    lab.install()
+    agent: Machine = join_agent(lab)
+    lab.api.apply(*workloads.served("kept", workloads.web_server(workloads.PULLED, nodeName="one")))
+    process: int = workloads.process_of(lab, workloads.ready_pod(lab, "kept"))
+    lab.copy_package(lab.server, "next")
+    lab.server.run("sudo keelson upgrade ./.build/package/keelson_*.deb --no-wait --timeout 20m", user="user")
+    state: str = "/var/lib/keelson/agent/upgrade/state"
+    for wanted in ("Staged", "Installing"):
+        agent.run(f"until grep -qs {wanted} {state}; do sleep 1; done")
+    agent.run("until [ -e /usr/bin/keelson.dpkg-new ]; do sleep 0.2; done")
+    agent.cut_power()
+    agent.start()
+    expect_in("The upgrade is confirmed", follow(lab.server, "rolling"))
+    for machine, unit in ((lab.server, "keelson-server"), (agent, "keelson-agent")):
+        running: str = f"/proc/$(systemctl show -P MainPID {unit})/exe"
+        expect_equal("the release", machine.run(f"tail -c 5 {running}"), "next")
+        expect_equal("dpkg's complaints", machine.run("dpkg --audit; dpkg --verify keelson"), "")
+    expect_equal("the pod's process", workloads.process_of(lab, workloads.ready_pod(lab, "kept")), process)
+    expect_in(GREETING, workloads.response(lab, "kept"))
     lab.close()

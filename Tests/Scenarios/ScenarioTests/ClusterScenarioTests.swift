@@ -16,7 +16,7 @@ struct ClusterScenarioTests {
         "API/roles",
         "API/node-powers", "Harness/harness-checks", "API/store-overrides",
         "Cluster/outage",
-        "Cluster/restart",
+        "Cluster/restart", "Cluster/settings",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -17,6 +17,13 @@ struct FullClusterTests {
         try Scenario.run("Cluster/agreement")
     }
 
+    @Test(arguments: ["package", "archive"])
+    func `five machines are upgraded under load, through a power cut and a broken release`(
+        format: String
+    ) throws {
+        try Scenario.run("Upgrades/rolling", format)
+    }
+
     @Test func `pods get certificates from a signer, and renew them`() throws {
         try Scenario.run("Node/certificates")
     }

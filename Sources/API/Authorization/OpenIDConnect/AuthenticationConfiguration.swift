@@ -28,7 +28,7 @@ package struct AuthenticationConfiguration: Sendable {
     package private(set) var providers: [Provider] = []
     /// The only paths that a request without credentials may ask for; nil for any.
     package private(set) var anonymousPaths: [String]?
-    /// What it was read from; nil for flags.
+    /// Its form in ClusterSettings; nil if nothing is configured.
     package private(set) var document: JSON?
 
     package init() {}
@@ -36,6 +36,7 @@ package struct AuthenticationConfiguration: Sendable {
     package init(_ json: JSON) throws(ConfigurationProblem) {
         try Self.shape.check(json)
         document = json
+        for name in ["apiVersion", "kind"] { document?[name] = nil }
         for (index, entry) in (json["jwt"].arrayValue ?? []).enumerated() {
             let provider: Provider = try Provider(entry, at: "jwt[\(index)].")
             guard !providers.contains(where: { $0.issuer == provider.issuer }) else {
@@ -52,6 +53,22 @@ package struct AuthenticationConfiguration: Sendable {
             throw ConfigurationProblem("anonymous.conditions", "needs enabled: true")
         }
         anonymousPaths = isEnabled && paths.isEmpty ? nil : paths
+    }
+
+    /// Reads `spec.authentication` of ClusterSettings: the fields of the file, and `signingAlgorithms`.
+    package init(settings: JSON) throws(ConfigurationProblem) {
+        guard settings.objectValue != nil else { throw ConfigurationProblem("", "expected a map") }
+        var file: JSON = settings
+        file["apiVersion"] = .string(Self.versions[0])
+        file["kind"] = "AuthenticationConfiguration"
+        file["signingAlgorithms"] = nil
+        try self.init(file)
+        document = settings
+        guard let names = settings["signingAlgorithms"] else { return }
+        try ConfigurationSchema.list(.oneOf(Self.algorithms)).check(names, at: "signingAlgorithms")
+        for index in providers.indices {
+            providers[index].algorithms = (names.arrayValue ?? []).compactMap(\.stringValue)
+        }
     }
 
     /// What kube-apiserver makes of its `--oidc-*` flags.
@@ -100,5 +117,8 @@ package struct AuthenticationConfiguration: Sendable {
                 .check(.string(name), at: "--oidc-signing-algs")
         }
         providers = [provider]
+        document = [
+            "jwt": [entry], "signingAlgorithms": .array(provider.algorithms.map(JSON.string)),
+        ]
     }
 }

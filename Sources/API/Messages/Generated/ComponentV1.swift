@@ -42,7 +42,7 @@ package enum ComponentV1 {
     package struct Facts: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(nodeAddress: [String]? = nil, otherServers: [String]? = nil, isAlone: Bool? = nil, portHosts: [String]? = nil, authorities: String? = nil, certificateExpiries: JSON? = nil) {
+        package init(nodeAddress: [String]? = nil, otherServers: [String]? = nil, isAlone: Bool? = nil, portHosts: [String]? = nil, authorities: String? = nil, certificateExpiries: JSON? = nil, registryMirrors: JSON? = nil) {
             json = .emptyObject
             if let nodeAddress { self.nodeAddress = nodeAddress }
             if let otherServers { self.otherServers = otherServers }
@@ -50,6 +50,7 @@ package enum ComponentV1 {
             if let portHosts { self.portHosts = portHosts }
             if let authorities { self.authorities = authorities }
             if let certificateExpiries { self.certificateExpiries = certificateExpiries }
+            if let registryMirrors { self.registryMirrors = registryMirrors }
         }
         package var nodeAddress: [String] { get { json[strings: "nodeAddress"] } set { json[strings: "nodeAddress"] = newValue } }
         package var otherServers: [String] { get { json[strings: "otherServers"] } set { json[strings: "otherServers"] = newValue } }
@@ -57,5 +58,6 @@ package enum ComponentV1 {
         package var portHosts: [String] { get { json[strings: "portHosts"] } set { json[strings: "portHosts"] = newValue } }
         package var authorities: String { get { json[string: "authorities"] } set { json[string: "authorities"] = newValue } }
         package var certificateExpiries: JSON? { get { json["certificateExpiries"] } set { json["certificateExpiries"] = newValue } }
+        package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
     }
 }

@@ -60,7 +60,7 @@ package enum KeelsonV1 {
     package struct CheckIn: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(address: String? = nil, authority: String? = nil, token: String? = nil, staleAddresses: [String]? = nil, componentProblems: [String]? = nil, canTunnel: Bool? = nil, renew: Bool? = nil, certifyAddress: Bool? = nil, credentials: Credentials? = nil, claim: NodeClaim? = nil) {
+        package init(address: String? = nil, authority: String? = nil, token: String? = nil, staleAddresses: [String]? = nil, componentProblems: [String]? = nil, canTunnel: Bool? = nil, renew: Bool? = nil, certifyAddress: Bool? = nil, credentials: Credentials? = nil, claim: NodeClaim? = nil, release: Release? = nil) {
             json = .emptyObject
             if let address { self.address = address }
             if let authority { self.authority = authority }
@@ -72,6 +72,7 @@ package enum KeelsonV1 {
             if let certifyAddress { self.certifyAddress = certifyAddress }
             if let credentials { self.credentials = credentials }
             if let claim { self.claim = claim }
+            if let release { self.release = release }
         }
         package var address: String? { get { json[stringOrNil: "address"] } set { json[stringOrNil: "address"] = newValue } }
         package var authority: String? { get { json[stringOrNil: "authority"] } set { json[stringOrNil: "authority"] = newValue } }
@@ -83,13 +84,14 @@ package enum KeelsonV1 {
         package var certifyAddress: Bool { get { json[bool: "certifyAddress"] } set { json[bool: "certifyAddress"] = newValue } }
         package var credentials: Credentials { get { json[view: "credentials"] } set { json[view: "credentials"] = newValue } }
         package var claim: NodeClaim { get { json[view: "claim"] } set { json[view: "claim"] = newValue } }
+        package var release: Release? { get { json[viewOrNil: "release"] } set { json[viewOrNil: "release"] = newValue } }
     }
 
     /// The response to `POST node` and to `POST join?role=agent`.
     package struct CheckInResponse: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(servers: [String]? = nil, network: Network? = nil, authorities: String? = nil, certificate: String? = nil, key: String? = nil, tunnel: Bool? = nil, serving: KeyPair? = nil, holder: NodeHolder? = nil) {
+        package init(servers: [String]? = nil, network: Network? = nil, authorities: String? = nil, certificate: String? = nil, key: String? = nil, tunnel: Bool? = nil, serving: KeyPair? = nil, holder: NodeHolder? = nil, upgrade: UpgradeOrder? = nil, registryMirrors: JSON? = nil) {
             json = .emptyObject
             if let servers { self.servers = servers }
             if let network { self.network = network }
@@ -99,6 +101,8 @@ package enum KeelsonV1 {
             if let tunnel { self.tunnel = tunnel }
             if let serving { self.serving = serving }
             if let holder { self.holder = holder }
+            if let upgrade { self.upgrade = upgrade }
+            if let registryMirrors { self.registryMirrors = registryMirrors }
         }
         package var servers: [String] { get { json[strings: "servers"] } set { json[strings: "servers"] = newValue } }
         package var network: Network { get { json[view: "network"] } set { json[view: "network"] = newValue } }
@@ -108,6 +112,8 @@ package enum KeelsonV1 {
         package var tunnel: Bool? { get { json[boolOrNil: "tunnel"] } set { json[boolOrNil: "tunnel"] = newValue } }
         package var serving: KeyPair? { get { json[viewOrNil: "serving"] } set { json[viewOrNil: "serving"] = newValue } }
         package var holder: NodeHolder { get { json[view: "holder"] } set { json[view: "holder"] = newValue } }
+        package var upgrade: UpgradeOrder? { get { json[viewOrNil: "upgrade"] } set { json[viewOrNil: "upgrade"] = newValue } }
+        package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
     }
 
     /// The digest of the CAs that an agent trusts, and its certificates' expiries.
@@ -232,6 +238,108 @@ package enum KeelsonV1 {
         package var id: String { get { json[string: "id"] } set { json[string: "id"] = newValue } }
         package var role: String { get { json[string: "role"] } set { json[string: "role"] = newValue } }
         package var expires: String { get { json[string: "expires"] } set { json[string: "expires"] = newValue } }
+    }
+
+    /// What a machine runs, and how far it has got with the upgrade `run`.
+    package struct Release: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(version: String? = nil, architecture: String? = nil, format: String? = nil, formatVersion: Int? = nil, obstacle: String? = nil, isOptedOut: Bool? = nil, run: String? = nil, attempt: Int? = nil, state: String? = nil, message: String? = nil) {
+            json = .emptyObject
+            if let version { self.version = version }
+            if let architecture { self.architecture = architecture }
+            if let format { self.format = format }
+            if let formatVersion { self.formatVersion = formatVersion }
+            if let obstacle { self.obstacle = obstacle }
+            if let isOptedOut { self.isOptedOut = isOptedOut }
+            if let run { self.run = run }
+            if let attempt { self.attempt = attempt }
+            if let state { self.state = state }
+            if let message { self.message = message }
+        }
+        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
+        package var architecture: String { get { json[string: "architecture"] } set { json[string: "architecture"] = newValue } }
+        package var format: String { get { json[string: "format"] } set { json[string: "format"] = newValue } }
+        package var formatVersion: Int { get { json[int: "formatVersion"] } set { json[int: "formatVersion"] = newValue } }
+        package var obstacle: String? { get { json[stringOrNil: "obstacle"] } set { json[stringOrNil: "obstacle"] = newValue } }
+        package var isOptedOut: Bool { get { json[bool: "isOptedOut"] } set { json[bool: "isOptedOut"] = newValue } }
+        package var run: String { get { json[string: "run"] } set { json[string: "run"] = newValue } }
+        package var attempt: Int { get { json[int: "attempt"] } set { json[int: "attempt"] = newValue } }
+        package var state: String { get { json[string: "state"] } set { json[string: "state"] = newValue } }
+        package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+    }
+
+    /// What a machine is to do with a release's file.
+    package struct UpgradeOrder: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(run: String? = nil, attempt: Int? = nil, action: String? = nil, sha256: String? = nil, sizeBytes: Int? = nil, timeoutSeconds: Int? = nil) {
+            json = .emptyObject
+            if let run { self.run = run }
+            if let attempt { self.attempt = attempt }
+            if let action { self.action = action }
+            if let sha256 { self.sha256 = sha256 }
+            if let sizeBytes { self.sizeBytes = sizeBytes }
+            if let timeoutSeconds { self.timeoutSeconds = timeoutSeconds }
+        }
+        package var run: String { get { json[string: "run"] } set { json[string: "run"] = newValue } }
+        package var attempt: Int { get { json[int: "attempt"] } set { json[int: "attempt"] = newValue } }
+        package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
+        package var sha256: String { get { json[string: "sha256"] } set { json[string: "sha256"] = newValue } }
+        package var sizeBytes: Int { get { json[int: "sizeBytes"] } set { json[int: "sizeBytes"] = newValue } }
+        package var timeoutSeconds: Int { get { json[int: "timeoutSeconds"] } set { json[int: "timeoutSeconds"] = newValue } }
+    }
+
+    /// The response to `GET releases`.
+    package struct MachineList: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(items: [Machine]? = nil) {
+            json = .emptyObject
+            if let items { self.items = items }
+        }
+        package var items: [Machine] { get { json[views: "items"] } set { json[views: "items"] = newValue } }
+    }
+
+    /// A server or an agent. One of an earlier version reports no release.
+    package struct Machine: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(name: String? = nil, isServer: Bool? = nil, isUp: Bool? = nil, release: Release? = nil) {
+            json = .emptyObject
+            if let name { self.name = name }
+            if let isServer { self.isServer = isServer }
+            if let isUp { self.isUp = isUp }
+            if let release { self.release = release }
+        }
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        package var isServer: Bool { get { json[bool: "isServer"] } set { json[bool: "isServer"] = newValue } }
+        package var isUp: Bool { get { json[bool: "isUp"] } set { json[bool: "isUp"] = newValue } }
+        package var release: Release? { get { json[viewOrNil: "release"] } set { json[viewOrNil: "release"] = newValue } }
+    }
+
+    /// The response to `GET epochs`, the oldest first.
+    package struct EpochList: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(items: [Epoch]? = nil) {
+            json = .emptyObject
+            if let items { self.items = items }
+        }
+        package var items: [Epoch] { get { json[views: "items"] } set { json[views: "items"] = newValue } }
+    }
+
+    /// A stretch of the store's history. It follows the write of `revision`.
+    package struct Epoch: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(id: String? = nil, revision: Int64? = nil) {
+            json = .emptyObject
+            if let id { self.id = id }
+            if let revision { self.revision = revision }
+        }
+        package var id: String { get { json[string: "id"] } set { json[string: "id"] = newValue } }
+        package var revision: Int64 { get { json[int64: "revision"] } set { json[int64: "revision"] = newValue } }
     }
 
     /// The response to `GET servers`. The server that responds comes first.

@@ -9,7 +9,7 @@ package enum StoredV1 {
     package struct AgentState: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(version: Int? = nil, secret: String? = nil, node: String? = nil, joinURL: String? = nil, token: String? = nil, authority: String? = nil, authorities: String? = nil, certificate: String? = nil, key: String? = nil, servers: [String]? = nil, network: KeelsonV1.Network? = nil) {
+        package init(version: Int? = nil, secret: String? = nil, node: String? = nil, joinURL: String? = nil, token: String? = nil, authority: String? = nil, authorities: String? = nil, certificate: String? = nil, key: String? = nil, servers: [String]? = nil, network: KeelsonV1.Network? = nil, registryMirrors: JSON? = nil) {
             json = .emptyObject
             if let version { self.version = version }
             if let secret { self.secret = secret }
@@ -22,6 +22,7 @@ package enum StoredV1 {
             if let key { self.key = key }
             if let servers { self.servers = servers }
             if let network { self.network = network }
+            if let registryMirrors { self.registryMirrors = registryMirrors }
         }
         package var version: Int { get { json[int: "version"] } set { json[int: "version"] = newValue } }
         package var secret: String? { get { json[stringOrNil: "secret"] } set { json[stringOrNil: "secret"] = newValue } }
@@ -34,6 +35,7 @@ package enum StoredV1 {
         package var key: String { get { json[string: "key"] } set { json[string: "key"] = newValue } }
         package var servers: [String] { get { json[strings: "servers"] } set { json[strings: "servers"] = newValue } }
         package var network: KeelsonV1.Network { get { json[view: "network"] } set { json[view: "network"] = newValue } }
+        package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
     }
 
     /// What a learner needs to ask for its promotion, in cluster.json.

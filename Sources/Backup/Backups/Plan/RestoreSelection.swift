@@ -112,6 +112,10 @@ package struct RestoreSelection: Sendable {
         }
         // An older location or key would take effect at once.
         if name.kind == "backuppolicies.backup.keelson.dev" { return true }
+        // So would older identity providers, and an upgrade would run again.
+        if ["clustersettings.keelson.dev", "clusterupgrades.keelson.dev"].contains(name.kind) {
+            return true
+        }
         if name.description == "secrets kube-system/keelson-backup" { return true }
         // Their owners would make empty ones.
         if [.claims, .volumes].contains(RestoreRank(name)) { return false }

@@ -35,6 +35,9 @@ enum StatusDocument {
         ]
         document["findings"] = .array(status.findings.map(\.json))
         document["notChecked"] = .array((status.forbidden + status.omissions).map(JSON.string))
+        if !store.problems.isEmpty {
+            document["storeProblems"] = .array(store.problems.map(JSON.string))
+        }
         document["version"] = status.version.map(JSON.string)
         document["rehearsal"] = servers.rehearsal.map(JSON.string)
         document["drill"] = backups.drill.map(JSON.string)

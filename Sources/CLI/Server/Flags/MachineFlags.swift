@@ -13,6 +13,7 @@ extension MachineSettings {
     /// Takes them out of the arguments.
     package init(taking arguments: inout [String]) throws {
         let given: [String] = arguments
+        let isOptedOut: Bool = OwnFlags.takeSwitch("disable-upgrades", from: &arguments)
         let registration = try NodeRegistration(taking: &arguments)
         let providers: [CredentialProvider] = try CredentialProviderFlags.take(from: &arguments)
         let (runtime, remaining): (RuntimeSettings, [String]) = try RuntimeFlags.take(
@@ -45,6 +46,7 @@ extension MachineSettings {
             registryAuthFile = path
         }
         flags = given
+        acceptsUpgrades = !isOptedOut
         if let path = values["manifests"] {
             guard !path.isEmpty, HostFiles.status(path) == nil || HostFiles.isFolder(path) else {
                 throw InvalidFlagValue(flag: "manifests", text: path, expected: "a directory")

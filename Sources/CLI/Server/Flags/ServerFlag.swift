@@ -173,6 +173,7 @@ struct ServerFlag: Sendable {
             "nodefs.available<5%, at most 1Gi)"),
         ServerFlag(
             "--pods-on-exit keep|stop", "What happens to pods when the server stops (default keep)"),
+        ServerFlag("--disable-upgrades", "Leave this machine out of keelson upgrade"),
     ]
 
     private static let network: [ServerFlag] = [

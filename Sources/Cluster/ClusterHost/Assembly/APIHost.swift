@@ -1,6 +1,7 @@
 internal import APIServer
 internal import BackupPolicies
 internal import Backups
+internal import ClusterPlanning
 internal import Controllers
 internal import Encryption
 internal import EtcdClient
@@ -58,9 +59,17 @@ struct APIHost: Sendable {
         let machine: MachineSettings = options.machine
         var own: APIServerSettings = options.api
         own.createsKubernetesService = !machine.roles.contains(.controllers)
-        let api: APIServerSettings = own
         let addresses: ServerAddresses = ServerAddresses(options)
         let address: NodeAddress = addresses.nodeAddress(log)
+        let outerHost: String = own.host == "0.0.0.0" ? addresses.outerAddress(address) : own.host
+        // As `ServerRecord.title` has it.
+        let name: String =
+            own.nodeName ?? self.hooks.memberName ?? "https://\(outerHost):\(own.port)"
+        let shared = try await SettingsController(options, name: name, store: store, log: log)
+        // Settings that cannot be read are reported when they are read again.
+        own.authentication = (try? shared.authentication()) ?? own.authentication
+        own.rereadAuthentication = { try shared.rereadAuthentication() }
+        let api: APIServerSettings = own
         let overrides: StoreOverrides = try await environment.interruptible {
             try await StoreOverrides(
                 given: options.overrides.endpoints, tls: options.overrides.tls, main: store
@@ -88,6 +97,18 @@ struct APIHost: Sendable {
             try await uploads.respond(to: call, transport)
         }
         hooks.uploadResource = KindDefinition.model.groupVersionResource.groupResource
+        let upgrades = UpgradeController(
+            name: name, store: store, administration: hooks.administration,
+            upgrader: MachineUpgrader(
+                machine, dataDirectory: api.dataDirectory, in: environment, log), log: log
+        ) { try await environment.health(kubeconfig: api.dataDirectory + "/kubeconfig") }
+        hooks.releases = { call, transport throws(APIFailure) in
+            try await upgrades.respond(to: call, transport)
+        }
+        hooks.upgradeOrder = { upgrades.order(for: $0, $1) }
+        hooks.upgradeProblem = { upgrades.problem }
+        hooks.registryMirrors = { shared.registryMirrors }
+        hooks.unmetSettings = { shared.unmet }
         hooks.restore = { call, transport throws(APIFailure) in
             try await RestoreService(store: store, transport: transport, addedKinds: ModelAPI.kinds)
                 .respond(to: call)
@@ -98,7 +119,8 @@ struct APIHost: Sendable {
         })
         let plane: ControlPlane = ControlPlane(
             machine, dataDirectory: api.dataDirectory, address: address, port: port,
-            isAlone: isAlone, in: environment, log: log)
+            isAlone: isAlone, registryMirrors: { shared.registryMirrors }, in: environment, log: log
+        )
         hooks.componentProblems = { plane.problems }
         if machine.roles.contains(.node) { hooks.ownNode = { await plane.awaitWay() } }
         var surroundings: ServerEnvironment = .ofMachine
@@ -111,6 +133,10 @@ struct APIHost: Sendable {
             async let sweeping: Void = VolumeService(store: store, transport: transport)
                 .sweepRegularly(log)
             async let keepingUploads: Void = uploads.run(transport)
+            async let following: Void = shared.run(transport)
+            async let upgrading: Void = upgrades.run(transport) {
+                !machine.roles.contains(.node) || plane.way != nil
+            }
             if wasRestored { await RestoredCluster.inviteServers(transport) }
             if machine.roles.contains(.node) || machine.roles.contains(.controllers) {
                 await ServerCAPublisher(
@@ -121,6 +147,8 @@ struct APIHost: Sendable {
             }
             await sweeping
             await keepingUploads
+            await following
+            await upgrading
         }
         try await withThrowingTaskGroup(of: Void.self) { [hooks] group in
             group.addTask {
@@ -150,6 +178,7 @@ struct APIHost: Sendable {
     private func settle(on store: any KeyValueClient) async throws -> (
         ServerSettings, wasRestored: Bool
     ) {
+        try await UpgradeController.checkFormat(of: store)
         var cluster: RestoredCluster = RestoredCluster(settings: settings, client: store)
         cluster.settings.rename(
             node: try await NodeNaming(settings, log).inferred(from: store, hooks))
@@ -239,6 +268,7 @@ struct APIHost: Sendable {
 
     private static var kindExtension: KindExtension {
         var added: KindExtension = ModelAPI.serverExtension
+        added.kinds += ClusterKinds.all
         added.isGatewayReport = { GatewayContract.isReport($0, of: $1, on: $2) }
         return added
     }

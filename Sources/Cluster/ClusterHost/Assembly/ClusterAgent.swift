@@ -34,7 +34,9 @@ package enum ClusterAgent {
         if !options.keepsCacheOnDisk { try HostFiles.removeTree(cache) }
         let plane: ControlPlane = ControlPlane(
             machine, dataDirectory: options.dataDirectory, address: address, port: port,
-            in: environment, log: log)
+            registryMirrors: { await session.state.registryMirrors }, in: environment, log: log)
+        let upgrader = MachineUpgrader(
+            machine, dataDirectory: options.dataDirectory, in: environment, log)
         let (stopping, stop) = AsyncStream<Void>.makeStream()
         let (signalled, didSignal) = AsyncStream<Void>.makeStream()
         // Each returns whether the others are to end as well.
@@ -44,7 +46,13 @@ package enum ClusterAgent {
                 return true
             }
             group.addTask {
-                var report: AgentReport = AgentReport(way: { plane.way })
+                await upgrader.run { (sha256, offset) async throws(APIFailure) in
+                    try await session.piece(ofRelease: sha256, at: offset)
+                }
+                return true
+            }
+            group.addTask {
+                var report: AgentReport = AgentReport(way: { plane.way }, upgrader: upgrader)
                 report.awaitWay = { _ = await plane.awaitWay() }
                 report.canTunnel = environment.hasDataPlane
                 async let _: Void = environment.hasDataPlane ? session.keepTunnels() : ()

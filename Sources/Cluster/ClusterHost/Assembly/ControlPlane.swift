@@ -30,6 +30,8 @@ final class ControlPlane: Sendable {
     private let port: NodePort
     /// Whether no other process can run controllers on this store.
     private let isAlone: @Sendable () -> Bool
+    /// Those of ClusterSettings.
+    private let registryMirrors: @Sendable () async -> JSON?
     let children: Mutex<[Component: ChildProcess]> = Mutex([:])
     /// Whether the pods, the gateway and the DNS server end with this process.
     let endsPods: Atomic<Bool>
@@ -37,10 +39,12 @@ final class ControlPlane: Sendable {
 
     init(
         _ machine: MachineSettings, dataDirectory: String, address: NodeAddress, port: NodePort,
-        isAlone: @escaping @Sendable () -> Bool = { false }, in environment: any HostEnvironment,
+        isAlone: @escaping @Sendable () -> Bool = { false },
+        registryMirrors: @escaping @Sendable () async -> JSON?, in environment: any HostEnvironment,
         log: Logger
     ) {
         self.environment = environment
+        self.registryMirrors = registryMirrors
         (self.machine, self.dataDirectory, self.address) = (machine, dataDirectory, address)
         (self.port, self.isAlone, self.log) = (port, isAlone, log)
         endsPods = Atomic(machine.endsPods)
@@ -108,13 +112,14 @@ final class ControlPlane: Sendable {
             nodePort: Int(port.number), logLevel: log.logLevel.rawValue,
             isRehearsal: machine.isRehearsal, cacheSecret: port.cacheSecret
         ).json
-        definition.facts = { [address, isAlone, port] in
+        definition.facts = { [address, isAlone, port, registryMirrors] in
             func list(_ addresses: [IPv4Address]) -> [String] { addresses.map { "\($0)" } }
             return ComponentV1.Facts(
                 nodeAddress: list([address.current]), otherServers: list(server.otherServers()),
                 isAlone: isAlone(), portHosts: list(isNode ? port.hosts() : []),
                 authorities: isNode ? server.authorities().current : "",
-                certificateExpiries: await port.certificateExpiries()
+                certificateExpiries: await port.certificateExpiries(),
+                registryMirrors: await registryMirrors()
             ).json
         }
         if isNode { definition.announced = { way in self.announced.withLock { $0 = way } } }

@@ -1,6 +1,7 @@
 package import APIClient
 package import BackupPolicies
 package import ChildProcesses
+package import ClusterPlanning
 package import Containerd
 package import HostSystem
 package import Logging
@@ -34,6 +35,10 @@ package protocol HostEnvironment: Sendable {
     func drill(
         _ policy: ResolvedBackupPolicy, location: String, cluster: String, in directory: String
     ) async throws -> String
+
+    func installation(_ directory: UpgradeDirectory) -> any Installation
+    /// Runs `keelson status`.
+    func health(kubeconfig: String) async throws -> ClusterHealth
 
     /// - Returns: whether a node whose data directory is gone had left any.
     func removeOrphanedPods(nodeDirectory: String) async throws -> Bool

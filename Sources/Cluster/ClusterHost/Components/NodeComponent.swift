@@ -1,12 +1,14 @@
 internal import APIClient
 internal import APIServer
 internal import ChildProcesses
+internal import ClusterPlanning
 internal import Containerd
 internal import FoundationEssentials
 internal import Gateway
 internal import HTTPClient
 internal import HostSystem
 internal import Logging
+internal import Messages
 internal import ModelControllers
 internal import ModelGateway
 internal import ModelSources
@@ -37,7 +39,8 @@ struct NodeComponent: ComponentWork {
             CacheDisk(directory: context.nodeDirectory + "/cache", secret: $0 + Machine.id)
         }
         cache = NodeCache(
-            context.api, disk: disk, clockwork: .ofMachine, log: context.log)
+            context.api, disk: disk, checksEpochs: context.isAgent, clockwork: .ofMachine,
+            log: context.log)
     }
 
     private var machine: MachineSettings { context.machine }
@@ -161,6 +164,7 @@ struct NodeComponent: ComponentWork {
             if !Task.isCancelled { environment.exit(1) }
             return
         }
+        let mirrors: JSON? = await useRegistryMirrors(runtime, after: nil)
         var bounds: ModelShelf.Bounds = ModelShelf.Bounds(
             bytesMax: machine.modelBytesMax ?? 64 << 30)
         bounds.followsDisk = machine.modelBytesMax == nil
@@ -178,7 +182,32 @@ struct NodeComponent: ComponentWork {
         await kubelet.awaitFirstAttempt()
         await withDiscardingTaskGroup { group in
             group.addTask { await runtime.upkeep() }
+            group.addTask {
+                var used: JSON? = mirrors
+                while machine.runtime.usesContainerd, await Ticks.next(every: .seconds(2)) {
+                    used = await useRegistryMirrors(runtime, after: used)
+                }
+            }
             await node.run()
+        }
+    }
+
+    /// - Returns: the mirrors of ClusterSettings that the runtime has now.
+    private func useRegistryMirrors(_ runtime: NodeRuntime, after used: JSON?) async -> JSON? {
+        let wanted: JSON? = context.current.registryMirrors
+        guard wanted != used else { return used }
+        let mirrors: [String: [String]] = RegistryMirrors.read(wanted)
+        if machine.runtime.endpoint != nil, !mirrors.isEmpty {
+            log.warning(
+                "the registry mirrors of ClusterSettings do not apply to --container-runtime-endpoint"
+            )
+        }
+        do {
+            try await runtime.daemon?.use(clusterMirrors: mirrors)
+            return wanted
+        } catch {
+            log.error("failed to configure the registry mirrors", metadata: ["reason": "\(error)"])
+            return used
         }
     }
 

@@ -1,5 +1,6 @@
 package import BackupPolicies
 package import ChildProcesses
+package import ClusterPlanning
 internal import Containerd
 internal import Dispatch
 internal import EtcdServer
@@ -8,6 +9,7 @@ internal import Glibc
 package import HostSystem
 package import Logging
 package import NodeAgent
+internal import ResourceModel
 internal import Runtimes
 
 /// The environment of the shipped program.
@@ -15,9 +17,10 @@ package struct LinuxHost: HostEnvironment {
     package let failingJobs: FailingJobs = LineLog.failingJobs
     package let hasDataPlane: Bool = true
     private let signals = TerminationSignals()
+    private let commit: String
 
     /// Call it before there is any other thread: threads inherit the signal mask.
-    package init() {}
+    package init(commit: String = "") { self.commit = commit }
 
     package func nextSignal() async throws -> String { try await signals.next() }
 
@@ -47,6 +50,30 @@ package struct LinuxHost: HostEnvironment {
     ) async throws -> String {
         try await ScheduledDrill(directory: directory).run(
             policy, location: location, cluster: cluster)
+    }
+
+    package func installation(_ directory: UpgradeDirectory) -> any Installation {
+        SystemdInstallation(directory, commit: commit)
+    }
+
+    package func health(kubeconfig: String) async throws -> ClusterHealth {
+        let output: String = try await offPoolUntilCancelled {
+            try HostProgram(Machine.program)?.run([
+                "status", "--brief", "-o", "json", "--kubeconfig", kubeconfig,
+            ]).output ?? ""
+        }
+        // Its warnings come first.
+        let lines: [Substring] = output.split(separator: "\n")
+        guard
+            let document = try? JSON(
+                parsing: lines.drop { !$0.hasPrefix("{") }.joined(separator: "\n"))
+        else {
+            throw LifecycleError("it cannot be run: \(lines.last ?? "no output")")
+        }
+        func list(_ name: String) -> [String] {
+            (document[name].arrayValue ?? []).compactMap(\.stringValue)
+        }
+        return ClusterHealth(storeProblems: list("storeProblems"), problems: list("problems"))
     }
 
     package func removeOrphanedPods(nodeDirectory: String) async throws -> Bool {

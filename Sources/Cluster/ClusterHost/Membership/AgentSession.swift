@@ -39,6 +39,8 @@ actor AgentSession {
     private(set) var needsTunnel: Bool = false
     /// By server URL, since when and why no tunnel can be opened.
     var tunnelFailures: [String: (since: ContinuousClock.Instant, reason: String)] = [:]
+    /// What the last check-in was told.
+    private var upgradeOrder: KeelsonV1.UpgradeOrder?
     var dismissal: Dismissal?
     var claim: NodeClaim
     /// While the servers take another machine for this node.
@@ -235,6 +237,7 @@ actor AgentSession {
         while !Task.isCancelled, dismissal == nil {
             if let new = node.way().map(KeelsonV1.CheckIn.init), new != way { serve(at: new) }
             let problems: [String] = node.problems()
+            let release: KeelsonV1.Release = node.upgrader.report
             do {
                 // The claim alone, which succeeds on a full store too.
                 if !gate.isOpen { try await checkInOrRejoin(KeelsonV1.CheckIn()) }
@@ -242,7 +245,13 @@ actor AgentSession {
                 body.staleAddresses = node.staleAddresses()
                 body.componentProblems = problems + tunnelProblems
                 if node.canTunnel { body.canTunnel = true }
-                if gate.isOpen { try await checkInOrRejoin(body) }
+                body.release = release
+                if gate.isOpen {
+                    try await checkInOrRejoin(body)
+                    if challenge == nil {
+                        node.upgrader.receive(upgradeOrder, isWorking: node.way() != nil)
+                    }
+                }
                 let isServing: Bool = way != KeelsonV1.CheckIn() && challenge == nil
                 if !isReady, isServing { ready(way) }
                 (isReady, problem) = (isServing, nil)
@@ -277,7 +286,8 @@ actor AgentSession {
             let due: ContinuousClock.Instant =
                 .now + (problem == nil && challenge == nil ? Self.checkInInterval : .zero)
             while (try? await Task.sleep(for: .seconds(1))) != nil, .now < due,
-                node.way().map(KeelsonV1.CheckIn.init) ?? way == way, node.problems() == problems
+                node.way().map(KeelsonV1.CheckIn.init) ?? way == way, node.problems() == problems,
+                node.upgrader.report == release
             {}
         }
     }
@@ -338,6 +348,8 @@ actor AgentSession {
         if way.token != nil { needsTunnel = response.tunnel == true }
         response.serving = nil
         response.tunnel = nil
+        upgradeOrder = response.upgrade
+        response.upgrade = nil
         var next: StoredV1.AgentState = state
         for member in response.json.objectValue?.members ?? [] {
             next.json[member.name] = member.value

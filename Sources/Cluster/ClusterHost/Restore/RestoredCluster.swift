@@ -1,6 +1,7 @@
 internal import APIClient
 internal import APIServer
 internal import BackupPolicies
+internal import ClusterPlanning
 internal import ClusterRecords
 internal import EtcdServer
 internal import FoundationEssentials
@@ -49,6 +50,9 @@ struct RestoredCluster {
         operations.append(.delete(RecordKind.awaited.key(settings.machine.nodeName)))
         operations.append(
             .put(RecordKey.lastRestore, LastRestore(time: marker.time ?? 0).json))
+        // An upgrade takes a backup while it runs, and must not go on from there.
+        operations.append(.delete(KindDefinition.clusterUpgrade.singletonKey))
+        operations.append(.delete(RecordKey.epochs))
         let reports: String = "/registry/core/configmaps/kube-system/keelson-backup-"
         for (name, report) in try await client.records(reports)
         where Resource(report).labels["keelson.dev/backup-status"] != nil {

@@ -14,6 +14,8 @@ package struct MachineSettings: Sendable {
     package var roles: ServerRoles = .agent
     /// Whether its pods end with the server, instead of going on until it comes back.
     package var endsPods: Bool = false
+    /// False with `--disable-upgrades`.
+    package var acceptsUpgrades: Bool = true
     package var podsMax: Int = 0
     /// What it may keep of models; nil follows the disk.
     package var modelBytesMax: Int64?

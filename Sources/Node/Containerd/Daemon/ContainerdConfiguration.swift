@@ -47,6 +47,9 @@ package struct ContainerdPaths: Sendable {
 package struct RegistrySettings: Sendable, Equatable {
     /// By registry, the URLs that replace it, in the order in which they are tried.
     package var mirrors: [String: [String]] = [:]
+    /// Those of ClusterSettings, for the other registries. Not every node may reach them, so the
+    /// registry itself is tried last.
+    package var clusterMirrors: [String: [String]] = [:]
     /// By host and port, the file of the CA that signed its certificate.
     package var authorities: [String: String] = [:]
 
@@ -64,8 +67,10 @@ package struct RegistrySettings: Sendable, Equatable {
                 + (isAPIRoot ? ["override_path = true"] : [])
         }
         var files: [String: String] = [:]
-        for registry in Set(mirrors.keys).union(authorities.keys) {
-            let urls: [String] = mirrors[registry] ?? ["https://\(registry)"]
+        for registry in Set(mirrors.keys).union(authorities.keys).union(clusterMirrors.keys) {
+            let host: String = registry == "docker.io" ? "registry-1.docker.io" : registry
+            let urls: [String] =
+                mirrors[registry] ?? (clusterMirrors[registry] ?? []) + ["https://\(host)"]
             guard let last = urls.last else { continue }
             var lines: [String] = ["server = \(tomlString(last))"] + options(last)
             for url in urls {

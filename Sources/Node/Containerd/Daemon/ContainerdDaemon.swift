@@ -8,7 +8,7 @@ package import Runtimes
 package actor ContainerdDaemon {
     /// Its log is cut at a start if it is longer.
     package nonisolated let paths: ContainerdPaths
-    private let settings: ContainerdSettings
+    private var settings: ContainerdSettings
     /// Starting and importing block; one at a time.
     private nonisolated let executor: QueueExecutor = QueueExecutor(label: "keelson.containerd")
     private var program: HostProgram?
@@ -115,15 +115,28 @@ package actor ContainerdDaemon {
             // It leads `keelson image` from the socket to the images' files.
             try HostFiles.remove(paths.run + "/node")
             try HostFiles.makeLink(paths.run + "/node", to: paths.node)
-            // containerd reads these at each pull.
-            try HostFiles.removeTree(paths.registries)
-            for (registry, file) in settings.registries.hostFiles {
-                let directory: String = paths.registries + "/" + registry
-                try HostFiles.makeFolder(directory)
-                try HostFiles.replace(directory + "/hosts.toml", with: Bytes(file.utf8))
-            }
+            try writeRegistries()
         }
         return program
+    }
+
+    package func use(clusterMirrors: [String: [String]]) throws(RuntimeFailure) {
+        settings.registries.clusterMirrors = clusterMirrors
+        guard program != nil else { return }
+        try host { () throws(HostFailure) in try writeRegistries() }
+    }
+
+    /// containerd reads these at each pull.
+    private func writeRegistries() throws(HostFailure) {
+        let files: [String: String] = settings.registries.hostFiles
+        for registry in HostFiles.names(in: paths.registries) where files[registry] == nil {
+            try HostFiles.removeTree(paths.registries + "/" + registry)
+        }
+        for (registry, file) in files {
+            let directory: String = paths.registries + "/" + registry
+            try HostFiles.makeFolder(directory)
+            try HostFiles.replace(directory + "/hosts.toml", with: Bytes(file.utf8))
+        }
     }
 
     /// containerd reads these once, so a change must restart it as one of its settings does.

@@ -1,4 +1,5 @@
 internal import ClusterHost
+internal import ClusterPlanning
 internal import Logging
 internal import Primitives
 internal import Server
@@ -15,6 +16,8 @@ final class Cluster: @unchecked Sendable {
     let safety: Safety
     /// That of the store which the operator means.
     var id: Substring?
+    /// Those that every server has got since the cluster was founded.
+    var sharedFlags: [String] = []
     private var lastHost: UInt32 = 0
 
     init(_ setup: Setup, _ story: Story) {
@@ -47,6 +50,12 @@ final class Cluster: @unchecked Sendable {
         let machine = Machine(name, role, node: node, hostNumber: newHostNumber())
         network.machines.append(machine)
         guard role != .rehearsal else { return machine }
+        machine.startGuard = {
+            guard machine.upgradeGuard?.process.state != .running,
+                SimulatedInstallation(on: machine).directory.state?.isChanging == true
+            else { return }
+            machine.upgradeGuard = UpgradeGuard(on: machine, self)
+        }
         machine.runtime.willStart = { self.safety.start($0, on: machine, among: self.machines) }
         machine.runtime.willStop = {
             if !self.hasClone(machine) { self.safety.stop($0, grace: $1, on: machine) }
@@ -69,7 +78,10 @@ final class Cluster: @unchecked Sendable {
         )
         (machine.isOn, machine.host) = (true, host)
         host.process.whenEnded { self.ended(host, on: machine, failures) }
+        machine.startGuard()
+        let isBroken: Bool = SimulatedInstallation(on: machine).version.hasPrefix("broken")
         host.start {
+            guard !isBroken else { throw LifecycleError("this release does not start") }
             if machine.role == .agent {
                 try await ClusterAgent.run(try AgentSettings(flags), in: host, log)
             } else if let settings = try ServerSettings(flags) {
@@ -101,8 +113,9 @@ final class Cluster: @unchecked Sendable {
     private func flags(of machine: Machine) -> [String] {
         var flags: [String] =
             ["--data-dir", machine.directory, "--node-name", machine.node] + machine.joinFlags
-            + machine.restoreFlags
+            + machine.restoreFlags + machine.ownFlags
         guard machine.role != .agent else { return flags }
+        flags += sharedFlags
         flags += ["--api-listen", machine.address + ":6443", "--wal-segment-bytes", "262144"]
         // A tenth of the usual rate, to save CPU.
         flags += ["--heartbeat-interval", "1000", "--election-timeout", "5000"]

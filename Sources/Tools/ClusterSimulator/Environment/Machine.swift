@@ -42,6 +42,11 @@ final class Machine: @unchecked Sendable {
     /// Of `keelson server` or `keelson agent`.
     var host: SimulatedHost?
     var children: [Component: SimulatedProcess] = [:]
+    var upgradeGuard: UpgradeGuard?
+    /// Does nothing if one runs.
+    var startGuard: () -> Void = {}
+    /// Beyond those that all have.
+    var ownFlags: [String] = []
     var joinFlags: [String] = []
     var restoreFlags: [String] = []
     /// Why its process has last ended by itself, or failed to join.
@@ -87,6 +92,7 @@ final class Machine: @unchecked Sendable {
     func powerOff() {
         (isOn, isUnfenced) = (false, false)
         kill()
+        upgradeGuard.take()?.process.end(code: nil)
         runtime.killAll()
     }
 

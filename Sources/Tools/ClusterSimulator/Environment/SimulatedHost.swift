@@ -2,6 +2,7 @@ internal import APIClient
 internal import BackupPolicies
 internal import ChildProcesses
 internal import ClusterHost
+internal import ClusterPlanning
 internal import HostSystem
 internal import Logging
 internal import NodeAgent
@@ -81,6 +82,17 @@ final class SimulatedHost: HostEnvironment {
         _ policy: ResolvedBackupPolicy, location: String, cluster: String, in directory: String
     ) throws -> String {
         throw LifecycleError("drills are not simulated")
+    }
+
+    func installation(_ directory: UpgradeDirectory) -> any Installation {
+        SimulatedInstallation(on: machine)
+    }
+
+    /// The command cannot run inside a server here, so this goes by the machines themselves.
+    func health(kubeconfig: String) -> ClusterHealth {
+        let away: [Machine] = network.machines.filter { $0.role == .server && !$0.isSound }
+        return ClusterHealth(
+            storeProblems: away.map { "server \($0.name): unreachable" }, problems: [])
     }
 
     /// A simulated machine loses its containers with its data directory.

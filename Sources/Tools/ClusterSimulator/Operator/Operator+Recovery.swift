@@ -36,6 +36,8 @@ extension Operator {
         if intent.hasRetiredCA, let firstIdentity, let server = acceptor(of: firstIdentity) {
             story.fail("undone", "\(server.name) accepts a certificate of the retired CA")
         }
+        checkAgreement()
+        try checkReleases()
         // A node that has stopped following the API looks well until something changes.
         story.tell("delete all pods")
         cluster.safety.causes.formUnion(intent.nodes)
@@ -75,6 +77,14 @@ extension Operator {
                 story.tell("status: \(problem)")
                 cluster.safety.causes.insert("model")
                 try desk.keelson(String(problem.split(separator: " keelson ").last ?? ""))
+            }
+            for problem in problems where problem.contains("Keep a copy outside") && isDue("key") {
+                try desk.keelson(String(problem.split(separator: " keelson ").last ?? ""))
+            }
+            if problems.contains(where: { $0.contains("the upgrade has stopped") }),
+                isDue("upgrade")
+            {
+                try repeatUpgrade()
             }
             guard mayRepair else { continue }
             let isOverdue: Bool = now - start >= Self.timeoutSeconds
@@ -131,6 +141,8 @@ extension Operator {
                         try machine.replaceDisk(with: nil)
                     }
                     try join(machine)
+                } else if calls(for: "history diverged: member \(node) ", node) {
+                    try replace(machine)
                 } else if isOverdue || machine.clusterID != cluster.id,
                     calls(for: "keelson node remove \(node)", node)
                 {

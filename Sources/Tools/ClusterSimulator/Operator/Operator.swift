@@ -34,6 +34,8 @@ final class Operator {
     var forks: Int = 0
     /// By machine, the leaps of time in a row in which it could not renew its certificates.
     var missedRenewals: [String: Int] = [:]
+    /// The file of the last upgrade, unless that was rolled back.
+    var release: (file: String, version: String)?
     /// When each remedy was last followed.
     var remedied: [String: Int] = [:]
     private(set) var firstIdentity: HTTPIdentity?
@@ -90,6 +92,8 @@ final class Operator {
             }
             if try !strike(step, machine), try !handleBackup(step, machine), desk.findServer() {
                 try administer(step, machine)
+                try improvise(step, machine)
+                if step.action == .upgrade { try upgrade(step, machine) }
             }
             monitor.noteStep(intent)
         }

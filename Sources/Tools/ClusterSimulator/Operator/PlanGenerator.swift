@@ -15,7 +15,27 @@ final class PlanGenerator {
             steps.append(queues[queues.count > 1 && random.chance(0.25) ? 1 : 0].removeFirst())
             queues.removeAll(where: \.isEmpty)
         }
+        if random.chance(0.6) {
+            steps.insert(contentsOf: improvisation(), at: random.below(steps.count + 1))
+        }
         return steps
+    }
+
+    /// An upgrade, or what people do without a guide.
+    private func improvisation() -> [Step] {
+        let agent: String = "a\(1 + random.below(setup.agents))"
+        let server: String = "s\(1 + random.below(setup.servers))"
+        switch random.below(setup.servers > 1 ? 10 : 6) {
+        case 0, 1: return [step(.upgrade, pick([agent, server]))]
+        case 2: return outage(agent, around: rest(pick([0, 50])) + [step(.upgrade, server)])
+        case 3: return [step(.deleteNode, agent)]
+        case 4: return [step(.backUp, server), step(.setClockBack, server)]
+        case 5, 6: return [step(.addKey, server)]
+        case 7: return [step(.cloneServer, server)]
+        case 8: return [step(.powerOff, "s3"), step(.removeTooMany, "s2"), step(.start, "s3")]
+        default:
+            return [step(.snapshotApart, server)] + change(agent) + [step(.revertApart, server)]
+        }
     }
 
     private func episode() -> [Step] {
@@ -70,7 +90,11 @@ final class PlanGenerator {
             let year: [Step] = (0..<3).map { _ in step(.passMonths, any, within: 1) }
             return pick([year + outage(server), outage(any, around: year), [step(.passYears, any)]])
         case 14:
-            return (0..<4).map { _ in step(pick(Step.Action.allCases), pick([agent, server])) }
+            return (0..<4).map { _ in
+                step(
+                    pick(Array(Step.Action.allCases.prefix { $0 != .deleteNode })),
+                    pick([agent, server]))
+            }
         case 16: return [step(pick([.replace, .loseDisk]), server)] + change(agent)
         case 17: return outage(server, around: change(agent) + rest(110))
         case 18: return [step(.snapshot, server)] + change(agent) + [step(.revertMember, server)]

@@ -15,6 +15,10 @@ struct Step: Sendable {
         case cut, cutOneWay, split, mend, readdress
         case jumpClock, passMonths, passYears, wait
         case snapshot, revert, revertMember, loseDisk, clone
+        // What the guides do not say.
+        case deleteNode, removeTooMany, addKey, cloneServer, snapshotApart, revertApart,
+            setClockBack
+        case upgrade
     }
 
     let action: Action

@@ -43,7 +43,7 @@ final class Census {
         let client: SimulatedProcess = Scheduler.shared.current
         guard client.machine?.role == .agent else { return }
         if !isConnected,
-            !(url.contains("/api") || Self.isPeriodic(url))
+            !(url.contains("/api") || url.hasSuffix("/epochs") || Self.isPeriodic(url))
                 || connections.insert([client.id, server.id]).inserted
         {
             work.handshakes += 1

@@ -15,9 +15,10 @@ extension MessageSchema {
             CheckIn: The body of `POST node`, which an agent sends periodically.
               address? authority? token? staleAddresses:[String] componentProblems:[String]
               canTunnel:Bool renew:Bool certifyAddress:Bool credentials:Credentials claim:NodeClaim
+              release:Release?
             CheckInResponse: The response to `POST node` and to `POST join?role=agent`.
               servers:[String] network:Network authorities? certificate? key? tunnel:Bool?
-              serving:KeyPair? holder:NodeHolder
+              serving:KeyPair? holder:NodeHolder upgrade:UpgradeOrder? registryMirrors:JSON?
             Credentials: The digest of the CAs that an agent trusts, and its certificates' expiries.
               authorities? client:Int64? server:Int64?
             NodeClaim: Identifies the process that wants to run a node.
@@ -35,7 +36,22 @@ extension MessageSchema {
             Token: A join token without its secret.
               id role expires
 
+            # Upgrades
+            Release: What a machine runs, and how far it has got with the upgrade `run`.
+              version architecture format formatVersion:Int obstacle? isOptedOut:Bool
+              run attempt:Int state message
+            UpgradeOrder: What a machine is to do with a release's file.
+              run attempt:Int action sha256 sizeBytes:Int timeoutSeconds:Int
+            MachineList: The response to `GET releases`.
+              items:[Machine]
+            Machine: A server or an agent. One of an earlier version reports no release.
+              name isServer:Bool isUp:Bool release:Release?
+
             # The state of the cluster
+            EpochList: The response to `GET epochs`, the oldest first.
+              items:[Epoch]
+            Epoch: A stretch of the store's history. It follows the write of `revision`.
+              id revision:Int64
             ServerList: The response to `GET servers`. The server that responds comes first.
               items:[Server]
             Server: A server and its member of the store.

@@ -5,7 +5,7 @@ extension MessageSchema {
         text: """
             AgentState: The file agent.json. Each `CheckInResponse` is merged into it.
               version:Int secret? node? joinURL token? authority authorities? certificate? key
-              servers:[String] network:KeelsonV1.Network
+              servers:[String] network:KeelsonV1.Network registryMirrors:JSON?
             PendingJoin: What a learner needs to ask for its promotion, in cluster.json.
               member peers:[String] servers:[String] authority certificate key
             RestoreMarker: The file restored.json in a restored store.

@@ -1,0 +1,92 @@
+internal import ClusterAccess
+internal import ClusterPlanning
+internal import CommandSupport
+internal import HostSystem
+internal import Objects
+internal import ResourceModel
+
+/// Prints the steps of the ClusterUpgrade until it has a result. The upgrade goes on if this is interrupted.
+struct UpgradeProgress {
+    private static let path: String = KindDefinition.clusterUpgrade.singletonPath
+    /// A message is printed once it has lasted so many looks.
+    private static let quietLooks: Int = 20
+
+    let client: ClusterClient
+    /// Whether an upgrade that fails before its first installation is deleted.
+    let withdrawsIfRefused: Bool
+
+    /// - Throws: unless every machine that takes part and runs has got there.
+    func follow() throws {
+        var states: [String: String] = [:]
+        var backup: String = ""
+        var waiting: (message: String, looks: Int) = ("", 0)
+        while true {
+            Standard.pause(.seconds(1))
+            var message: String
+            do {
+                let upgrade = ClusterUpgrade(try client.call("GET", Self.path))
+                if exchange(&backup, with: upgrade.status.backup) != upgrade.status.backup {
+                    Standard.say("backup \(backup) taken")
+                }
+                for machine in upgrade.status.machines
+                where states.updateValue(machine.state, forKey: machine.name) != machine.state
+                    && machine.state != MachineState.pending.rawValue
+                {
+                    Standard.say(PlainText.line("\(machine.name): \(machine.state)"))
+                }
+                if try hasEnded(upgrade) { return }
+                message = upgrade.status.message
+            } catch let failure as APIFailure where [403, 404].contains(failure.code) {
+                throw failure
+            } catch let error where !(error is CommandFailure) {
+                message = "waiting for a server: \(error)"
+            }
+            waiting = (message, message == waiting.message ? waiting.looks + 1 : 0)
+            if waiting.looks == Self.quietLooks, !message.isEmpty {
+                Standard.say(PlainText.line(message))
+            }
+        }
+    }
+
+    private func hasEnded(_ upgrade: ClusterUpgrade) throws -> Bool {
+        guard upgrade.status.attempt == upgrade.spec.attempt, !upgrade.phase.isActive else {
+            return false
+        }
+        func names(_ states: MachineState...) -> [String] {
+            upgrade.status.machines.filter { states.map(\.rawValue).contains($0.state) }.map(\.name)
+        }
+        func mention(_ names: [String], _ remark: String) {
+            if !names.isEmpty {
+                Standard.say(PlainText.line(remark + ": " + names.joined(separator: ", ")))
+            }
+        }
+        if upgrade.spec.rollBack {
+            guard upgrade.phase == .rolledBack else { return false }
+            mention(names(.installed), "These machines go back when they return")
+            Standard.say("The upgrade is rolled back.")
+            return true
+        }
+        if let problem = upgrade.problem {
+            // The known problems are noted just before the first installation.
+            guard withdrawsIfRefused, upgrade.status[raw: \.knownProblems] == nil else {
+                throw CommandFailure(PlainText.line(problem))
+            }
+            _ = try client.callIfFound("DELETE", Self.path)
+            throw CommandFailure(
+                PlainText.line(
+                    "the upgrade cannot start, and nothing was installed: " + upgrade.status.message
+                ))
+        }
+        guard upgrade.phase == (upgrade.spec.confirmed ? .confirmed : .upgraded),
+            upgrade.status.message.isEmpty
+        else { return false }
+        mention(names(.pending, .staging, .staged), "These machines catch up when they return")
+        mention(names(.optedOut, .unsupported, .newer), "These machines were left out")
+        Standard.say(
+            upgrade.spec.confirmed
+                ? "The upgrade is confirmed."
+                : "The cluster is upgraded. Keep it with keelson upgrade --confirm, or undo it with keelson upgrade --roll-back."
+        )
+        return true
+    }
+}

@@ -1,0 +1,180 @@
+internal import APIClient
+internal import APIServer
+internal import Authorization
+internal import ClusterPlanning
+internal import ClusterRecords
+internal import Containerd
+internal import Encryption
+internal import HostSystem
+internal import Kinds
+internal import Logging
+internal import Objects
+internal import ResourceModel
+internal import ServiceModel
+internal import StoreModel
+internal import Synchronization
+
+/// Seeds ClusterSettings from a server's flags, and tells the server what is in force.
+final class SettingsController: Sendable {
+    private struct State {
+        var seed: ServerSeed
+        var stored: ClusterSettings
+        var servers: Set<String>
+        /// The UID of the object that has the seed as it is now.
+        var seededUID: String?
+        /// The last content of `--authentication-config`.
+        var lastRead: JSON?
+        /// Kept, since its expressions take time to compile.
+        var authentication: AuthenticationConfiguration
+        var hasNetwork: Bool = false
+
+        /// This server's own flags are in force before the store has taken them.
+        var current: ClusterSettings {
+            seededUID == stored.uid ? stored : seed.applied(to: stored, servers: servers)
+        }
+    }
+
+    private static let path: String = KindDefinition.clusterSettings.singletonPath
+    private static let namespacePath: String = "/api/v1/namespaces/" + PodRouting.namespace
+
+    private let state: Mutex<State>
+    private let store: any KeyValueClient
+    private let reread: (@Sendable () throws -> AuthenticationConfiguration)?
+    private let wakeups = Wakeups()
+    private let log: Logger
+
+    /// Starts with what the local member has, so that no request is served under other identity providers.
+    init(_ settings: ServerSettings, name: String, store: any KeyValueClient, log: Logger)
+        async throws
+    {
+        var seed = ServerSeed(server: name)
+        seed.flags.authentication = settings.api.authentication.document
+        if case let names = settings.security.encryption.keyNames, !names.isEmpty {
+            seed.flags.encryptionKeys = names
+        }
+        seed.flags.registryMirrors = RegistryMirrors.json(
+            settings.machine.runtime.containerd.registries.mirrors)
+        let stored: JSON? = try await store.records(KindDefinition.clusterSettings.singletonKey)[""]
+        let servers: Set<String> = try await Self.servers(in: store)
+        state = Mutex(
+            State(
+                seed: seed, stored: ClusterSettings(stored ?? .emptyObject), servers: servers,
+                authentication: settings.api.authentication))
+        reread = settings.api.rereadAuthentication
+        self.store = store
+        self.log = log
+    }
+
+    var registryMirrors: JSON { state.withLock { $0.current.spec.registryMirrors } ?? .emptyObject }
+    var unmet: [String] { state.withLock { $0.hasNetwork ? $0.seed.unmet($0.current.spec) : [] } }
+
+    /// The identity providers that are in force.
+    func authentication() throws -> AuthenticationConfiguration {
+        let (document, known) = state.withLock {
+            ($0.current.spec.authentication, $0.authentication)
+        }
+        guard document != known.document else { return known }
+        let found: AuthenticationConfiguration =
+            try document.map { try AuthenticationConfiguration(settings: $0) }
+            ?? AuthenticationConfiguration()
+        state.withLock { $0.authentication = found }
+        return found
+    }
+
+    /// The same, after a look at `--authentication-config`. A change of that file counts as one of a flag.
+    func rereadAuthentication() throws -> AuthenticationConfiguration {
+        guard let document = try reread?().document else { return try authentication() }
+        state.withLock { state in
+            // Two reads must agree: the start of a file that is being written may be valid.
+            guard exchange(&state.lastRead, with: document) == document,
+                state.seed.flags.authentication != document
+            else { return }
+            state.seed.flags.authentication = document
+            state.seededUID = nil
+            wakeups.send()
+        }
+        return try authentication()
+    }
+
+    /// Runs until the task is cancelled.
+    func run(_ transport: LocalTransport) async {
+        let network: ClusterNetwork = transport.server.network
+        state.withLock {
+            $0.hasNetwork = true
+            guard network.mode == .pod else { return }
+            $0.seed.flags.network.clusterCIDR = "\(network.pods)"
+            $0.seed.flags.network.serviceCIDR = "\(network.services)"
+            $0.seed.flags.network.nodeCIDRMaskSize = network.nodePrefixBits
+        }
+        let client = ObjectClient(transport, manager: "keelson-server")
+        await ObjectFollower(client, wakeups: wakeups, log: log).run(watching: [
+            KindDefinition.clusterSettings.collectionPath + "?",
+            "/api/v1/namespaces?fieldSelector=metadata.name%3D\(PodRouting.namespace)&",
+        ]) {
+            try await self.reconcile(client)
+            return nil
+        }
+    }
+
+    private static func servers(in store: any KeyValueClient) async throws -> Set<String> {
+        Set(try await store.records(.servers).values.map(\.title))
+    }
+
+    /// Writes the spec, the annotation and the status in this order, so that a repetition finishes the job.
+    private func reconcile(_ client: ObjectClient) async throws {
+        let found: JSON? = try await client.find(Self.path)
+        let stored = ClusterSettings(found ?? .emptyObject)
+        let servers: Set<String> = try await Self.servers(in: store)
+        let (seed, before, seeded): (ServerSeed, ClusterSettings, ClusterSettings) = state.withLock
+        {
+            let before: ClusterSettings = $0.stored
+            $0.stored = stored
+            $0.servers = servers
+            return ($0.seed, before, $0.current)
+        }
+        var namespace = CoreV1.Namespace(
+            try await client.call(APIRequest("GET", Self.namespacePath)))
+        // A later release may have set a value that this one does not know.
+        let annotated: PodRouting? = PodRouting(namespace: namespace.json)
+        var wanted: ClusterSettings = seeded
+        if let annotated {
+            wanted.spec.podRouting = stored.podRouting(annotated: annotated.rawValue)
+        }
+        var written: ClusterSettings = stored
+        if found == nil {
+            written = .with { $0.metadata.name = ClusterKinds.objectName }
+            written.spec = wanted.spec
+            written = ClusterSettings(
+                try await client.put(
+                    written.json, at: KindDefinition.clusterSettings.collectionPath, method: "POST")
+            )
+        } else if wanted.spec.json != stored.spec.json {
+            written.spec = wanted.spec
+            written = ClusterSettings(try await client.put(written.json, at: Self.path))
+        }
+        if let annotated {
+            wanted.status.podRouting = wanted.spec.podRouting
+            namespace.metadata.annotations[PodRouting.annotation] = wanted.spec.podRouting
+            if annotated.rawValue != wanted.spec.podRouting {
+                try await client.put(namespace.json, at: Self.namespacePath)
+            }
+        }
+        if wanted.status.json != written.status.json {
+            written.status = wanted.status
+            written = ClusterSettings(try await client.put(written.json, at: Self.path + "/status"))
+        }
+        let isFirst: Bool = state.withLock { [written] in
+            let isFirst: Bool = $0.seededUID == nil
+            $0.stored = written
+            if $0.seed.flags.json == seed.flags.json { $0.seededUID = written.uid }
+            return isFirst
+        }
+        if seed.isAuthenticationOverridden(by: written.spec),
+            isFirst || !seed.isAuthenticationOverridden(by: before.spec)
+        {
+            log.warning(
+                "the identity providers of ClusterSettings are in force, and differ from this server's flags"
+            )
+        }
+    }
+}

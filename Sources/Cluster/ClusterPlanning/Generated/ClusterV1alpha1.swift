@@ -1,0 +1,139 @@
+// Generated from the schemas by `make views`. Do not edit.
+// swift-format-ignore-file
+
+internal import ObjectModel
+package import ResourceModel
+
+package enum ClusterV1alpha1 {
+    package struct ClusterSettings: JSONView, BuiltInKind {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package static var groupVersionKind: GroupVersionKind { GroupVersionKind("keelson.dev/v1alpha1", "ClusterSettings") }
+        /// The settings.
+        package var spec: ClusterV1alpha1.ClusterSettingsSpec { get { json[view: "spec"] } set { json[view: "spec"] = newValue } }
+        /// Where the settings came from.
+        package var status: ClusterV1alpha1.ClusterSettingsStatus { get { json[view: "status"] } set { json[view: "status"] = newValue } }
+    }
+
+    package struct ClusterSettingsSpec: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// How pod traffic travels between nodes.
+        package var podRouting: String { get { json[string: "podRouting"] } set { json[string: "podRouting"] = newValue } }
+        /// The ranges of the pod network.
+        package var network: ClusterV1alpha1.NetworkRanges { get { json[view: "network"] } set { json[view: "network"] = newValue } }
+        /// The jwt and anonymous of an AuthenticationConfiguration, and signingAlgorithms.
+        package var authentication: JSON? { get { json["authentication"] } set { json["authentication"] = newValue } }
+        /// The names of the keys that every server must have.
+        package var encryptionKeys: [String] { get { json[strings: "encryptionKeys"] } set { json[strings: "encryptionKeys"] = newValue } }
+        /// By registry, the URLs that all nodes try first.
+        package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
+    }
+
+    package struct ClusterSettingsStatus: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The last value that the annotation of kube-system also had.
+        package var podRouting: String { get { json[string: "podRouting"] } set { json[string: "podRouting"] = newValue } }
+        /// What each server's flags last asked for.
+        package var seeds: [ClusterV1alpha1.Seed] { get { json[views: "seeds"] } set { json[views: "seeds"] = newValue } }
+    }
+
+    package struct ClusterUpgrade: JSONView, BuiltInKind {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package static var groupVersionKind: GroupVersionKind { GroupVersionKind("keelson.dev/v1alpha1", "ClusterUpgrade") }
+        /// The release, and how it is installed.
+        package var spec: ClusterV1alpha1.ClusterUpgradeSpec { get { json[view: "spec"] } set { json[view: "spec"] = newValue } }
+        /// The observed state.
+        package var status: ClusterV1alpha1.ClusterUpgradeStatus { get { json[view: "status"] } set { json[view: "status"] = newValue } }
+    }
+
+    package struct ClusterUpgradeSpec: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// One for each architecture and format. keelson upgrade sends them.
+        package var files: [ClusterV1alpha1.ReleaseFile] { get { json[views: "files"] } set { json[views: "files"] = newValue } }
+        /// How many agents restart at once; a fifth of them if unset.
+        package var batchSize: Int { get { json[int: "batchSize"] } set { json[int: "batchSize"] = newValue } }
+        /// After this a machine that is not back reverts itself; 5m if unset.
+        package var timeout: String { get { json[string: "timeout"] } set { json[string: "timeout"] = newValue } }
+        /// Starts without a backup.
+        package var skipBackup: Bool { get { json[bool: "skipBackup"] } set { json[bool: "skipBackup"] = newValue } }
+        /// Waits only for the store, not for other new problems.
+        package var ignoreStatus: Bool { get { json[bool: "ignoreStatus"] } set { json[bool: "ignoreStatus"] = newValue } }
+        /// A change tries again after a failure.
+        package var attempt: Int { get { json[int: "attempt"] } set { json[int: "attempt"] = newValue } }
+        /// Returns all machines to the release that they had.
+        package var rollBack: Bool { get { json[bool: "rollBack"] } set { json[bool: "rollBack"] = newValue } }
+        /// Deletes that release, and allows new storage formats.
+        package var confirmed: Bool { get { json[bool: "confirmed"] } set { json[bool: "confirmed"] = newValue } }
+    }
+
+    package struct ClusterUpgradeStatus: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Checking, Upgrading, Upgraded, Confirmed, Failed, RollingBack or RolledBack.
+        package var phase: String { get { json[string: "phase"] } set { json[string: "phase"] = newValue } }
+        /// What it waits for, or why it has stopped.
+        package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        /// The attempt that this is about.
+        package var attempt: Int { get { json[int: "attempt"] } set { json[int: "attempt"] = newValue } }
+        /// The name of the backup that was taken first.
+        package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
+        /// What keelson status found before the first restart.
+        package var knownProblems: [String] { get { json[strings: "knownProblems"] } set { json[strings: "knownProblems"] = newValue } }
+        /// The servers, and then the agents.
+        package var machines: [ClusterV1alpha1.MachineStatus] { get { json[views: "machines"] } set { json[views: "machines"] = newValue } }
+    }
+
+    package struct MachineStatus: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Its node, or else its store member.
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        /// What it runs.
+        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
+        /// What it has reported.
+        package var state: String { get { json[string: "state"] } set { json[string: "state"] = newValue } }
+        /// What it is asked to do.
+        package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
+        /// Why it does not go on.
+        package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+    }
+
+    package struct NetworkRanges: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The range of pods.
+        package var clusterCIDR: String { get { json[string: "clusterCIDR"] } set { json[string: "clusterCIDR"] = newValue } }
+        /// The range of Services.
+        package var serviceCIDR: String { get { json[string: "serviceCIDR"] } set { json[string: "serviceCIDR"] = newValue } }
+        /// The prefix length of each node's subnet.
+        package var nodeCIDRMaskSize: Int { get { json[int: "nodeCIDRMaskSize"] } set { json[int: "nodeCIDRMaskSize"] = newValue } }
+    }
+
+    package struct ReleaseFile: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// As in amd64.
+        package var architecture: String { get { json[string: "architecture"] } set { json[string: "architecture"] = newValue } }
+        /// Each machine takes the one that it was installed from.
+        package var format: String { get { json[string: "format"] } set { json[string: "format"] = newValue } }
+        /// The digest, which each machine verifies.
+        package var sha256: String { get { json[string: "sha256"] } set { json[string: "sha256"] = newValue } }
+        /// The size.
+        package var sizeBytes: Int { get { json[int: "sizeBytes"] } set { json[int: "sizeBytes"] = newValue } }
+    }
+
+    package struct Seed: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The server's name.
+        package var server: String { get { json[string: "server"] } set { json[string: "server"] = newValue } }
+        /// The field of the spec.
+        package var field: String { get { json[string: "field"] } set { json[string: "field"] = newValue } }
+        /// The value that the flags stand for.
+        package var value: JSON? { get { json["value"] } set { json["value"] = newValue } }
+    }
+}

@@ -1,0 +1,137 @@
+internal import Authorization
+internal import Kinds
+internal import ObjectModel
+internal import Objects
+package import ResourceModel
+internal import ServiceModel
+
+package typealias ClusterSettings = ClusterV1alpha1.ClusterSettings
+
+extension KindDefinition {
+    /// What all servers must agree on (docs/reference/OPERATIONS.md).
+    package static let clusterSettings = KindDefinition(
+        group: "keelson.dev", version: "v1alpha1", kind: "ClusterSettings",
+        resource: "clustersettings", isNamespaced: false, hasStatus: true,
+        lazySchema: ClusterSettingsSchema.root,
+        columns: [
+            .text("Pod Routing", at: "spec.podRouting", "How pod traffic travels between nodes."),
+            .age,
+        ],
+        strategy: Strategy(
+            prepareForCreate: { $0[as: ClusterSettings.self].status = .absent },
+            validate: { object, _ in
+                Findings.collect { $0.clusterSettings(ClusterSettings(object)) }
+            }))
+}
+
+extension Findings {
+    fileprivate mutating func clusterSettings(_ settings: ClusterSettings) {
+        singleton(settings.name)
+        let spec: ClusterV1alpha1.ClusterSettingsSpec = settings.spec
+        for (name, text) in [
+            ("clusterCIDR", spec.network.clusterCIDR), ("serviceCIDR", spec.network.serviceCIDR),
+        ]
+        where !text.isEmpty && IPv4Range(cidr: text) == nil {
+            invalid(
+                "spec.network." + name, .string(text),
+                "must be an IPv4 range, such as 10.244.0.0/16")
+        }
+        range("spec.network.nodeCIDRMaskSize", spec.network[raw: \.nodeCIDRMaskSize], 8...30)
+        do throws(ConfigurationProblem) {
+            if let document = spec.authentication {
+                _ = try AuthenticationConfiguration(settings: document)
+            }
+        } catch {
+            forbidden("spec.authentication", error.description)
+        }
+        for (registry, urls) in RegistryMirrors.read(spec.registryMirrors).sorted(by: {
+            $0.key < $1.key
+        }) {
+            if registry.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9.:-]*/#) == nil {
+                invalid(
+                    "spec.registryMirrors", .string(registry), "must be a registry's HOST[:PORT]")
+            } else if urls.contains(where: {
+                $0.wholeMatch(of: #/https?://[^/\s@]+(/\S*)?/#) == nil
+            }) {
+                // The URL is not echoed, since it may hold a password.
+                forbidden(
+                    "spec.registryMirrors[\(registry)]",
+                    "must be http or https URLs without credentials")
+            }
+        }
+    }
+}
+
+/// Converts `spec.registryMirrors`: by registry, the URLs in the order in which they are tried.
+package enum RegistryMirrors {
+    package static func read(_ json: JSON?) -> [String: [String]] {
+        Dictionary(
+            (json.objectValue?.members ?? []).map {
+                ($0.name, ($0.value.arrayValue ?? []).compactMap(\.stringValue))
+            }
+        ) { $1 }
+    }
+
+    /// Nil for none.
+    package static func json(_ mirrors: [String: [String]]) -> JSON? {
+        guard !mirrors.isEmpty else { return nil }
+        return mirrors.sorted { $0.key < $1.key }.reduce(into: JSON.emptyObject) {
+            $0[$1.key] = .array($1.value.map(JSON.string))
+        }
+    }
+}
+
+private enum ClusterSettingsSchema {
+    static let root: ObjectSchema = .resource(
+        ClusterKinds.schemaPrefix + "ClusterSettings",
+        "What all servers agree on. Its name is default.",
+        [
+            Field(2, "spec", .object(spec), "The settings."),
+            Field(3, "status", .object(status), "Where the settings came from."),
+        ])
+
+    private static let spec = ObjectSchema(
+        ClusterKinds.schemaPrefix + "ClusterSettingsSpec", "The settings of the cluster.",
+        [
+            Field(
+                1, "podRouting", .oneOf("auto", "direct", "vxlan", "wireguard"),
+                "How pod traffic travels between nodes."),
+            Field(2, "network", .object(network), "The ranges of the pod network."),
+            Field(
+                3, "authentication", .any(preservesUnknown: true),
+                "The jwt and anonymous of an AuthenticationConfiguration, and signingAlgorithms."),
+            Field(
+                4, "encryptionKeys", .list(.text),
+                "The names of the keys that every server must have."),
+            Field(
+                5, "registryMirrors", .map(of: .list(.text)),
+                "By registry, the URLs that all nodes try first."),
+        ])
+
+    private static let network = ObjectSchema(
+        ClusterKinds.schemaPrefix + "NetworkRanges",
+        "A change needs a restart with --migrate-network.",
+        [
+            Field(1, "clusterCIDR", .text, "The range of pods."),
+            Field(2, "serviceCIDR", .text, "The range of Services."),
+            Field(3, "nodeCIDRMaskSize", .int32, "The prefix length of each node's subnet."),
+        ])
+
+    private static let status = ObjectSchema(
+        ClusterKinds.schemaPrefix + "ClusterSettingsStatus",
+        "Tells a changed flag from a changed object.",
+        [
+            Field(
+                1, "podRouting", .text,
+                "The last value that the annotation of kube-system also had."),
+            Field(2, "seeds", .list(.object(seed)), "What each server's flags last asked for."),
+        ])
+
+    private static let seed = ObjectSchema(
+        ClusterKinds.schemaPrefix + "Seed", "A setting in a server's flags.",
+        [
+            Field(1, "server", .text, "The server's name."),
+            Field(2, "field", .text, "The field of the spec."),
+            Field(3, "value", .any(preservesUnknown: true), "The value that the flags stand for."),
+        ])
+}

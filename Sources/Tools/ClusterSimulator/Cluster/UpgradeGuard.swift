@@ -1,0 +1,78 @@
+internal import ClusterHost
+internal import ClusterPlanning
+
+/// Stands in for the script that replaces a machine's release, with the same states. It ends with the power.
+final class UpgradeGuard {
+    static let timeoutSeconds: Int = 60
+
+    let process: SimulatedProcess
+    private let machine: Machine
+    private let cluster: Cluster
+    private let installation: SimulatedInstallation
+    private var stopping: SimulatedHost?
+    private var waited: Int = 0
+
+    init(on machine: Machine, _ cluster: Cluster) {
+        self.machine = machine
+        self.cluster = cluster
+        installation = SimulatedInstallation(on: machine)
+        process = SimulatedProcess(on: machine)
+        schedule()
+    }
+
+    private func schedule() {
+        Scheduler.shared.add((process, { self.tick() }), after: 1_000_000_000)
+    }
+
+    private func tick() {
+        let directory: UpgradeDirectory = installation.directory
+        do {
+            switch directory.state {
+            case .installing:
+                guard try hasSwitched(to: "new") else { break }
+                try directory.set(.trial)
+                cluster.start(machine)
+            case .trial where directory.isHealthy: try directory.set(.installed)
+            case .trial:
+                waited += 1
+                if waited > Self.timeoutSeconds {
+                    try directory.set(.reverting, message: "it did not come back")
+                }
+            case .reverting:
+                guard try hasSwitched(to: "previous") else { break }
+                try directory.set(
+                    directory.message.isEmpty ? .reverted : .failed, message: directory.message)
+                cluster.start(machine)
+            default: return process.end(code: 0)
+            }
+        } catch {
+            cluster.story.fail("upgrade", "\(machine.name): \(error)")
+        }
+        schedule()
+    }
+
+    /// - Returns: whether the service has stopped.
+    private func hasSwitched(to copy: String) throws -> Bool {
+        try installation.install(copy)
+        if let host = machine.host {
+            cluster.story.tell(
+                "  \(machine.name) restarts into the release \(installation.version)")
+            let isSecond: Bool = cluster.servers.contains {
+                $0 !== machine && SimulatedInstallation(on: $0).directory.state?.isChanging == true
+            }
+            if machine.role == .server, isSecond {
+                cluster.story.fail("upgrade", "two servers restart at once")
+            }
+            for process in machine.processes { process.resume() }
+            machine.host = nil
+            stopping = host
+            host.terminate()
+            waited = 0
+        }
+        waited += 1
+        if waited > 90 { stopping?.process.end(code: nil) }
+        guard stopping?.process.state ?? .dead == .dead else { return false }
+        waited = 0
+        return true
+    }
+}

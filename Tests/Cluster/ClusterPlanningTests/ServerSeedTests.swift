@@ -1,0 +1,95 @@
+import Authorization
+import ClusterPlanning
+import Objects
+import ResourceModel
+import Testing
+
+@Suite struct ServerSeedTests {
+    /// A step is `SERVER=KEY` for a start with that flag, `SERVER=` for one without, or `edit=KEY`.
+    @Test(arguments: [
+        ("s1=a", ["a"]),
+        ("s1=a s2=", ["a"]),
+        ("s1=a edit=b s1=a", ["b"]),
+        ("s1=a edit=b s2=a", ["b"]),
+        ("s1=a edit=b s1=c", ["c"]),
+        ("s1=a s2=a s1=b s2=a", ["b"]),
+        ("s1=a s2=a s1=b s1=a", ["a"]),
+        ("s1=a s2=a s1=", ["a"]),
+        ("s1=a s2=a s1= s2=", []),
+        ("s1=a removed=a s1=", []),
+        ("s1=a edit=b s1=", ["b"]),
+    ])
+    func `a flag is written when it changes, and otherwise the object holds`(
+        steps: String, keys: [String]
+    ) {
+        var settings = ClusterSettings(.emptyObject)
+        for step in steps.split(separator: " ") {
+            let words = step.split(separator: "=").map(String.init)
+            var seed = ServerSeed(server: words[0])
+            if words.count > 1 { seed.flags.encryptionKeys = [words[1]] }
+            if words[0] == "edit" {
+                settings.spec.encryptionKeys = [words[1]]
+            } else {
+                settings = seed.applied(to: settings, servers: ["s1", "s2"])
+            }
+        }
+        #expect(settings.spec.encryptionKeys == keys)
+    }
+
+    @Test(arguments: [
+        ("", "", "vxlan", "vxlan"), ("direct", "", "vxlan", "direct"),
+        ("direct", "auto", "auto", "direct"),
+        ("auto", "auto", "vxlan", "vxlan"), ("", "wireguard", "wireguard", "wireguard"),
+    ])
+    func `of the object and the annotation, the one that has changed decides`(
+        spec: String, status: String, annotated: String, result: String
+    ) {
+        let settings = ClusterSettings([
+            "spec": ["podRouting": .string(spec)], "status": ["podRouting": .string(status)],
+        ])
+        #expect(settings.podRouting(annotated: annotated) == result)
+    }
+
+    @Test func `other ranges are named with the flags that bring them`() {
+        var seed = ServerSeed(server: "s1")
+        seed.flags.network = .init([
+            "clusterCIDR": "10.244.0.0/16", "serviceCIDR": "10.96.0.0/16", "nodeCIDRMaskSize": 24,
+        ])
+        var spec = seed.flags
+        #expect(seed.unmet(spec).isEmpty)
+        spec.network.serviceCIDR = "10.43.0.0/16"
+        #expect(
+            seed.unmet(spec).first?.hasSuffix("--migrate-network --service-cidr 10.43.0.0/16")
+                == true)
+    }
+
+    @Test func `the OIDC flags mean the same on a server that reads them from the object`() throws {
+        let flags = try AuthenticationConfiguration(
+            flags: [
+                "oidc-issuer-url": "https://id.example", "oidc-client-id": "k",
+                "oidc-groups-claim": "g", "oidc-signing-algs": "ES256",
+            ],
+            requiredClaims: ["hd=example"], authority: nil)
+        let read = try AuthenticationConfiguration(settings: try #require(flags.document))
+        #expect(read.providers.map(\.issuer) == ["https://id.example"])
+        #expect(read.providers.map(\.algorithms) == [["ES256"]])
+        #expect(read.document == flags.document)
+    }
+
+    @Test(
+        arguments: [
+            (["network": ["clusterCIDR": "10.0.0.0"]], "spec.network.clusterCIDR"),
+            (["authentication": ["jwts": []]], "spec.authentication"),
+            (["authentication": ["signingAlgorithms": ["none"]]], "spec.authentication"),
+            (["registryMirrors": ["../etc": ["https://m"]]], "spec.registryMirrors"),
+            (
+                ["registryMirrors": ["docker.io": ["https://user:secret@m"]]],
+                "spec.registryMirrors[docker.io]"
+            ),
+        ] as [(JSON, String)])
+    func `wrong settings are refused`(spec: JSON, path: String) {
+        let errors = KindDefinition.clusterSettings.strategy.validate(
+            ["metadata": ["name": "default"], "spec": spec], nil)
+        #expect(errors.map { String($0.text.prefix { $0 != ":" }) } == [path])
+    }
+}

@@ -1,0 +1,170 @@
+import ClusterPlanning
+import Messages
+import Objects
+import ResourceModel
+import Testing
+
+/// Machines that do at once what they are asked.
+private struct Fleet {
+    var upgrade = ClusterUpgrade([
+        "metadata": ["name": "default", "uid": "run"],
+        "spec": [
+            "files": [
+                [
+                    "architecture": "amd64", "format": "Archive",
+                    "sha256": .string(String(repeating: "a", count: 64)), "sizeBytes": 1,
+                ]
+            ], "batchSize": 2,
+        ],
+    ])
+    var machines = ["s1", "s2", "s3", "a1", "a2", "a3"].map {
+        KeelsonV1.Machine(
+            name: $0, isServer: $0.hasPrefix("s"), isUp: true,
+            release: .init(version: "1", architecture: "amd64", format: "Archive"))
+    }
+    var health = ClusterHealth(storeProblems: [], problems: ["pod/old has restarted 3 times"])
+    var broken: Set<String> = []
+    /// The machines that have restarted together.
+    var restarts: [[String]] = []
+
+    subscript(name: String) -> KeelsonV1.Machine {
+        get { machines.first { $0.name == name }! }
+        set { machines[machines.firstIndex { $0.name == name }!] = newValue }
+    }
+
+    mutating func run(rounds: Int = 30) {
+        for _ in 0..<rounds {
+            var plan = UpgradePlan(upgrade, machines: machines, leader: "s2", health: health)
+            if plan.need == .backup {
+                #expect(restarts.isEmpty)
+                upgrade.status.backup = "taken"
+                plan = UpgradePlan(upgrade, machines: machines, leader: "s2", health: health)
+            }
+            upgrade.status = plan.status
+            let restarted = plan.status.machines.filter { obey($0) }.map(\.name)
+            if !restarted.isEmpty { restarts.append(restarted) }
+        }
+    }
+
+    private mutating func obey(_ status: ClusterV1alpha1.MachineStatus) -> Bool {
+        guard self[status.name].isUp, var release = self[status.name].release,
+            let order = upgrade.order(status.action, for: release),
+            let step = release.step(for: order)
+        else { return false }
+        release.run = order.run
+        release.attempt = order.attempt
+        let results: [UpgradeAction: MachineState] = [
+            .stage: .staged, .install: broken.contains(status.name) ? .failed : .installed,
+            .revert: .reverted, .discard: .confirmed,
+        ]
+        release.state = results[step]!.rawValue
+        self[status.name].release = release
+        return step == .install || step == .revert
+    }
+}
+
+@Suite struct UpgradePlanTests {
+    @Test func `servers go one at a time with the leader last, and then agents in batches`() {
+        var fleet = Fleet()
+        fleet.run()
+        #expect(fleet.restarts == [["s1"], ["s3"], ["s2"], ["a1", "a2"], ["a3"]])
+        #expect(fleet.upgrade.phase == .upgraded)
+        #expect(fleet.upgrade.status.backup == "taken")
+        fleet.restarts = []
+        fleet.upgrade.spec.rollBack = true
+        fleet.run()
+        #expect(fleet.restarts == [["a1", "a2"], ["a3"], ["s1"], ["s3"], ["s2"]])
+        #expect(fleet.upgrade.phase == .rolledBack)
+    }
+
+    @Test(arguments: [
+        (
+            KeelsonV1.Release(architecture: "arm64", format: "Archive"),
+            "a3 (it needs the release's archive for arm64)"
+        ),
+        (
+            KeelsonV1.Release(architecture: "amd64", format: "Package"),
+            "a3 (it needs the release's package for amd64)"
+        ),
+        (nil, "a3 (it runs a version that can only be upgraded by hand)"),
+    ])
+    func `one machine that cannot take part keeps all from starting`(
+        release: KeelsonV1.Release?, message: String
+    ) {
+        var fleet = Fleet()
+        fleet["a3"].release = release
+        fleet.run()
+        #expect(fleet.restarts.isEmpty)
+        #expect(fleet.upgrade.phase == .failed)
+        #expect(fleet.upgrade.status.message == message)
+    }
+
+    @Test func `a machine that does not come back stops it, until it is tried again`() {
+        var fleet = Fleet()
+        fleet.broken = ["s3"]
+        fleet.run()
+        #expect(fleet.restarts == [["s1"], ["s3"]])
+        #expect(fleet.upgrade.problem?.hasPrefix("the upgrade has stopped: s3") == true)
+        fleet.broken = []
+        fleet.upgrade.spec.attempt = 1
+        fleet.run()
+        #expect(fleet.restarts.dropFirst(2) == [["s3"], ["s2"], ["a1", "a2"], ["a3"]])
+        #expect(fleet.upgrade.problem == nil)
+    }
+
+    @Test func `a new problem holds up the next machine, and one from before does not`() {
+        var fleet = Fleet()
+        fleet.run(rounds: 2)
+        fleet.health = ClusterHealth(
+            storeProblems: [], problems: ["pod/old has restarted 14 times", "pod/web crashes"])
+        fleet.run()
+        #expect(fleet.restarts == [["s1"]])
+        #expect(fleet.upgrade.status.message == "waiting for keelson status: pod/web crashes")
+        fleet.upgrade.spec.ignoreStatus = true
+        fleet.run(rounds: 1)
+        fleet.health = ClusterHealth(storeProblems: ["server s1: unreachable"], problems: [])
+        fleet.run()
+        #expect(fleet.restarts == [["s1"], ["s3"]])
+    }
+
+    @Test func `a machine that was off catches up, and one that has opted out does not`() {
+        var fleet = Fleet()
+        fleet["a1"].isUp = false
+        fleet["a2"].release?.isOptedOut = true
+        fleet.run()
+        #expect(fleet.upgrade.phase == .upgraded)
+        fleet.upgrade.spec.confirmed = true
+        fleet["a1"].isUp = true
+        fleet.run()
+        #expect(fleet.restarts.suffix(2) == [["a3"], ["a1"]])
+        #expect(
+            fleet.upgrade.status.machines.map(\.state) == [
+                "Confirmed", "Confirmed", "Confirmed", "Confirmed", "OptedOut", "Confirmed",
+            ])
+    }
+
+    @Test func `the format rises only when all servers read it and there is no way back`() {
+        var fleet = Fleet()
+        fleet.run()
+        for name in ["s1", "s2"] { fleet[name].release?.formatVersion = 2 }
+        #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: nil) == 1)
+        fleet["s3"].release?.formatVersion = 2
+        #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: nil) == 2)
+        #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: fleet.upgrade) == 1)
+        fleet.upgrade.spec.confirmed = true
+        #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: fleet.upgrade) == 2)
+    }
+
+    @Test func `only a finished upgrade is confirmed, and for good`() {
+        func errors(_ new: ClusterUpgrade, after old: ClusterUpgrade) -> Int {
+            KindDefinition.clusterUpgrade.strategy.validate(new.json, old.json).count
+        }
+        var fleet = Fleet()
+        var confirmed = fleet.upgrade
+        confirmed.spec.confirmed = true
+        #expect(errors(confirmed, after: fleet.upgrade) == 1)
+        fleet.run()
+        #expect(errors(confirmed, after: fleet.upgrade) == 0)
+        #expect(errors(fleet.upgrade, after: confirmed) == 1)
+    }
+}

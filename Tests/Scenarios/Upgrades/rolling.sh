@@ -1,0 +1,151 @@
+# rolling.sh KEELSON package|archive [MACHINE...]: `keelson upgrade` on machines that boot systemd, under load. The default is
+# three servers and two agents. a2 is behind NAT. A cluster of three servers also meets a power cut.
+. "$(dirname "$0")/../Harness/machines.sh"
+FORMAT=$2 MACHINES=${*:3}
+: "${MACHINES:=s1 s2 s3 a1 a2}"
+declare -A BOOTS=()
+group=keelson-test-$RANDOM$RANDOM
+has() { [[ " $MACHINES " = *" $1 "* ]]; }
+inside() { nsenter --all --target "$(pgrep --parent "${BOOTS[$1]}" --exact systemd)" env HOME=/root KUBECONFIG= "${@:2}"; }
+unit() { [[ $1 = s* ]] && echo keelson-server || echo keelson-agent; }
+boot() {
+    case $1 in s*) plug "$1" 0 "${1#s}" ;; *) plug "$1" "${1#a}" 1 ;; esac
+    mkdir -p "$T/$1"
+    MACHINE=$1 setsid nsenter --net="/run/netns/$1" bash "$SCENARIOS/Harness/systemd-boot.sh" "$T/$1" "$group-$1" >> "$T/$1.boot" 2>&1 &
+    BOOTS[$1]=$!; disown
+    eventually inside "$1" systemctl list-jobs
+}
+cut_power() {
+    kill -9 "${BOOTS[$1]}"
+    ip link delete "to-$1"; ip netns delete "$1"
+    for _ in $(seq 100); do
+        find /sys/fs/cgroup -depth -type d -path "*/$group-$1*" -exec rmdir {} + 2> /dev/null && break
+        sleep 0.2
+    done
+}
+at_exit 'for name in "${!BOOTS[@]}"; do cut_power $name; done 2> /dev/null'
+diagnose() {
+    k upgrade; k status
+    for name in "${!BOOTS[@]}"; do echo "== $name"; inside "$name" journalctl --unit 'keelson*' --lines 25 --no-pager --output cat; done
+}
+
+step "three releases: the first, the next, and one that does not start"
+if [ "$FORMAT" = package ]; then
+    COMPRESSION=1 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/first"
+    first=$(echo "$T"/first/*.deb) BINARY=usr/bin/keelson
+    must dpkg-deb --raw-extract "$first" "$T/tree"
+    pack() { sed -i "s/^Version: .*/&.$1/" "$T/tree/DEBIAN/control"; must dpkg-deb -Zzstd -z1 --build "$T/tree" "$T/$1"; }
+else
+    COMPRESSION=1 must make -s -C "$ROOT" dist KEELSON="$KEELSON" DESTDIR="$T/first"
+    first=$(echo "$T"/first/*.tar.gz) BINARY=bin/keelson
+    mkdir "$T/tree"; must tar -C "$T/tree" --strip-components 1 -xf "$first"
+    pack() { must tar -C "$T" --transform "s/^tree/$(basename "$first" .tar.gz)/S" -I 'gzip -1' -cf "$T/$1" tree; }
+fi
+OLD=$(md5sum < "$T/tree/$BINARY")
+echo next >> "$T/tree/$BINARY"; pack next
+NEW=$(md5sum < "$T/tree/$BINARY")
+printf '#!/bin/sh\n[ "$1" = --version ] && echo keelson 99.0.0\n' > "$T/tree/$BINARY"; pack broken
+printf 'no program' > "$T/tree/$BINARY"; pack foreign
+runs() { [ "$(inside "$1" sh -c "md5sum < /proc/\$(systemctl show --property MainPID --value $(unit "$1"))/exe")" = "$2" ]; }
+all_run() { local name; for name in $MACHINES; do must runs "$name" "$1"; done; }
+
+step "a cluster of $MACHINES"
+if has a2; then
+    must nft 'table ip home { chain leaving { type nat hook postrouting priority 100; ip saddr 10.9.2.1 masquerade random; }
+        chain entering { type filter hook forward priority 0; oifname link2 ct state new drop; }; }'
+fi
+must "$ROOT/manifests/quickstart/containers/build-image" "$T/hello.tar"
+for name in $MACHINES; do
+    boot "$name"
+    must inside "$name" sh -c 'cat > /tmp/release' < "$first"
+    if [ "$FORMAT" = package ]; then must inside "$name" dpkg --install /tmp/release
+    else must inside "$name" sh -c 'cd /tmp && tar -xf release && keelson-*/install.sh && rm -r keelson-*'; fi
+    case $name in
+        s1) flags='--api-listen 10.9.0.1:6443' ;;
+        s*) flags=$(invitation server | cut -d' ' -f2-) ;;
+        *) flags=$(invitation agent | cut -d' ' -f2-) ;;
+    esac
+    printf 'KEELSON_FLAGS="%s"\nETCD_ELECTION_TIMEOUT=3000\nETCD_WAL_SEGMENT_BYTES=4194304\n' "$flags" > "$T/settings"
+    must inside "$name" sh -c "rm /tmp/release; cat > /etc/default/$(unit "$name")" < "$T/settings"
+    must inside "$name" timeout "$PATIENCE" systemctl enable --now "$(unit "$name")"
+    export KUBECONFIG=$T/s1/lib/keelson/server/kubeconfig
+    must inside "$name" sh -c 'cat > /tmp/hello.tar' < "$T/hello.tar"
+    eventually inside "$name" keelson image import /tmp/hello.tar
+done
+LAST=${MACHINES##* }
+eventually k apply -f - <<END
+{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: {nodeName: s1,
+ containers: [{name: c, image: "localhost/hello:1", readinessProbe: {httpGet: {port: 8080}, timeoutSeconds: 10}}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}
+END
+if has a2; then must k patch clustersettings default --type merge -p '{"spec": {"podRouting": "wireguard"}}'; fi
+eventually says 'Hello from' on "$LAST" $CURL --max-time 3 "http://$(field service/web .spec.clusterIP)/"
+eventually says 'All is well' k status
+must k run client --image localhost/hello:1 --overrides '{"spec": {"nodeName": "'"$LAST"'"}}' --command -- \
+    sh -c 'while sleep 0.2; do timeout 10 wget -qO- http://web.default.svc.cluster.local/ || echo FAILED; done'
+eventually says 'Hello from' k logs client
+pods() { field pods '.items[*].status.containerStatuses[*].containerID'; }
+PODS=$(pods)
+for ((n = 0; n < 5000; n++)); do
+    ! k create configmap "write-$n" --request-timeout 5s > /dev/null 2>&1 || echo "configmap/write-$n" >> "$T/acknowledged"
+    sleep 0.5
+done & writer=$!
+
+step "the nodes take their registry mirrors from ClusterSettings"
+must k patch clustersettings default --type merge -p '{"spec": {"registryMirrors": {"registry.example": ["http://127.0.0.1:5000"]}}}'
+eventually says 'host."http://127.0.0.1:5000"' inside "$LAST" sh -c 'cat /run/keelson/*/registries/registry.example/hosts.toml'
+
+step "a binary that does not run is refused before anything changes"
+must fails_with 'nothing was installed: .*the new binary does not run here' k upgrade "$T/foreign"
+must fails_with NotFound k get clusterupgrade default
+all_run "$OLD"
+
+step "a release that does not start is reverted by its machine, and the upgrade stops"
+must fails_with 'the upgrade has stopped: s. .the new release did not come back within 30 s' k upgrade "$T/broken" --timeout 30s
+all_run "$OLD"
+eventually fails_with 'the upgrade has stopped' k status
+must says 'rolled back' k upgrade --roll-back
+eventually says 'All is well' k status
+
+step "an upgrade outlives its client, and is rolled back"
+must k upgrade "$T/next" --no-wait
+must says 'The cluster is upgraded' k upgrade "$T/next"
+all_run "$NEW"
+must says 'before-upgrade-' inside s1 sh -c 'keelson get clusterupgrade default -o yaml'
+must says 'rolled back' k upgrade --roll-back
+all_run "$OLD"
+[ "$FORMAT" != package ] || must says "^$(dpkg-deb --field "$first" Version | sed 's/+/./')$" inside s1 dpkg-query --showformat '${Version}' --show keelson
+
+if has s3; then
+    step "a server loses power while it installs, and an agent is off"
+    cut_power a1
+    eventually says '^a1 +NotReady' k get nodes
+    must k upgrade "$T/next" --no-wait
+    for _ in $(seq 6000); do ! grep -qs 'Installing\|Trial' "$T/s2/lib/keelson/server/upgrade/state" || break; sleep 0.05; done
+    cut_power s2
+    must grep 'Installing\|Trial' "$T/s2/lib/keelson/server/upgrade/state"
+    boot s2
+    must says 'catch up when they return: a1' k upgrade "$T/next"
+    boot a1
+    eventually says '^a1 .* Installed' k upgrade
+else
+    must says 'The cluster is upgraded' k upgrade "$T/next"
+fi
+all_run "$NEW"
+
+step "a confirmed upgrade stays"
+must says 'confirmed' k upgrade --confirm
+must fails_with 'the previous release is deleted' k upgrade --roll-back
+eventually not says 'previous|keelson-.*-upgrade' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade /etc/systemd/system'
+eventually says 'All is well' k status
+
+step "no request has failed, no write is lost, and no pod has restarted"
+kill $writer
+k logs client > "$T/requests"
+must not grep -v 'Hello from' "$T/requests"
+must test "$(pods)" = "$PODS"
+k get configmaps -o name > "$T/stored"
+must not grep -vxFf "$T/stored" "$T/acknowledged"
+echo "$(wc -l < "$T/requests") requests, $(wc -l < "$T/acknowledged") writes"
+passed
