@@ -131,7 +131,9 @@ struct JobIndexes {
         pod.metadata.labels[Self.indexKey] = "\(index)"
         if job.backoffLimitPerIndex != nil {
             pod.metadata.annotations[Self.failuresKey] = "\(failures[index] ?? 0)"
-            if let count = ignored[index], count > 0 { pod.metadata.annotations[Self.ignoredKey] = "\(count)" }
+            if let count = ignored[index], count > 0 {
+                pod.metadata.annotations[Self.ignoredKey] = "\(count)"
+            }
         }
         let hostname: String = "\(job.name)-\(index)"
         if NameRule.dns1123Label.allows(hostname) { pod.spec.hostname = hostname }
