@@ -239,7 +239,9 @@ actor PodWorker {
         }
         let began: Duration = node.now
         var reason: String = ""
-        let provided = await node.settings.credentialProviders.logins(for: reference)
+        let provided = await node.settings.credentialProviders.logins(for: reference) { [pod = life.pod, client = node.client] in
+            try await CredentialProviders.PodIdentity(of: pod, $0, client: client)
+        }
         do throws(APIFailure) {
             let logins: [RegistryCredential] = try await factory.credentials(for: reference) + provided.logins
             for login in logins.isEmpty ? [nil] : logins.map(Optional.some) {

@@ -11,6 +11,26 @@ package struct CredentialProvider: Sendable {
         package let auth: JSON?
     }
 
+    /// `tokenAttributes`: the provider logs in as the pod's ServiceAccount.
+    package struct TokenAttributes: Sendable {
+        package let audience: String
+        /// Whether a login is kept for the pod alone, and not for its ServiceAccount.
+        package let isCachedByToken: Bool
+        fileprivate let requiredAnnotations: [String]
+        fileprivate let optionalAnnotations: [String]
+
+        /// Those of a ServiceAccount's annotations that the provider gets.
+        package func annotations(from all: JSON) throws(ConfigurationFailure) -> JSON {
+            if let missing = requiredAnnotations.first(where: { all[$0] == nil }) {
+                throw ConfigurationFailure(
+                    "the pod's ServiceAccount lacks the annotation \(missing)")
+            }
+            return (requiredAnnotations + optionalAnnotations).reduce(into: .emptyObject) {
+                $0[$1] = all[$1]
+            }
+        }
+    }
+
     /// Reads a duration in Go's notation.
     package typealias DurationParser = @Sendable (String) -> Duration?
 
@@ -20,6 +40,7 @@ package struct CredentialProvider: Sendable {
     /// The program's path and arguments.
     package let command: [String]
     package let environment: [String: String]
+    package let tokenAttributes: TokenAttributes?
     private let patterns: [String]
     private let apiVersion: JSON
     private let defaultLifetime: Duration
@@ -66,6 +87,7 @@ package struct CredentialProvider: Sendable {
         }
         let known: [String] = [
             "name", "matchImages", "defaultCacheDuration", "apiVersion", "args", "env",
+            "tokenAttributes",
         ]
         if let other = entry.objectValue?.members.first(where: { !known.contains($0.name) }) {
             throw failure("the field \(other.name) is not supported")
@@ -84,7 +106,42 @@ package struct CredentialProvider: Sendable {
         patterns = try strings("matchImages")
         command = ["\(directory)/\(name)"] + (try strings("args"))
         environment = Dictionary(try zip(strings("env", "name"), strings("env", "value"))) { $1 }
+        do throws(ConfigurationFailure) {
+            tokenAttributes = try entry["tokenAttributes"].map(Self.tokenAttributes)
+        } catch {
+            throw failure("tokenAttributes \(error)")
+        }
         if patterns.isEmpty { throw failure("matchImages is required") }
+    }
+
+    /// Every pod has a ServiceAccount, so `requireServiceAccount` is always met.
+    private static func tokenAttributes(_ json: JSON) throws(ConfigurationFailure)
+        -> TokenAttributes
+    {
+        let lists: [String] = ["required", "optional"].map { $0 + "ServiceAccountAnnotationKeys" }
+        let known: [String] =
+            lists + ["serviceAccountTokenAudience", "cacheType", "requireServiceAccount"]
+        if let other = json.objectValue?.members.first(where: { !known.contains($0.name) }) {
+            throw ConfigurationFailure("has no field \(other.name)")
+        }
+        guard let audience = json["serviceAccountTokenAudience"].stringValue, !audience.isEmpty,
+            let cacheType = json["cacheType"].stringValue,
+            ["Token", "ServiceAccount"].contains(cacheType)
+        else {
+            throw ConfigurationFailure(
+                "needs serviceAccountTokenAudience, and the cacheType Token or ServiceAccount")
+        }
+        let keys: [[String]] = lists.map { (json[$0].arrayValue ?? []).compactMap(\.stringValue) }
+        guard
+            zip(lists, keys).allSatisfy({
+                json[$0] == nil || json[$0].arrayValue?.count == $1.count
+            })
+        else {
+            throw ConfigurationFailure("needs lists of strings as annotation keys")
+        }
+        return TokenAttributes(
+            audience: audience, isCachedByToken: cacheType == "Token", requiredAnnotations: keys[0],
+            optionalAnnotations: keys[1])
     }
 
     package func matches(_ image: ImageReference) -> Bool {

@@ -2,7 +2,7 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$SCENARIOS/Harness/images.sh"
 neighbour
-for name in private stalling shared; do layer; echo $name > "$LAYER/name"; push $name:1 sleep 1000; done
+for name in private stalling shared account; do layer; echo $name > "$LAYER/name"; push $name:1 sleep 1000; done
 echo sesame > "$T/password"
 run_python guarded_registry "$T/password" 2> /dev/null &
 cat > "$T/provider" <<'END'
@@ -33,6 +33,24 @@ eventually says 'stalling.*the pull has stalled' k status
 must k wait --for=condition=Ready pod/stalling --timeout="${PATIENCE}s"
 must says '^1$' grep -c . "$T/requests"
 must grep '"image":"localhost:5001/library/private"' "$T/requests"
+
+step "a provider that logs in as the pod's ServiceAccount"
+must k down
+sed -i 's/args: /tokenAttributes: {serviceAccountTokenAudience: registry, cacheType: ServiceAccount, requireServiceAccount: true, requiredServiceAccountAnnotationKeys: [role]}, &/' "$T/providers.yaml"
+must k up "${flags[@]}"
+must k apply -f - <<END
+{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: registry},
+ rules: [{apiGroups: [""], resources: [registry], verbs: [request-serviceaccounts-token-audience]}]}
+---
+{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: registry},
+ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: registry},
+ subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes"}]}
+END
+run account
+eventually says 'ServiceAccount lacks the annotation role' k get events
+must k annotate serviceaccount default role=puller other=hidden
+must k wait --for=condition=Ready pod/account --timeout="${PATIENCE}s"
+must grep '"serviceAccountToken":"ey.*"serviceAccountAnnotations":{"role":"puller"}}' "$T/requests"
 
 step "the node's own login, which is read at each pull"
 must k down

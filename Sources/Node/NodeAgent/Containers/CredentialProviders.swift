@@ -1,12 +1,24 @@
+internal import APIClient
 internal import FoundationEssentials
 internal import HostNetwork
 internal import HostSystem
+internal import Objects
 package import PodModel
 package import ResourceModel
 internal import Runtimes
 
 /// Runs a node's credential providers, and keeps their logins in memory for as long as they say.
 package actor CredentialProviders {
+    /// A pod's identity for a provider with `tokenAttributes`.
+    struct PodIdentity: Sendable {
+        /// Tells whose logins the cache may give it.
+        var cacheScope: String = ""
+        var token: String?
+        var annotations: JSON?
+    }
+
+    typealias Identify = @Sendable (CredentialProvider.TokenAttributes) async throws -> PodIdentity
+
     /// As in the kubelet.
     private static let timeout: [String] = ["timeout", "-s", "KILL", "60"]
 
@@ -44,7 +56,7 @@ package actor CredentialProviders {
     }
 
     /// A provider that fails does not stop the pull, which may need no login.
-    func logins(for image: ImageReference) async -> (
+    func logins(for image: ImageReference, identify: Identify) async -> (
         logins: [RegistryCredential], failures: [String]
     ) {
         var (logins, failures): ([RegistryCredential], [String]) = ([], [])
@@ -57,8 +69,12 @@ package actor CredentialProviders {
         }
         for provider in providers where provider.matches(image) {
             do {
+                var identity = PodIdentity()
+                if let attributes = provider.tokenAttributes {
+                    identity = try await identify(attributes)
+                }
                 logins += RegistryCredential.all(
-                    byPattern: try await auth(of: provider, for: image), for: image)
+                    byPattern: try await auth(of: provider, for: image, as: identity), for: image)
             } catch {
                 // The arguments are the administrator's, and the pod's owner reads this.
                 let command: String =
@@ -71,24 +87,53 @@ package actor CredentialProviders {
         return (logins, failures)
     }
 
-    private func auth(of provider: CredentialProvider, for image: ImageReference) async throws
+    private func auth(
+        of provider: CredentialProvider, for image: ImageReference, as identity: PodIdentity
+    ) async throws
         -> JSON?
     {
         cache = cache.filter { $0.value.expiry > .now }
-        if let known = provider.cacheKeys(for: image).compactMap({ cache[$0] }).first {
+        if let known = provider.cacheKeys(for: image).compactMap({ cache[identity.cacheScope + $0] }
+        ).first {
             return known.auth
         }
         let variables: [String] = ProcessInfo.processInfo.environment.filter {
             $0.key != "KEELSON_TOKEN"
         }
         .merging(provider.environment) { $1 }.map { "\($0)=\($1)" }
-        let output: String = try await offPoolUntilCancelled {
+        var request: JSON = provider.request(for: image)
+        request["serviceAccountToken"] = identity.token.map(JSON.string)
+        request["serviceAccountAnnotations"] = identity.annotations
+        let output: String = try await offPoolUntilCancelled { [request] in
             try HostCommand.run(
                 Self.timeout + provider.command,
-                input: provider.request(for: image).encodedText + "\n", environment: variables)
+                input: request.encodedText + "\n", environment: variables)
         }
         let response: CredentialProvider.Response = try provider.response(in: output, for: image)
-        cache[response.cacheKey] = (response.auth, .now + response.lifetime)
+        cache[identity.cacheScope + response.cacheKey] = (response.auth, .now + response.lifetime)
         return response.auth
+    }
+}
+
+extension CredentialProviders.PodIdentity {
+    /// Asks for a token that is bound to the pod.
+    init(of pod: JSON, _ attributes: CredentialProvider.TokenAttributes, client: ObjectClient)
+        async throws
+    {
+        var address = ObjectClient.Address(
+            GroupVersionKind(group: "", version: "v1", kind: "ServiceAccount"),
+            namespace: Pod(pod).namespace,
+            name: InClusterAccess.accountName(of: pod))
+        let account = Resource(try await client.getCached(address))
+        let annotations: JSON = try attributes.annotations(from: account.metadata.annotations.json)
+        address.subresource = "token"
+        let projection = TokenProjection(
+            CoreV1.ServiceAccountTokenProjection.with { $0.audience = attributes.audience }.json)
+        let issued = AuthenticationV1.TokenRequest(
+            try await client.create(projection.request(for: pod), at: address))
+        self.init(
+            cacheScope: (attributes.isCachedByToken ? Pod(pod).uid : account.uid)
+                + annotations.encodedText,
+            token: issued.status.token, annotations: annotations)
     }
 }
