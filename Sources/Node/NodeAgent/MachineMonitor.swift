@@ -30,8 +30,6 @@ struct MachineMonitor {
     private var unproven: [KernelModule] = KernelModule.allCases.filter { $0 != .bridgeNetfilter }
     private var clockProblem: MachineProblem?
     private var logged: [MachineProblem] = []
-    /// Nil until the Node was read: it may have the problems of before a restart.
-    private var reported: [MachineProblem]?
 
     init(
         _ settings: NodeSettings, client: ObjectClient, runtime: any ContainerRuntime,
@@ -128,9 +126,9 @@ struct MachineMonitor {
             ClockSkew(sent: sent, remote: remote, received: clockwork.wall().seconds).problem
     }
 
-    /// Reads the Node in each round with a problem, since it may have been deleted or restored.
+    /// Goes by the Node as the cluster has it, since a restore may have brought old problems back.
     private mutating func report(_ problems: [MachineProblem]) async throws(APIFailure) {
-        guard !problems.isEmpty || reported != [] else { return }
+        guard !problems.isEmpty || !progress.isNodeClear.load(ordering: .relaxed) else { return }
         var address: ObjectClient.Address = ObjectClient.Address(.node, name: settings.name)
         var node: JSON = try await client.get(address)
         let before: [MachineProblem] = MachineProblem.all(of: node)
@@ -142,7 +140,6 @@ struct MachineMonitor {
             address.subresource = "status"
             _ = try await client.update(node, at: address)
         }
-        reported = problems
         for problem in problems where !before.contains(problem) {
             await recorder.tell(
                 EventNote(
@@ -154,6 +151,8 @@ struct MachineMonitor {
 
 /// The check that is under way. One that hangs leaves all results out of date.
 final class CheckProgress: Sendable {
+    /// Whether the Node had no problem at the last heartbeat.
+    let isNodeClear: Atomic<Bool> = Atomic(false)
     private let current:
         Mutex<(subject: String, limit: Duration, start: SuspendingClock.Instant)?> =
             Mutex(nil)

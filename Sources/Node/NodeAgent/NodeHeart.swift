@@ -27,6 +27,8 @@ struct NodeHeart {
     let log: Logger
     var pressure: NodePressure?
     var isShuttingDown: @Sendable () async -> Bool = { false }
+    /// Gets the Node as the cluster has it, at each beat.
+    var noteNode: @Sendable (JSON) -> Void = { _ in }
     var deviceResources: @Sendable () async -> Set<String> = { [] }
 
     /// Beats until the task is cancelled.
@@ -95,6 +97,7 @@ struct NodeHeart {
             if !isFirst, try await hasLease() { throw Self.deleted }
             node = try await client.create(newNode, at: ObjectClient.Address(.node))
         }
+        noteNode(node)
         var patch: JSON = .emptyObject
         // The ports come before the node is ready, and so before a Service can take one.
         for case let (name, value?) in [(ReservedPorts.annotation, listeningPorts()?.annotation), (WireGuardKey.annotation, await wireGuardKey())]

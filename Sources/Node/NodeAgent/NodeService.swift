@@ -1,6 +1,7 @@
 package import APIClient
 internal import HostSystem
 package import Logging
+internal import MachineChecks
 internal import Mounting
 package import NetworkAgent
 internal import NodeMetrics
@@ -11,6 +12,7 @@ internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
 package import Runtimes
+internal import Synchronization
 internal import VolumeData
 
 /// What runs on every machine: it takes the pods that are bound to its node, runs their
@@ -89,6 +91,7 @@ package actor NodeService {
         heart.pressure = pressure
         heart.isShuttingDown = { await self.isShuttingDown }
         heart.deviceResources = { [devices] in await devices.resources }
+        heart.noteNode = { [checks] in checks.isNodeClear.store(MachineProblem.all(of: $0).isEmpty, ordering: .relaxed) }
         self.heart = heart
         defer { self.heart = nil }
         let informer = Informer(

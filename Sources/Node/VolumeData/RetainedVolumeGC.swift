@@ -63,6 +63,11 @@ actor RetainedVolumeGC {
                         // A restore of the cluster may have taken the list.
                         published = nil
                         try await expire()
+                    } else if checks % (10 * Self.settingsChecks) == 0,
+                        HostFiles.isFolder(directory + "/volumes")
+                    {
+                        // Or it may have brought an old one back.
+                        published = nil
                     }
                 }
                 try await publish()
