@@ -101,8 +101,10 @@ extension Simulation {
             }
         }
         configuration.raft.electionTicks = knobs.electionTicks
-        // Members of earlier releases count their terms one by one.
-        configuration.raft.termBlock = seed.isMultiple(of: 4) ? 1 : RaftConfiguration.standardTermBlock
+        // Terms that count by one collide more often, which planted bugs need. Earlier releases count so too.
+        let drawsTerms: Bool =
+            plan.request.mutation == nil && plan.request.seed.isMultiple(of: 2) && !seed.isMultiple(of: 4)
+        configuration.raft.termBlock = drawsTerms ? RaftConfiguration.standardTermBlock : 1
         configuration.raft.appendBytesMax = knobs.appendBytesMax
         configuration.raft.inflightAppendsMax = knobs.inflightAppendsMax
         configuration.raft.uncommittedBytesMax = knobs.uncommittedBytesMax
