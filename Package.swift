@@ -232,7 +232,7 @@ let api: [Module] = [
 
 let cluster: [Module] = [
     module(.cluster, "Joining", .library, "APIClient HTTPClient VolumeProtocol", release: "-Osize"),
-    module(.cluster, "ClusterPlanning", .pure, "Authorization ClusterRecords Kinds ServiceModel", release: "-Onone"),
+    module(.cluster, "ClusterPlanning", .pure, "Authorization Kinds Messages ServiceModel", release: "-Onone"),
     module(.cluster, "ClusterPlanningTests", .tests, "ClusterPlanning"),
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Onone"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),

@@ -55,7 +55,7 @@ private struct Fleet {
         release.attempt = order.attempt
         let results: [UpgradeAction: MachineState] = [
             .stage: .staged, .install: broken.contains(status.name) ? .failed : .installed,
-            .revert: .reverted, .discard: .confirmed,
+            .revert: .reverted, .discard: upgrade.spec.rollBack ? .unchanged : .confirmed,
         ]
         release.state = results[step]!.rawValue
         self[status.name].release = release
@@ -75,6 +75,7 @@ private struct Fleet {
         fleet.run()
         #expect(fleet.restarts == [["a1", "a2"], ["a3"], ["s1"], ["s3"], ["s2"]])
         #expect(fleet.upgrade.phase == .rolledBack)
+        #expect(fleet.upgrade.status.machines.allSatisfy { $0.state == "Unchanged" })
     }
 
     @Test(arguments: [

@@ -16,6 +16,11 @@ eventually says 'pod-routing":"vxlan' field namespace/kube-system .metadata.anno
 eventually says '^vxlan$' field clustersettings/default .status.podRouting
 must k annotate namespace kube-system keelson.dev/pod-routing=direct --overwrite
 eventually says '^direct$' setting podRouting
+must change '{"podRouting": "wireguard"}'
+eventually test -e "$T/s2/uses-wireguard"
+eventually says '^wireguard$' field clustersettings/default .status.podRouting
+must change '{"podRouting": "auto"}'
+eventually grep 'pod traffic is no longer encrypted' "$T/s2.log"
 
 step "wrong settings are refused, and those that a server cannot meet are named"
 must fails_with 'Unsupported value: "tunnel"' change '{"podRouting": "tunnel"}'

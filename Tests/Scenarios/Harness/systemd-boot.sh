@@ -30,7 +30,8 @@ while read -r path type options; do
     mount -t "$type" -o "$options" "$type" "root$path"
 done <<< "$hierarchies"
 cp -a /dev/{null,zero,full,random,urandom,tty,fd} root/dev
-mkdir root/dev/shm
+mkdir root/dev/{shm,net}
+[ ! -e /dev/net/tun ] || cp -a /dev/net/tun root/dev/net
 # containerd's overlays cannot lie on an overlay.
 if [ ! -d lib/dpkg ]; then
     cp -a /var/lib/dpkg lib

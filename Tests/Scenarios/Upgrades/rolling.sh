@@ -6,7 +6,7 @@ FORMAT=$2 MACHINES=${*:3}
 declare -A BOOTS=()
 group=keelson-test-$RANDOM$RANDOM
 has() { [[ " $MACHINES " = *" $1 "* ]]; }
-inside() { nsenter --all --target "$(pgrep --parent "${BOOTS[$1]}" --exact systemd)" env HOME=/root KUBECONFIG= "${@:2}"; }
+inside() { nsenter --all --target "$(pgrep --parent "${BOOTS[$1]}" --exact systemd)" env HOME=/root KUBECONFIG= PATH="/usr/local/bin:$PATH" "${@:2}"; }
 unit() { [[ $1 = s* ]] && echo keelson-server || echo keelson-agent; }
 boot() {
     case $1 in s*) plug "$1" 0 "${1#s}" ;; *) plug "$1" "${1#a}" 1 ;; esac
@@ -26,7 +26,7 @@ cut_power() {
 at_exit 'for name in "${!BOOTS[@]}"; do cut_power $name; done 2> /dev/null'
 diagnose() {
     k upgrade; k status
-    for name in "${!BOOTS[@]}"; do echo "== $name"; inside "$name" journalctl --unit 'keelson*' --lines 25 --no-pager --output cat; done
+    for name in "${!BOOTS[@]}"; do echo "== $name"; inside "$name" journalctl --unit "$(unit "$name")" --unit "$(unit "$name")-upgrade" --lines 25 --no-pager --output cat; done
 }
 
 step "three releases: the first, the next, and one that does not start"
@@ -106,6 +106,7 @@ must fails_with 'the upgrade has stopped: s. .the new release did not come back 
 all_run "$OLD"
 eventually fails_with 'the upgrade has stopped' k status
 must says 'rolled back' k upgrade --roll-back
+must not says 'new|previous' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade'
 eventually says 'All is well' k status
 
 step "an upgrade outlives its client, and is rolled back"

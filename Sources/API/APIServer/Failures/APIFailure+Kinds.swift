@@ -75,7 +75,7 @@ extension APIFailure {
             self = .expired("The resourceVersion for the provided list is too old.")
         case .store(.futureRevision(let current)):
             self = .tooLargeResourceVersion(current.rawValue + 1, current: current.rawValue)
-        case .store(.noSpace): self = .internalError("the store is full: its quota is used up")
+        case .store(.noSpace): self = .internalError("the store is full: its disk or its quota has no room. See: keelson status")
         case .store(let error): self = .internalError("the store refused a request: \(error)")
         case .unknownOutcome(let reason):
             self = .timeout("the store did not respond; the outcome is unknown: \(reason)")

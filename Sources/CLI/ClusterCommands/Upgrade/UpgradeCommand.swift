@@ -107,7 +107,7 @@ package struct UpgradeCommand: ClusterCommand {
             throw CommandFailure(
                 "the upgrade cannot be confirmed in the phase \(last.phase.rawValue)")
         }
-        try patch(last, client) { if confirm { $0.confirmed = true } else { $0.rollBack = true } }
+        try client.patch(last) { if confirm { $0.confirmed = true } else { $0.rollBack = true } }
     }
 
     /// Changes nothing until all checks have passed.
@@ -146,7 +146,7 @@ package struct UpgradeCommand: ClusterCommand {
             }
         }
         if let last, isSame {
-            try patch(last, client) {
+            try client.patch(last) {
                 configure(&$0)
                 if last.problem != nil { $0.attempt = last.spec.attempt + 1 }
             }
@@ -190,18 +190,19 @@ package struct UpgradeCommand: ClusterCommand {
         for obstacle in obstacles { Standard.complain("  " + PlainText.line(obstacle)) }
         throw CommandFailure.told
     }
+}
 
-    private func patch(
-        _ upgrade: ClusterUpgrade, _ client: ClusterClient,
-        _ change: (inout ClusterV1alpha1.ClusterUpgradeSpec) -> Void
+extension ClusterClient {
+    func patch(
+        _ upgrade: ClusterUpgrade, _ change: (inout ClusterV1alpha1.ClusterUpgradeSpec) -> Void
     ) throws {
-        var request = ClusterClient.Request("PATCH", Self.path)
+        var request = ClusterClient.Request("PATCH", KindDefinition.clusterUpgrade.singletonPath)
         request.contentType = "application/merge-patch+json"
         request.body =
             ClusterUpgrade.patch {
                 $0.metadata.uid = upgrade.uid
                 change(&$0.spec)
             }.encoded
-        _ = try client.json(request)
+        _ = try json(request)
     }
 }

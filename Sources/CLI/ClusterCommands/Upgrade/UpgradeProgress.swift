@@ -12,7 +12,7 @@ struct UpgradeProgress {
     private static let quietLooks: Int = 20
 
     let client: ClusterClient
-    /// Whether an upgrade that fails before its first installation is deleted.
+    /// Whether an upgrade that fails before its first installation is rolled back, which removes its files, and deleted.
     let withdrawsIfRefused: Bool
 
     /// - Throws: unless every machine that takes part and runs has got there.
@@ -70,6 +70,11 @@ struct UpgradeProgress {
             // The known problems are noted just before the first installation.
             guard withdrawsIfRefused, upgrade.status[raw: \.knownProblems] == nil else {
                 throw CommandFailure(PlainText.line(problem))
+            }
+            try client.patch(upgrade) { $0.rollBack = true }
+            for _ in 0..<60
+            where ClusterUpgrade(try client.call("GET", Self.path)).phase != .rolledBack {
+                Standard.pause(.seconds(1))
             }
             _ = try client.callIfFound("DELETE", Self.path)
             throw CommandFailure(

@@ -65,7 +65,11 @@ struct SystemdInstallation: Installation {
     }
 
     func begin(_ state: MachineState) async throws { try await run(["begin", state.rawValue]) }
-    func discard() async throws { try await run(["discard"]) }
+
+    func discard() async throws {
+        // Without the script, nothing has been unpacked.
+        if HostFiles.status(directory.path + "/guard.sh") != nil { try await run(["discard"]) }
+    }
 
     private func run(_ arguments: [String]) async throws {
         guard let shell = HostProgram("sh") else { throw LifecycleError("it has no sh") }

@@ -40,6 +40,8 @@ final class SettingsController: Sendable {
     private let state: Mutex<State>
     private let store: any KeyValueClient
     private let reread: (@Sendable () throws -> AuthenticationConfiguration)?
+    /// Exists while pod traffic is encrypted, so that it is noticed when a restore ends that.
+    private let wireGuardMarker: String
     private let wakeups = Wakeups()
     private let log: Logger
 
@@ -61,6 +63,7 @@ final class SettingsController: Sendable {
                 seed: seed, stored: ClusterSettings(stored ?? .emptyObject), servers: servers,
                 authentication: settings.api.authentication))
         reread = settings.api.rereadAuthentication
+        wireGuardMarker = settings.api.dataDirectory + "/uses-wireguard"
         self.store = store
         self.log = log
     }
@@ -116,6 +119,19 @@ final class SettingsController: Sendable {
         }
     }
 
+    private func noteRouting(_ routing: String) throws {
+        let wasEncrypted: Bool = HostFiles.status(wireGuardMarker) != nil
+        guard wasEncrypted != (routing == PodRouting.wireguard.rawValue) else { return }
+        guard wasEncrypted else { return try HostFiles.replaceDurably(wireGuardMarker, with: []) }
+        log.warning(
+            "pod traffic is no longer encrypted",
+            metadata: [
+                "hint":
+                    "if a restore has switched WireGuard off, run: \(PodRouting.wireguard.command)"
+            ])
+        try HostFiles.remove(wireGuardMarker)
+    }
+
     private static func servers(in store: any KeyValueClient) async throws -> Set<String> {
         Set(try await store.records(.servers).values.map(\.title))
     }
@@ -163,6 +179,7 @@ final class SettingsController: Sendable {
             written.status = wanted.status
             written = ClusterSettings(try await client.put(written.json, at: Self.path + "/status"))
         }
+        try noteRouting(written.spec.podRouting)
         let isFirst: Bool = state.withLock { [written] in
             let isFirst: Bool = $0.seededUID == nil
             $0.stored = written

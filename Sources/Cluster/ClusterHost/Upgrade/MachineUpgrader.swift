@@ -92,7 +92,8 @@ final class MachineUpgrader: Sendable {
         case .discard:
             try await installation.discard()
             if !isServer { try files.removeAll(but: []) }
-            try directory.set(.confirmed)
+            try directory.set(
+                [.installed, .current].contains(directory.state) ? .confirmed : .unchanged)
         }
     }
 

@@ -59,6 +59,10 @@ final class UpgradeController: Sendable {
     private static func formatVersion(in record: JSON?) -> Int { Int(record.integerValue ?? 1) }
 
     private var upgrade: ClusterUpgrade? { known.withLock { $0.upgrade } }
+    /// An upload comes before its upgrade, so its file is kept for a while without one.
+    private var hasRecentUpload: Bool {
+        lastUpload.withLock { $0.map { $0.duration(to: .now) < .seconds(600) } ?? false }
+    }
     var problem: String? { upgrade?.problem }
 
     func order(for machine: String, _ release: KeelsonV1.Release) -> KeelsonV1.UpgradeOrder? {
@@ -107,7 +111,8 @@ final class UpgradeController: Sendable {
                 let isBusy: Bool =
                     self.upgrader.isChanging || self.upgrade?.phase.isActive == true
                     || self.order(for: self.name, self.upgrader.report) != nil
-                return isBusy ? .seconds(1) : self.upgrade == nil ? nil : .seconds(15)
+                return isBusy
+                    ? .seconds(1) : self.upgrade != nil || self.hasRecentUpload ? .seconds(15) : nil
             }
         }
     }
@@ -137,10 +142,10 @@ final class UpgradeController: Sendable {
     }
 
     private func copyFiles() async {
-        let wanted: [ClusterV1alpha1.ReleaseFile] = upgrade?.spec.files ?? []
+        let wanted: [ClusterV1alpha1.ReleaseFile] =
+            upgrade.flatMap { $0.spec.rollBack ? nil : $0.spec.files } ?? []
         do {
-            // An upload comes before its upgrade.
-            if lastUpload.withLock({ $0.map { $0.duration(to: .now) > .seconds(600) } ?? true }) {
+            if !hasRecentUpload {
                 try upgrader.files.removeAll(but: wanted.map(\.sha256))
             }
             for file in wanted { try await service.copy(file) }

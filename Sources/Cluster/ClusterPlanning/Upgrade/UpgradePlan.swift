@@ -159,7 +159,10 @@ package struct UpgradePlan {
         let installed: [Member] = members.filter { $0.state == .installed && $0.machine.isUp }
         let agents: [Member] = installed.filter { !$0.machine.isServer }
         guard !installed.isEmpty else {
-            phase = .rolledBack
+            ask(.discard) { $0.state.hasLeftovers }
+            if isOver(waitingFor: members.filter { $0.state.hasLeftovers && $0.machine.isUp }) {
+                phase = .rolledBack
+            }
             return
         }
         begin(.revert, on: agents.isEmpty ? leaderLast(installed) : Array(agents.prefix(batchSize)))

@@ -37,11 +37,15 @@ package enum MachineState: String, Sendable {
     case reverted = "Reverted"
     /// It runs the old release.
     case failed = "Failed"
+    /// After a rollback: it runs the old release, and has deleted its copies.
+    case unchanged = "Unchanged"
     case optedOut = "OptedOut"
     case unsupported = "Unsupported"
 
     /// Whether the machine's guard is at work, and restarts it.
     package var isChanging: Bool { [.installing, .trial, .reverting].contains(self) }
+    /// Whether it has copies that a rollback has made useless.
+    var hasLeftovers: Bool { [.staging, .staged, .reverted, .failed].contains(self) }
     var isWaiting: Bool { [.pending, .staging, .staged].contains(self) }
 }
 
@@ -72,6 +76,7 @@ extension KeelsonV1.Release {
         case (.install, .staged): return .install
         case (.revert, .installed): return .revert
         case (.discard, .installed), (.discard, .current): return .discard
+        case (.discard, let state) where state.hasLeftovers: return .discard
         default: return nil
         }
     }

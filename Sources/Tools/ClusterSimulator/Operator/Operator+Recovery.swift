@@ -73,7 +73,8 @@ extension Operator {
                 return story.tell("the cluster matches its manifests, is at rest, and all is well")
             }
             // Any fault may fail a version that is on trial.
-            for problem in problems where problem.contains("was rolled back") && isDue("model") {
+            for problem in problems
+            where problem.contains("keelson rollout restart") && isDue("model") {
                 story.tell("status: \(problem)")
                 cluster.safety.causes.insert("model")
                 try desk.keelson(String(problem.split(separator: " keelson ").last ?? ""))

@@ -62,6 +62,7 @@ import Testing
         "backup install": "needs a stock Kubernetes; FullStockScenarioTests run it",
         "backup uninstall": "needs a stock Kubernetes; FullStockScenarioTests run it",
         "model uninstall": "needs a stock Kubernetes; FullModelServingTests run it",
+        "upgrade": "needs machines with systemd; ClusterScenarioTests and FullClusterTests run it",
         "set alias": "ModelServingTests move an alias back",
     ]
     /// ConformanceTests compare these with kubectl on both servers, and the scenario `tenant` runs
