@@ -128,7 +128,7 @@ class Members(Case):
         members[2].kill()
         until("a refusal with two of four", lambda: "unhealthy cluster" in add().get("message", ""), pause=0.5)
 
-    def test_a_member_with_other_entries_of_the_same_index_and_term_stops(self):
+    def test_a_member_with_other_entries_of_the_same_index_stops(self):
         members = self.members(3)
         start(members)
 
@@ -153,11 +153,13 @@ class Members(Case):
             return ends
 
         def diverge():
-            """Raft takes logs that end with the same term and index for equal."""
+            """The same elections lead to the same index, and only the terms' random digits tell the logs apart."""
             first = history("one")
             shutil.rmtree(self.root + "/odd", ignore_errors=True)
             shutil.copytree(members[2].directory, self.root + "/odd")
-            return history("two") == first and len(first) == 1
+            second = history("two")
+            self.assertNotEqual(first, second)
+            return len({(int(term) // 1_000_000, index) for term, index in first | second}) == 1
         until("two histories with the same elections", diverge, patience=5 * PATIENCE)
         for member in members:
             shutil.copytree(member.directory, member.directory + ".even")
