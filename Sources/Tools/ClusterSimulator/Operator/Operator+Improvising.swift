@@ -70,8 +70,11 @@ extension Operator {
         if intent.cordoned == machine.node { intent.cordoned = nil }
         try desk.request("DELETE", "\(Workloads.nodes)/\(machine.node)", unless: 404)
         block(for: .seconds(Scheduler.shared.random.below(90)))
-        stop(machine)
-        cluster.start(machine)
+        // A clone may be the one that holds the node.
+        for other in cluster.machines where other.node == machine.node && other.isOn {
+            stop(other)
+            cluster.start(other)
+        }
     }
 
     private func addKey(on first: Machine) throws {
