@@ -19,6 +19,8 @@ final class ControlPlane {
     /// Set by Tests/Scenarios/Node/end-to-end.sh, which runs these tests on containerd.
     private static let runtime = ProcessInfo.processInfo.environment["KEELSON_TEST_RUNTIME"]
 
+    /// A server itself watches Models, ClusterSettings, the ClusterUpgrade and the namespace kube-system.
+    static let ownWatches = 4
     /// What everybody here sends to be the administrator.
     static let token = "e2e-administrator"
     /// What is known of a user who may do nothing.
@@ -173,7 +175,7 @@ final class ControlPlane {
     /// Runs a line as a shell does, with `kubectl`, `keelson`, `terminal` (keelson at a terminal,
     /// whose signs are shown; blanks and quotes of its words count once more),
     /// `api METHOD PATH [curl's options]`, and `watches COUNT`, which waits until so many watches
-    /// are open; both outputs are one.
+    /// of clients are open; both outputs are one.
     /// - Parameter verbs: a pattern of the shell: calls of kubectl that fit go to keelson.
     func shell(_ line: String, keelson verbs: String = "''", but exceptions: String = "''") throws
         -> Answer
@@ -205,7 +207,7 @@ final class ControlPlane {
             }
             watches() {
                 while metrics=$(api GET /metrics); do
-                    case $metrics in *'longrunning_requests{verb="WATCH"} '"$1"*) return ;; esac
+                    case $metrics in *'longrunning_requests{verb="WATCH"} '"$(($1 + \(Self.ownWatches)))"*) return ;; esac
                 done
             }
 

@@ -143,8 +143,7 @@ import Testing
     }
 
     private func waitForWatches(_ count: Int, _ plane: ControlPlane) throws {
-        // The server itself watches Models, for their uploads.
-        let line = "apiserver_longrunning_requests{verb=\"WATCH\"} \(count + 1)\n"
+        let line = "apiserver_longrunning_requests{verb=\"WATCH\"} \(count + ControlPlane.ownWatches)\n"
         try eventually("\(count) watches") {
             try plane.request("GET", "/metrics").output.contains(line) ? true : nil
         }
