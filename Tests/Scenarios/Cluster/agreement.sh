@@ -63,7 +63,7 @@ eventually says 'All is well' k status
 step "a join that a firewall cuts short is named"
 rm -r "$T/s4"; on s4 ip route delete unreachable 10.9.0.3
 must on s4 nft 'table ip f { chain c { type filter hook output priority 0; tcp dport 2380 drop; }; }'
-launch s4 $(invitation server)
+launch s4 server --join https://10.9.0.1:6443 --token "$(token server)" --encryption-provider-config "$T/keys.yaml"
 eventually fails_with 'the server at https://10.9.0.4:2380 has not finished joining' k status
 kill -KILL "${PIDS[s4]}" 2> /dev/null
 must k member remove "$(grep -o 'member remove [0-9a-f]*' "$T/heard" | head -n 1 | cut -d' ' -f3)"
