@@ -138,7 +138,8 @@ final class Workstation {
 
     /// What `keelson status` prints in place of "All is well."
     func problems() throws -> [String] {
-        let (isSuccess, lines): (Bool, [String]) = try run("status")
+        // Pod logs would need a real connection.
+        let (isSuccess, lines): (Bool, [String]) = try run("status --brief")
         if isSuccess != (lines.last == "All is well.") {
             cluster.story.fail("status", "its exit code contradicts its last line")
         }
