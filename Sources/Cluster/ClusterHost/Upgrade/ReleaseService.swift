@@ -45,7 +45,7 @@ struct ReleaseService: Sendable {
         }
     }
 
-    /// Whoever can send a release runs it as root on every machine.
+    /// Requires cluster-admin, because an uploaded release runs as root on every machine.
     static func requireAdministrator(_ call: VolumeCall) async throws(APIFailure) {
         do {
             try await call.authorize("*", "*.*", "", "")
