@@ -64,6 +64,9 @@ let fuzzed: [String] =
     Context.environment["KEELSON_FUZZ"] == nil
     ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
 
+/// The module whose lines `make conformance-coverage` counts.
+let covered: String? = Context.environment["KEELSON_COVERED"]
+
 /// The build of `make test` and `make check`: programs and tests together, one compiler job a module.
 let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
 
@@ -485,6 +488,9 @@ func module(
     if name == "TidyTests" { settings.append(.unsafeFlags(["-O"], .when(configuration: .debug))) }
     let isFuzzed: Bool = fuzzed.contains(name)
     if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
+    if name == covered {
+        settings.append(.unsafeFlags(["-profile-generate", "-profile-coverage-mapping", "-Xllvm", "-runtime-counter-relocation"]))
+    }
     let commit: CSetting = .define(
         "KEELSON_COMMIT", to: "\"\(Context.environment["KEELSON_COMMIT"] ?? "unknown")\"")
     let target: Target =
@@ -499,7 +505,7 @@ func module(
                 packageAccess: packageAccess, swiftSettings: settings,
                 linkerSettings: isFuzzed
                     ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])]
-                    : isTested && name == "keelson" ? [.unsafeFlags(staticRuntime)] : [])
+                    : isTested && name == "keelson" ? [.unsafeFlags(staticRuntime + (covered == nil ? [] : ["-profile-generate"]))] : [])
         case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
         case .c, .testC:
             .target(

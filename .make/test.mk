@@ -179,3 +179,7 @@ conformance-release: tools $(if $(KEELSON),,keelson) ## Checks the kinds against
 
 conformance-controllers: tools $(if $(KEELSON),,keelson) ## Compares with Kubernetes' controllers and scheduler (SEED=1 SEQUENCES=100)
 	$(CONFORMANCE)/controllers.py '$(PROGRAM)' $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))
+
+conformance-coverage: tools ## The same, and reports which lines of the workload planners it reaches (SEED=1 SEQUENCES=100)
+	@export KEELSON_COVERED=Planning; $(call build_only,keelson)
+	$(CONFORMANCE)/controllers.py $(TESTED)/keelson --coverage $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))

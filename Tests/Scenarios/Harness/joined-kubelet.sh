@@ -42,6 +42,7 @@ apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 containerRuntimeEndpoint: unix://$(echo /run/keelson/*/containerd.sock)
 authentication: {x509: {clientCAFile: $T/s1/pki/ca.crt}}
+clusterDomain: cluster.local
 cgroupDriver: cgroupfs
 cgroupRoot: /$CGROUP
 enforceNodeAllocatable: []

@@ -1,23 +1,34 @@
-# bash kubelet-comparison.sh KEELSON FIRST COUNT: seeded pods run on an agent and on a stock kubelet of one cluster, and must fare alike.
-# Both are killed and started again under the pods of every second batch.
+# bash kubelet-comparison.sh KEELSON FIRST COUNT [WIDTH]: seeded pods run on an agent and on a stock kubelet of one cluster, and must fare
+# alike. WIDTH seeds run at a time. The first batch also has five planted differences. Under the pods of the following batches, in turn,
+# the node programs, their containerds, both or nothing are killed and started again.
 TIME_LIMIT=${TIME_LIMIT:-7200}
 . "$(dirname "$0")/../Harness/machines.sh"
 . "$SCENARIOS/Harness/joined-kubelet.sh"
+mapfile -d '' containerd < "/proc/$(pgrep --exact containerd)/cmdline"
 plug a1 0 3
 start a1 $(invitation agent)
 eventually k image import --data-dir "$T/a1" "$T/hello.tar"
 eventually ready_nodes 2
-differs='' batches=0
-for ((first = $2; first < $2 + $3; first += 16)); do
-    last=$((first + 15 < $2 + $3 ? first + 15 : $2 + $3 - 1))
+
+# The agent starts its own containerd again. The scenario's PID namespace has no others.
+restart_containerds() {
+    must pkill -KILL --exact containerd
+    setsid nsenter --net=/run/netns/k1 "${containerd[@]}" >> "$T/containerd.log" 2>&1 &
+    disown
+}
+differs='' batches=0 width=${4:-32}
+for ((first = $2; first < $2 + $3; first += width)); do
+    last=$((first + width < $2 + $3 ? first + width - 1 : $2 + $3 - 1))
+    batch=("$first" "$last") restarts=$((batches++ % 4))
+    [ $batches != 1 ] || batch+=(planted)
     step "seeds $first to $last"
-    run_python kubelet_comparison start $first $last || differs=yes
+    run_python kubelet_comparison start "${batch[@]}" || differs=yes
     must kill -0 "$KUBELET"
-    if ((batches++ % 2)); then
-        kill -KILL "$KUBELET"; stop a1 -KILL
-        start_kubelet; start a1 agent --runtime containerd
-    fi
-    run_python kubelet_comparison stop $first $last || differs=yes
+    if ((restarts & 1)); then kill -KILL "$KUBELET"; stop a1 -KILL; fi
+    if ((restarts & 2)); then restart_containerds; fi
+    if ((restarts & 1)); then start_kubelet; start a1 agent --runtime containerd; fi
+    if ((restarts)); then run_python kubelet_comparison restarted "${batch[@]}" || differs=yes; fi
+    run_python kubelet_comparison stop "${batch[@]}" || differs=yes
 done
-[ -z "$differs" ] || fail "the agent differs from the kubelet"
+[ -z "$differs" ] || fail "the agent differs from the kubelet, or a planted difference was not found"
 passed

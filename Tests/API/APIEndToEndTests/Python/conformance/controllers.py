@@ -7,9 +7,13 @@ import concurrent.futures
 import contextlib
 import itertools
 import json
+import os
+import pathlib
 import random
 import re
+import subprocess
 import sys
+import tempfile
 import time
 
 import observing
@@ -51,6 +55,8 @@ def perform(side, namespace, step):
             return side.send("PATCH", path(kind, namespace, name), step["body"], MERGE)[0]
         case "delete":
             return side.send("DELETE", path(kind, namespace, name), {"propagationPolicy": step["policy"]})[0]
+        case "wait":
+            return time.sleep(4)
         case "silence":
             return side.silent.add(name)
         case "condition":
@@ -68,6 +74,7 @@ def perform(side, namespace, step):
     method, suffix, *body = {
         "delete-pod": ("DELETE", ""), "evict": ("POST", "/eviction", {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}),
         "unready": ("PATCH", "", {"metadata": {"annotations": {"unready": ""}}}, MERGE), "relabel": ("PATCH", "", {"metadata": {"labels": {"app": "other"}}}, MERGE),
+        "restart": ("PATCH", "/status", {"status": playing.restarted(pod)}, STRATEGIC),
         "fail": ("PATCH", "/status", {"status": playing.ended(pod, 1)}, STRATEGIC), "succeed": ("PATCH", "/status", {"status": playing.ended(pod, 0)}, STRATEGIC),
     }[step["do"]]
     return side.send(method, path("Pod", namespace, name) + suffix, *body)[0]
@@ -189,6 +196,20 @@ PLANTED = [stories.patch("Deployment", spec={"replicas": 3}), {"do": "unready", 
            stories.patch("Deployment", metadata={"labels": {"a": "b"}})]
 
 
+@contextlib.contextmanager
+def coverage_report(program):
+    """With `%c`, the counters are a mapped file and outlast a killed process."""
+    with tempfile.TemporaryDirectory() as directory:
+        os.environ["LLVM_PROFILE_FILE"] = f"{directory}/%c%p.profraw"
+        yield
+        merged, lines = f"{directory}/merged", pathlib.Path(program).with_name("coverage.txt")
+        subprocess.run(["llvm-profdata", "merge", "-o", merged, *pathlib.Path(directory).glob("*.profraw")], check=True)
+        subject = [program, "-instr-profile", merged, servers.ROOT / "Sources/Controllers/Planning/Workloads"]
+        subprocess.run(["llvm-cov", "report", "-show-region-summary=false", "-show-branch-summary=false", *subject], check=True)
+        lines.write_bytes(subprocess.check_output(["llvm-cov", "show", *subject]))
+        print("each line's count is in", lines, flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("keelson", help="the keelson program")
@@ -199,10 +220,12 @@ def main():
     parser.add_argument("--timeout", type=int, default=40, help="quiet seconds after which a difference counts")
     parser.add_argument("--shrink", action=argparse.BooleanOptionalAction, default=True)
     parser.add_argument("--repeats", type=int, default=6, help="runs to see whether Kubernetes differs from itself")
+    parser.add_argument("--coverage", action="store_true", help="report the planners' lines that were reached, with a program that counts them")
     parser.add_argument("--only", type=int, nargs="+", help="the numbers of the sequences to run")
     options = parser.parse_args()
     flags = ["--pvclaimbinder-sync-period=3s", "--node-eviction-rate=10", "--controllers=*,-ttl,-root-ca-cert-publisher"]
-    with servers.pair(options.keelson, "store,api,controllers") as (real, ours), servers.stock_controllers(real, *flags):
+    with (coverage_report(options.keelson) if options.coverage else contextlib.nullcontext(),
+          servers.pair(options.keelson, "store,api,controllers") as (real, ours), servers.stock_controllers(real, *flags)):
         comparison = Comparison([playing.Side(real), playing.Side(ours)], options)
         servers.until("the controllers", lambda: all(server.request("GET", "/api/v1/namespaces/default/serviceaccounts/default")[0] == 200 for server in (real, ours)))
         with concurrent.futures.ThreadPoolExecutor(options.width + len(PLANTED)) as pool:

@@ -32,6 +32,11 @@ def ended(pod, code):
         for each in pod["spec"]["containers"]]}
 
 
+def restarted(pod):
+    count = sum(each["restartCount"] for each in pod["status"].get("containerStatuses", []))
+    return {"containerStatuses": [{"name": "c", "image": "one", "imageID": "", "ready": True, "restartCount": count + 1, "state": {"running": {"startedAt": PAST}}}]}
+
+
 class Side:
     """A sequence has a namespace, and nodes and volumes whose names begin with that."""
 

@@ -1,5 +1,5 @@
-"""Seeded sequences for the controllers' comparison. Each avoids choices that Kubernetes makes at random: pods are pinned to a
-node, except where only their spread is compared."""
+"""Seeded sequences for the controllers' comparison. Pods are pinned to a node, except where only their spread is compared. Only in the
+family `racy` does the outcome depend on the order in which Kubernetes' controllers hear of changes."""
 
 import itertools
 import time
@@ -43,7 +43,7 @@ def volume(name, size="1Gi", modes=("ReadWriteOnce",), **spec):
 
 class Story:
     def __init__(self, chance):
-        self.chance = chance
+        self.chance, self.is_racy = chance, False
         self.pick = lambda *choices: chance.choice(choices)
 
     def some(self, **options):
@@ -84,10 +84,10 @@ class Story:
         return create(kind, {"selector": {"matchLabels": LABELS}, "template": template(node), **spec})
 
     def ending(self, first, may_lose_node=True):
-        if self.chance.random() < 0.1 and may_lose_node:
+        if self.chance.random() < (0.3 if self.is_racy else 0.1) and may_lose_node:
             lost, back = {"do": "silence", "name": "NS-a"}, {"do": "condition", "name": "NS-a", "status": "True", "type": "Ready"}
             # Kubernetes collects a deleted node's pods in any order, and an ordered StatefulSet reacts in between.
-            is_ordered = first["kind"] == "StatefulSet" and "podManagementPolicy" not in first["spec"]
+            is_ordered = first["kind"] == "StatefulSet" and "podManagementPolicy" not in first["spec"] and not self.is_racy
             return self.pick([lost, back], [lost] * is_ordered + [delete("Node", "NS-a")])
         return self.pick([], [delete(first["kind"], policy=self.pick("Foreground", "Background"))], [delete(first["kind"], policy="Orphan"), first])
 
@@ -117,7 +117,7 @@ class Story:
             volumeClaimTemplates=[[{"metadata": {"name": "data"}, "spec": claim()}]]))
         volumes = [{"do": "all", "steps": [volume(str(number)) for number in range(12)]}] * ("volumeClaimTemplates" in first["spec"])
         # Without that block, the revisions of pods that are lost together depend on the order in which they go.
-        has_faults = first["spec"].get("updateStrategy") != {"type": "RollingUpdate"}
+        has_faults = self.is_racy or first["spec"].get("updateStrategy") != {"type": "RollingUpdate"}
         return self.steps([*volumes, first, *self.beside()], lambda: self.new_image(kind), lambda: self.new_image(kind), lambda: self.resize(kind),
                           lambda: self.pod_fault("fail"), self.pod_fault, *[self.node_fault] * has_faults) + self.ending(first, has_faults)
 
@@ -127,6 +127,8 @@ class Story:
         first = self.workload(kind, template=template(**self.some(hostNetwork=[True])), **self.some(updateStrategy=[{"type": "OnDelete"}, *rolling]))
         # Which node a stuck update has reached is chance, so nodes fail only beside updates that finish.
         makers = self.pick([lambda: self.new_image(kind), self.pod_fault], [lambda: self.new_image(kind, "one", "second"), self.node_fault])
+        if self.is_racy:
+            return self.steps([first, *self.beside()], lambda: self.new_image(kind), self.pod_fault, self.node_fault, count=5) + self.ending(first)
         # A budget that needs a replica count keeps the status of any instant in which a DaemonSet had no pod.
         return self.steps([first, *self.beside(minAvailable=1, maxUnavailable=None)], *makers, count=5) + self.ending(first, self.node_fault in makers)
 
@@ -136,6 +138,8 @@ class Story:
         # Kubernetes counts the back-off of a terminating pod from its deletion, unless it waits for the pod's end.
         spec = {"template": template("a", restartPolicy="Never"), "parallelism": self.pick(1, 2, 3), "podReplacementPolicy": "Failed", **self.some(
             completions=[1, 3], backoffLimit=[0, 2], suspend=[True], podFailurePolicy=[{"rules": [rule]} for rule in rules])}
+        if self.is_racy and "podFailurePolicy" not in spec:
+            del spec["podReplacementPolicy"]
         if self.pick(True, False):
             spec.update(completions=3, completionMode="Indexed", **self.some(
                 backoffLimitPerIndex=[0, 1], successPolicy=[{"rules": [{"succeededCount": 2}]}, {"rules": [{"succeededIndexes": "0"}]}]))
@@ -143,16 +147,56 @@ class Story:
                           lambda: patch("Job", spec={"suspend": self.pick(True, False, False)}),
                           lambda: patch("Job", spec={"parallelism": self.pick(0, 4)}), count=7) + [delete("Job", policy=self.pick("Foreground", "Orphan", "Background"))]
 
+    def racy(self):
+        self.is_racy = True
+        return self.pick(self.stateful, self.daemons, self.job)()
+
+    def job_limits(self):
+        """A Job meets one of its limits, or loses its node."""
+        spec = {"template": template("a", restartPolicy="Never"), "parallelism": 2, "completions": 3, "podReplacementPolicy": "Failed"}
+        indexed = {"completionMode": "Indexed", "backoffLimitPerIndex": 1}
+        fail, succeed = ([{"do": do, "index": self.chance.randrange(6)} for _ in range(3)] for do in ("fail", "succeed"))
+
+        def rule(action, **cause):
+            return {"podFailurePolicy": {"rules": [{"action": action, **(cause or {"onExitCodes": {"operator": "NotIn", "values": [2], "containerName": "c"}})}]}}
+
+        more, steps = self.pick(
+            ({"activeDeadlineSeconds": 900}, [succeed[0], patch("Job", spec={"activeDeadlineSeconds": 1})]),
+            ({}, [*succeed, patch("Job", spec={"ttlSecondsAfterFinished": 900}), patch("Job", spec={"ttlSecondsAfterFinished": 0})]),
+            ({**indexed, "maxFailedIndexes": self.pick(0, 1), **rule("FailIndex")}, fail), ({**indexed, **rule("FailIndex")}, [fail[0], *succeed]),
+            ({**indexed, **rule("Ignore")}, [*fail[:2], *succeed]), ({"backoffLimit": 1, **rule("Count")}, fail),
+            ({"completionMode": "Indexed", "parallelism": 3}, [succeed[0], *(patch("Job", spec={"completions": count, "parallelism": count}) for count in (5, 2))]),
+            ({"template": template("a", restartPolicy="OnFailure"), "backoffLimit": 2}, [{"do": "restart", "index": 0}] * 3),
+            ({"managedBy": "example.org/other"}, [patch("Job", spec={"parallelism": 1})]),
+            ({"backoffLimit": 0, **rule("Ignore", onPodConditions=[{"type": "DisruptionTarget"}])}, [delete("Node", "NS-a")]))
+        return [create("Job", spec | more), *steps]
+
+    def refusals(self):
+        """A quota refuses what a controller creates, until it is raised."""
+        kind, counted = self.pick(("Deployment", "pods"), ("Deployment", "count/replicasets.apps"), ("StatefulSet", "pods"), ("DaemonSet", "pods"), ("Job", "pods"))
+        first = {"Job": create("Job", {"template": template("a", restartPolicy="Never")}), "DaemonSet": self.workload(kind)}.get(kind) or self.workload(kind, replicas=2)
+        return [create("ResourceQuota", {"hard": {counted: "0"}}), first, patch("ResourceQuota", spec={"hard": {counted: "9"}})]
+
+    def mishaps(self):
+        """Pods end, claims are deleted and rollouts stall."""
+        image = self.new_image
+        stateful = self.workload("StatefulSet", replicas=2, serviceName="w", volumeClaimTemplates=[{"metadata": {"name": "data"}, "spec": claim()}], minReadySeconds=5)
+        stalled = self.workload("Deployment", replicas=self.pick(3, 4), progressDeadlineSeconds=5, strategy={"rollingUpdate": {"maxSurge": 2, "maxUnavailable": 1}})
+        return self.pick(
+            [self.workload("DaemonSet", None, minReadySeconds=5), {"do": "fail", "index": 0}, {"do": "succeed", "index": 1}, image("DaemonSet", "second"), image("DaemonSet", "one")],
+            [stateful, delete("PersistentVolumeClaim", "data-w-0"), {"do": "all", "steps": [volume("1"), volume("2")]}],
+            [stalled, image("Deployment", "broken"), {"do": "wait"}, self.resize("Deployment"), {"do": "wait"}, image("Deployment", "one")])
+
     def cron(self):
         """Runs are due in the first minutes of this year, so moving the schedule by a minute starts one."""
         minutes = itertools.count(1)
         job = {"metadata": {"labels": LABELS}, "spec": {"template": template("a", restartPolicy="Never"), "backoffLimit": 0, "podReplacementPolicy": "Failed"}}
-        first = create("CronJob", {"schedule": "0 0 1 1 *", "timeZone": "UTC", "jobTemplate": job, **self.some(
-            concurrencyPolicy=["Forbid", "Replace"], successfulJobsHistoryLimit=[0, 1], failedJobsHistoryLimit=[0])})
+        first = create("CronJob", {"schedule": "0 0 1 1 *", "timeZone": self.pick("UTC", "Asia/Tokyo"), "jobTemplate": job, **self.some(
+            startingDeadlineSeconds=[400 * 86400], concurrencyPolicy=["Forbid", "Replace"], successfulJobsHistoryLimit=[0, 1], failedJobsHistoryLimit=[0])})
         began = patch("CronJob", "w/status", status={"lastScheduleTime": f"{time.gmtime(time.time() - 3600).tm_year - 1}-12-31T00:00:00Z"})
         return self.steps([first, began], *[lambda: patch("CronJob", spec={"schedule": f"{next(minutes)} 0 1 1 *"})] * 2,
                           *[lambda: {"do": self.pick("fail", "succeed"), "index": self.chance.randrange(6)}] * 2,
-                          lambda: patch("CronJob", spec={"suspend": self.pick(True, False)})) + [delete("CronJob")]
+                          lambda: patch("CronJob", spec={"suspend": self.pick(True, False)}), lambda: delete("Job", "")) + [delete("CronJob")]
 
     def storage(self):
         def modes():
@@ -182,4 +226,4 @@ class Story:
                 *(patch("Deployment", spec={"replicas": count}) for count in (self.pick(4, 5), self.pick(6, 7)))]
 
 
-FAMILIES = "deployment deployment replicas stateful stateful daemons job job cron storage spread".split()
+FAMILIES = "deployment deployment replicas stateful stateful daemons job job cron storage spread job_limits job_limits refusals mishaps racy racy".split()
