@@ -76,6 +76,62 @@ import Testing
             ])
     }
 
+    @Test func `a pod goes where it evens out the use of CPU and memory`() {
+        var cache = pod("cache", on: "n2", cpu: "100m")
+        cache["spec"]["containers"] = [
+            ["resources": ["requests": ["cpu": "100m", "memory": "4Gi"]]]
+        ]
+        let pods = [pod("a", on: "n1", cpu: "1500m"), cache, pod("p", on: nil, cpu: "2")]
+        #expect(plan(nodes + pods).writes.map(\.description) == ["bind Pod a/p to n2"])
+    }
+
+    /// The node without a replica is much fuller.
+    @Test(
+        arguments: [("host", 1, "n2"), ("host", 9, "n1"), ("rack", 1, "n1")]
+            as [(JSON, JSON, String)])
+    func `a larger maxSkew weakens a ScheduleAnyway constraint`(
+        key: JSON, maxSkew: JSON, node: String
+    ) {
+        let constraint: JSON = [
+            "maxSkew": maxSkew, "topologyKey": key, "whenUnsatisfiable": "ScheduleAnyway",
+            "labelSelector": ["matchLabels": ["app": "web"]],
+        ]
+        let pods = [
+            pod("a", on: "n1", cpu: "100m"),
+            pod("b", on: "n2", cpu: "3").with(["metadata": ["labels": ["app": "db"]]]),
+            pod("p", on: nil, cpu: "100m").with([
+                "spec": ["topologySpreadConstraints": [constraint]]
+            ]),
+        ]
+        #expect(plan(nodes + pods).writes.map(\.description) == ["bind Pod a/p to \(node)"])
+    }
+
+    @Test(
+        arguments: [(1, "exceed max volume count"), (2, "bind Pod a/p to n1")] as [(JSON, String)])
+    func `a claim without a volume counts towards the limit of its pod's node`(
+        limit: JSON, outcome: String
+    ) {
+        let driver: JSON = ["name": "disks.test", "allocatable": ["count": limit]]
+        func user(_ name: String, of claim: JSON, on node: String?) -> JSON {
+            Samples.pod(name, node: node).with([
+                "spec": ["volumes": [["persistentVolumeClaim": ["claimName": claim]]]]
+            ])
+        }
+        let objects = [
+            nodes[0], user("a", of: "new", on: "n1"), user("b", of: "new", on: "n1"),
+            user("p", of: "data", on: nil),
+            Scene.object(.csiNode, "n1", in: "").with(["spec": ["drivers": [driver]]]),
+            Scene.object(.storageClass, "disks", in: "").with(["provisioner": "disks.test"]),
+            Scene.object(.persistentVolumeClaim, "new").with(["spec": ["storageClassName": "disks"]]
+            ),
+            Scene.object(.persistentVolumeClaim, "data").with(["spec": ["volumeName": "disk"]]),
+            Scene.object(.persistentVolume, "disk", in: "").with([
+                "spec": ["claimRef": ["uid": "data"], "csi": ["driver": "disks.test"]]
+            ]),
+        ]
+        #expect(plan(objects).description.contains(outcome))
+    }
+
     @Test func `a pod is drawn to the pods that require it`() {
         var client = pod("client", on: "n2", cpu: "1").with([
             "metadata": ["labels": ["app": "client"]]

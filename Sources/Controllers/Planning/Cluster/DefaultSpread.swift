@@ -67,7 +67,7 @@ struct DefaultSpread {
     }
 
     /// The natural one, by the series of atanh: a pure module has no libm.
-    private static func logarithm(_ number: Int) -> Double {
+    static func logarithm(_ number: Int) -> Double {
         let value = Double(number)
         let ratio: Double = (value.significand - 1) / (value.significand + 1)
         let series: Double = stride(from: 21, through: 1, by: -2).reduce(0) {

@@ -36,6 +36,18 @@ struct FreeResources {
             + Self.share(allocatable.memory, scored.memory &+ more.memory)
     }
 
+    /// From 0 to 100: higher where a pod that fits evens out the use of CPU and of memory. This is
+    /// the score of the plugin NodeResourcesBalancedAllocation, on the scale of `freeShare`.
+    @inline(__always)
+    func balance(cpu: Int64, memory: Int64) -> Int64 {
+        guard allocatable.cpu > 0, allocatable.memory > 0 else { return 50 }
+        func gap(_ cpu: Int64, _ memory: Int64) -> Double {
+            abs(Double(cpu) / Double(allocatable.cpu) - Double(memory) / Double(allocatable.memory))
+        }
+        let gain: Double = gap(free.cpu, free.memory) - gap(free.cpu &- cpu, free.memory &- memory)
+        return Int64(50.5 + 50 * min(1, max(-1, gain)))
+    }
+
     @inline(__always)
     private static func share(_ have: Int64, _ need: Int64) -> Int64 {
         have > need && need >= 0 ? Int64(Double(have - need) * 100 / Double(have)) : 0

@@ -135,7 +135,8 @@ struct Placement {
             feasibleCount += 1
             let candidate = Candidate(
                 place: place, reluctance: room.isOpen ? 0 : nodes[place].reluctance(for: pod),
-                score: room.freeShare(with: scored), podCount: room.podCount)
+                score: room.freeShare(with: scored) + room.balance(cpu: cpu, memory: memory),
+                podCount: room.podCount)
             let tier: Int = isSpread ? bases[place] + room.zone : 0
             if candidate.beats(bestOfTier[tier]) { bestOfTier[tier] = candidate }
         }
@@ -159,7 +160,7 @@ struct Placement {
         let (caches, others): ([JSON], [JSON]) = NodeChoice.preferredTerms(of: pod.pod)
         let spreading: [Int64]? =
             spread.map { scores(of: feasible, by: $0) }
-            ?? scaled(if: !topology.isEmpty, topology.spreadScore)
+            ?? topology.spreadScores(of: feasible.lazy.map { nodes[$0].node })?.map { Self.preferenceWeight * $0 }
         var locality: [Int64]? = scaled(if: !caches.isEmpty) { NodeChoice.weight(of: caches, on: $0) }
         // A download is cheaper than the loss of all replicas at once.
         if locality != nil, let spreading, let high = spreading.max() {
@@ -173,6 +174,7 @@ struct Placement {
             let place: Int = feasible[index]
             let room: FreeResources = rooms[place]
             var score: Int64 = room.freeShare(with: pod.scored)
+            score += room.balance(cpu: pod.requests.cpu, memory: pod.requests.memory)
             if let spreading { score += spreading[index] }
             if let locality { score += locality[index] }
             if let preferred { score += preferred[index] }

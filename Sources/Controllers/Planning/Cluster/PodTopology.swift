@@ -86,6 +86,7 @@ struct PodTopology {
     private struct Spread {
         var key: String
         var isRequired: Bool
+        var maxSkew: Int
         /// Matching pods in each eligible domain.
         var counts: [Domain: Int64] = [:]
         /// The most that a domain may have before the pod is added.
@@ -149,7 +150,9 @@ struct PodTopology {
         of pod: SchedulingPod, _ nodes: [NodeState]
     ) -> Spread {
         let mode: String = constraint.whenUnsatisfiable
-        var spread = Spread(key: constraint.topologyKey, isRequired: mode == "DoNotSchedule")
+        var spread = Spread(
+            key: constraint.topologyKey, isRequired: mode == "DoNotSchedule",
+            maxSkew: max(1, constraint.maxSkew))
         let keys: [String] = all.filter { $0.whenUnsatisfiable == mode }.map(\.topologyKey)
         let selector: LabelSelector? = LabelSelector(term: constraint.json, of: pod.pod)
         for state in nodes {
@@ -168,7 +171,7 @@ struct PodTopology {
         let hasEnoughDomains: Bool = spread.counts.count >= constraint.minDomains ?? 1
         let least: Int64 = hasEnoughDomains ? spread.counts.values.min() ?? 0 : 0
         let own: Int64 = selector?.matches(pod.pod.labels) == true ? 1 : 0
-        spread.countMax = least + Int64(max(1, constraint.maxSkew)) - own
+        spread.countMax = least + Int64(spread.maxSkew) - own
         return spread
     }
 
@@ -202,11 +205,30 @@ struct PodTopology {
         keys.compactMap { Domain($0, of: node) }.reduce(0) { $0 + weights[$1, default: 0] }
     }
 
-    /// Higher where fewer matching pods are; lowest for a node that lacks a topology label.
-    func spreadScore(of node: Resource) -> Int64 {
-        spreads.filter { !$0.isRequired }.reduce(0) { score, spread in
-            let count: Int64? = Domain(spread.key, of: node).flatMap { spread.counts[$0] }
-            return score - (count ?? (spread.counts.values.max() ?? 0) + 1)
+    /// From 0 to 100, by the formula of the plugin PodTopologySpread: higher where fewer matching
+    /// pods are, and 0 without a topology label. Nil if no constraint is `ScheduleAnyway`.
+    func spreadScores(of nodes: some Collection<Resource>) -> [Int64]? {
+        let soft: [Spread] = spreads.filter { !$0.isRequired }
+        guard !soft.isEmpty else { return nil }
+        let domains: [[Domain]] = nodes.map { node in soft.compactMap { Domain($0.key, of: node) } }
+        let labelled: [[Domain]] = domains.filter { $0.count == soft.count }
+        let weights: [Double] = soft.indices.map { index in
+            DefaultSpread.logarithm(Set(labelled.map { $0[index] }).count + 2)
+        }
+        let crowding: [Int64?] = domains.map { own in
+            guard own.count == soft.count else { return nil }
+            var sum: Double = 0
+            for (index, spread) in soft.enumerated() {
+                let count = Double(spread.counts[own[index], default: 0])
+                sum += count * weights[index] + Double(Int32(clamping: spread.maxSkew - 1))
+            }
+            return Int64(sum + 0.5)
+        }
+        let known: [Int64] = crowding.compactMap { $0 }
+        let low: Int64 = known.min() ?? 0
+        let high: Int64 = known.max() ?? 0
+        return crowding.map { value in
+            value.map { high == 0 ? 100 : 100 * (high + low - $0) / high } ?? 0
         }
     }
 }

@@ -67,7 +67,7 @@ struct PodClaims {
     /// Why a node does not do; nil if it does.
     mutating func problem(on node: Resource) -> String? {
         if !volumes.allSatisfy({ $0.isReachable(from: node) }) {
-            return "node(s) had volume node affinity conflict"
+            return "node(s) didn't match PersistentVolume's node affinity"
         }
         if !volumes.allSatisfy({ $0.isInZone(of: node) }) { return "node(s) had no available volume zone" }
         if !canServeAll(on: node) {
@@ -92,7 +92,12 @@ struct PodClaims {
             isScarce = true
             let used: Set<String> = observed.volumes(of: driver, on: node.name)
             let added: Int = own.subtracting(used).count + new
-            if added > 0, used.count + added > limit { return true }
+            // The claims of the node's pods that have no volume yet will get one there.
+            let pending: Int = Set(observed[.pod].pods(on: node.name).filter { !$0.isFinished }.flatMap(\.claims))
+                .filter { observed.volume(ofClaim: $0) == nil }.compactMap { observed.object($0) }
+                .map { VolumeClaim($0.json) }
+                .count { !waiting.contains($0) && observed.storageClass(of: $0)?.provisioner == driver }
+            if added > 0, used.count + pending + added > limit { return true }
         }
         return false
     }
