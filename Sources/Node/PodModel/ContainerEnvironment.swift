@@ -94,6 +94,19 @@ package struct ContainerEnvironment: Sendable, Equatable {
         }
     }
 
+    /// Expands a `subPathExpr`. A variable without a value is refused, or pods would share a directory.
+    package func expand(subPath text: String) throws(ConfigurationFailure) -> String {
+        var missing: Set<String> = []
+        _ = VariableExpansion.expand(text) { name in
+            if self[name]?.isEmpty ?? true { missing.insert(name) }
+            return nil
+        }
+        guard missing.isEmpty else {
+            throw ConfigurationFailure("missing value for " + missing.sorted().joined(separator: ", "))
+        }
+        return try expand([text])[0]
+    }
+
     private static let tooLarge: ConfigurationFailure = ConfigurationFailure(
         "the environment and arguments exceed 6 MiB, the most that a process can be given")
 

@@ -44,11 +44,13 @@ package struct ContainerObservation: Sendable, Equatable {
             self.containerID = containerID
         }
 
-        var json: JSON {
+        func json(messageBytesMax: Int) -> JSON {
             var json: JSON = ["exitCode": .integer(Int64(exitCode))]
             if signal != 0 { json["signal"] = .integer(Int64(signal)) }
             json["reason"] = .string(reason)
-            if !message.isEmpty { json["message"] = .string(message) }
+            if !message.isEmpty {
+                json["message"] = .string(String(decoding: message.utf8.prefix(messageBytesMax), as: UTF8.self))
+            }
             json["startedAt"] = startedAt.isEmpty ? .null : .string(startedAt)
             json["finishedAt"] = finishedAt.isEmpty ? .null : .string(finishedAt)
             json["containerID"] = .string(containerID)
@@ -111,9 +113,9 @@ package struct ContainerObservation: Sendable, Equatable {
     }
 
     /// An item of `containerStatuses`.
-    func status(of spec: Container) -> JSON {
-        var json: JSON = ["name": .string(name), "state": stateJSON]
-        json["lastState"] = lastTermination.map { ["terminated": $0.json] } ?? .emptyObject
+    func status(of spec: Container, messageBytesMax: Int) -> JSON {
+        var json: JSON = ["name": .string(name), "state": stateJSON(messageBytesMax)]
+        json["lastState"] = lastTermination.map { ["terminated": $0.json(messageBytesMax: messageBytesMax)] } ?? .emptyObject
         json["ready"] = .bool(isReady)
         json["restartCount"] = .integer(Int64(restartCount))
         json["image"] = .string(spec.image)
@@ -137,14 +139,14 @@ package struct ContainerObservation: Sendable, Equatable {
         }
     }
 
-    private var stateJSON: JSON {
+    private func stateJSON(_ messageBytesMax: Int) -> JSON {
         switch state {
         case .waiting(let reason, let message):
             var waiting: JSON = ["reason": .string(reason)]
             if !message.isEmpty { waiting["message"] = .string(message) }
             return ["waiting": waiting]
         case .running(let startedAt): return ["running": ["startedAt": .string(startedAt)]]
-        case .terminated(let termination): return ["terminated": termination.json]
+        case .terminated(let termination): return ["terminated": termination.json(messageBytesMax: messageBytesMax)]
         }
     }
 }

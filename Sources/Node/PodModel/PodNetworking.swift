@@ -17,7 +17,10 @@ package struct ResolverConfiguration: Sendable, Equatable {
                 .split(whereSeparator: \.isWhitespace).map(String.init)
             switch words.first {
             case "nameserver": servers += words.dropFirst().prefix(1)
-            case "search", "domain": searches = words.dropFirst().filter { $0 != "." }
+            case "search", "domain":
+                searches = words.dropFirst().filter { $0 != "." }.map {
+                    $0.hasSuffix(".") ? String($0.dropLast()) : $0
+                }
             case "options": options += words.dropFirst()
             default: break
             }
@@ -99,14 +102,20 @@ package enum PodHosts {
 
     /// - Parameter hostFile: the machine's /etc/hosts, for a pod that shares its network.
     package static func file(of pod: JSON, address: String, hostFile: String?) -> String {
-        var lines: [String] = ["# Kubernetes-managed hosts file."]
+        var lines: [String] = [
+            "# Kubernetes-managed hosts file\(hostFile == nil ? "" : " (host network)")."
+        ]
         if let hostFile {
             lines.append(hostFile)
         } else {
             lines += ["127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback"]
+            lines += [
+                "0\tip6-localnet", "0\tip6-mcastprefix", "1\tip6-allnodes", "2\tip6-allrouters",
+            ].map { "fe00::" + $0 }
             let names: [String] = [fullName(of: pod), shortName(of: pod)].compactMap { $0 }
             lines.append(([address] + names).joined(separator: "\t"))
         }
+        if !Pod(pod).spec.hostAliases.isEmpty { lines.append("\n# Entries added by HostAliases.") }
         for alias in Pod(pod).spec.hostAliases {
             let words: [String] = [alias.ip] + alias.hostnames
             if words.allSatisfy(isWord) { lines.append(words.joined(separator: "\t")) }

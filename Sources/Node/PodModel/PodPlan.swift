@@ -100,9 +100,10 @@ package enum PodPlan {
             }
             if !goesOn, container?.termination?.exitCode == 0, container?.isSuperseded == false { continue }
             actions += steps(name, container, RestartRules(spec, in: pod), situation)
-            let isUp =
-                container?.isStarted == true
-                || PodPhase.hasBegun(pod, found.filter { !situation.inLostSandbox.contains($0.key) })
+            // A sidecar that has ended holds nothing up if the start has already got past it.
+            let later: [String] = PodContainers.all(of: pod).map { Container($0).name }.drop { $0 != name }
+                .filter { $0 != name && !situation.inLostSandbox.contains($0) }
+            let isUp = container?.isStarted == true || later.contains { found[$0]?.isSuperseded == false }
             guard goesOn, isUp else { return actions }
         }
         for spec in PodContainers.main(of: pod) {

@@ -38,6 +38,13 @@ package struct PodResources: Sendable, Equatable {
         amount(ResourceAmounts(list), name)
     }
 
+    /// The limit of a container's cgroup, as `amount` counts it: its own, or else its pod's. Programs
+    /// size their heaps and thread pools by it, and cannot see the pod's cgroup.
+    package static func limit(_ name: String, of resources: JSON?, in pod: JSON) -> Int64? {
+        [ResourceRequirements(resources ?? .null).limits, Pod(pod).spec.podLevelLimits]
+            .map { amount($0, name) }.first { $0 > 0 }
+    }
+
     static func request(_ name: String, of pod: JSON) -> Int64 {
         amount(Pod(pod).spec.effectiveRequests, name)
     }

@@ -53,9 +53,13 @@ package enum PodStatusReport {
             return status
         }
         let phase = phase(of: pod, containers, facts)
-        status["phase"] = .string(phase.rawValue)
-        status["reason"] = facts.rejection.map { .string($0.reason) }
-        status["message"] = facts.rejection.map { .string($0.message) }
+        // As with the kubelet, the end is reported once nothing runs: it gives the pod's resources to others.
+        let isEnding: Bool =
+            phase.isFinal && !PodPhase.isToldToBeOver(pod) && containers.contains(where: \.isRunning)
+        let rejection: (reason: String, message: String)? = isEnding ? nil : facts.rejection
+        status["phase"] = isEnding ? status["phase"] ?? "Pending" : .string(phase.rawValue)
+        status["reason"] = rejection.map { .string($0.reason) }
+        status["message"] = rejection.map { .string($0.message) }
         status["startTime"] = .string(facts.startTime)
         status["hostIP"] = .string(facts.hostAddress)
         status["hostIPs"] = [["ip": .string(facts.hostAddress)]]
@@ -96,7 +100,7 @@ package enum PodStatusReport {
             set("AllContainersRestarting", holds: isRestarting, note, at: facts.now, in: &status)
         }
         // A pod that is evicted for its own storage limit has itself to blame.
-        if let rejection = facts.rejection,
+        if let rejection,
             rejection.reason == "Terminated" || rejection.message.hasPrefix("The node was low on")
         {
             let note = Note(reason: "TerminationByKubelet", message: rejection.message)
@@ -127,7 +131,7 @@ package enum PodStatusReport {
         guard facts.rejection == nil else { return .failed }
         // Nothing of a deleted pod starts again, whatever its restart policy.
         guard pod["metadata"]["deletionTimestamp"] != nil, !containers.contains(where: \.isRunning) else {
-            return waitingForSidecars(PodPhase(of: pod, containers), of: pod, containers)
+            return PodPhase(of: pod, containers)
         }
         let hasSucceeded: Bool = PodContainers.main(of: pod).allSatisfy { spec in
             containers.first { .string($0.name) == spec["name"] }?.termination?.exitCode == 0
@@ -135,29 +139,18 @@ package enum PodStatusReport {
         return hasSucceeded ? .succeeded : .failed
     }
 
-    /// A pod has not ended while a sidecar runs, which may still be shipping its logs. The exception is
-    /// a pod with `RestartAllContainers`, where only a stored end keeps a sidecar's exit from restarting it.
-    private static func waitingForSidecars(
-        _ phase: PodPhase, of pod: JSON, _ containers: [ContainerObservation]
-    ) -> PodPhase {
-        guard phase.isFinal else { return phase }
-        let sidecars: [String] = PodContainers.sidecars(of: pod).map { Container($0).name }
-        guard containers.contains(where: { $0.isRunning && sidecars.contains($0.name) }),
-            !PodContainers.all(of: pod).contains(where: { RestartRules($0, in: pod).canRestartAll })
-        else { return phase }
-        return PodPhase.unfinishedInitialContainers(of: pod, containers).isEmpty ? .running : .pending
-    }
-
     private static func statuses(
         _ specs: [JSON], _ containers: [ContainerObservation], _ pod: JSON, _ facts: Facts
     ) -> JSON {
-        .array(
+        // The containers share 12 KiB for their termination messages, as with the kubelet.
+        let bytesMax: Int = (12 << 10) / max(1, PodContainers.includingEphemeral(of: pod).count)
+        return .array(
             specs.map { spec in
                 let name = spec["name"].stringValue ?? ""
                 let observed =
                     containers.first { $0.name == name }
                     ?? ContainerObservation(name: name, state: unseen(pod, facts))
-                return observed.status(of: Container(spec))
+                return observed.status(of: Container(spec), messageBytesMax: bytesMax)
             })
     }
 
@@ -203,28 +196,26 @@ package enum PodStatusReport {
             }
         }
         let hasStarted = containers.contains { !$0.containerID.isEmpty }
-        let sandbox = hasStarted && !phase.isFinal ? nil : Note(reason: "", message: "")
+        let sandbox = hasStarted && (!phase.isFinal || containers.contains(where: \.isRunning)) ? nil : Note(reason: "", message: "")
         return [
             ("PodReadyToStartContainers", sandbox), ("Initialized", initialized),
-            ("Ready", containersReady ?? closedGate(of: pod)), ("ContainersReady", containersReady),
+            ("Ready", containersReady ?? closedGates(of: pod)), ("ContainersReady", containersReady),
             ("PodScheduled", nil),
         ]
     }
 
-    /// The first of `readinessGates` whose condition is not true.
-    private static func closedGate(of pod: JSON) -> Note? {
-        let conditions = pod.value(at: "status.conditions").arrayValue ?? []
-        for gate in pod.value(at: "spec.readinessGates").arrayValue ?? [] {
-            let found = conditions.first { $0["type"] == gate["conditionType"] }
-            if found["status"].stringValue == "True" { continue }
-            let type = GoText.quoted(gate["conditionType"].stringValue ?? "")
-            return Note(
-                reason: "ReadinessGatesNotReady",
-                message: found == nil
-                    ? "corresponding condition of pod readiness gate \(type) does not exist."
-                    : "the status of pod readiness gate \(type) is not \"True\"")
+    /// The `readinessGates` whose conditions are not true.
+    private static func closedGates(of pod: JSON) -> Note? {
+        let messages: [String] = Pod(pod).spec.readinessGates.compactMap { gate in
+            let type: String = GoText.quoted(gate.conditionType)
+            guard let found = Pod(pod).status.conditions.first(where: { $0.type == gate.conditionType }) else {
+                return "corresponding condition of pod readiness gate \(type) does not exist."
+            }
+            return found.status == "True"
+                ? nil : "the status of pod readiness gate \(type) is not \"True\", but \(found.status)"
         }
-        return nil
+        return messages.isEmpty
+            ? nil : Note(reason: "ReadinessGatesNotReady", message: messages.joined(separator: ", "))
     }
 
     private static func list(_ names: [String]) -> String { names.joined(separator: " ") }

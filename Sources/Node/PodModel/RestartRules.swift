@@ -54,7 +54,9 @@ extension PodStateMachine {
     }
 
     private func epoch(in view: RuntimeView) -> Int {
-        guard canRestartAll, !isTerminating, rejection == nil, !PodPhase.isToldToBeOver(pod) else {
+        guard canRestartAll, !isTerminating, rejection == nil, !PodPhase.isToldToBeOver(pod),
+            !view.containers.contains(where: { $0.stopRecord == .podEnd })
+        else {
             return 0
         }
         return view.containers.map { run -> Int in

@@ -16,6 +16,18 @@ import Testing
         #expect(VariableExpansion.expand(text) { ["A": "1", "B": "2"][$0] } == expected)
     }
 
+    @Test(arguments: [("a/$(A)", "a/1"), ("$(C)/$(A)/$(B)", "missing value for B, C"), ("$()", "missing value for ")])
+    func `a subPathExpr needs a value for each variable`(_ text: String, _ expected: String) throws {
+        let container: JSON = ["env": [["name": "A", "value": "1"], ["name": "B"]]]
+        let environment = try ContainerEnvironment(of: container, in: [:], PodSurroundings())
+        do {
+            let path = try environment.expand(subPath: text)
+            #expect(path == expected)
+        } catch {
+            #expect(error.description == expected)
+        }
+    }
+
     @Test func `variables come from everywhere, later ones replace earlier ones`() throws {
         let environment = try environment(
             """

@@ -188,6 +188,65 @@ import Testing
             ])
     }
 
+    @Test func `at shutdown a sidecar has preStop at once, and only once`() {
+        let sidecar: JSON = [
+            "name": "side", "image": "a:1", "restartPolicy": "Always",
+            "lifecycle": ["preStop": ["sleep": ["seconds": 1]]],
+        ]
+        var node = Node(sidecars: [sidecar])
+        func stage() -> [String] {
+            let stops = node.life.shutdownStops(of: node.runtime, by: node.now, at: node.now)
+            for stop in stops { node.life.take(.stopped(container: stop.name), at: node.now) }
+            return stops.map {
+                $0.name + ($0.runsPreStop ? " hook" : "") + ($0.sendsSignal ? " signal" : "")
+            }
+        }
+        #expect(stage() == ["app hook signal", "side hook"])
+        node.end("app")
+        #expect(stage() == ["side signal"])
+    }
+
+    @Test(arguments: [false, true])
+    func `the final phase comes after the last container, which restarts nothing`(hasDeadline: Bool)
+    {
+        let rule: JSON = [
+            "action": "RestartAllContainers", "exitCodes": ["operator": "In", "values": [1]],
+        ]
+        let sidecar: JSON = [
+            "name": "side", "image": "a:1", "restartPolicy": "Always", "restartPolicyRules": [rule],
+        ]
+        var node = Node(restartPolicy: "Never", sidecars: [sidecar])
+        if hasDeadline { node.pod["spec"]["activeDeadlineSeconds"] = 0 } else { node.end("app") }
+        node.settle()
+        #expect(node.pod["status"]["phase"] == "Failed" && node.runtime.containers.count == 2)
+        #expect(node.pod["status"]["reason"] == (hasDeadline ? "DeadlineExceeded" : nil))
+        let first = node.statuses.first { $0["phase"] == "Failed" }
+        #expect(first["initContainerStatuses"][0]["state"]["terminated"] != nil)
+        #expect(StopRecord(StopRecord.podEnd.json) == .podEnd)
+    }
+
+    @Test
+    func
+        `a failed probe stops its container within its own grace period, and readiness is probed meanwhile`()
+    {
+        let probe: JSON = ["exec": ["command": ["$(A) $(B) $$(A)"]], "failureThreshold": 1]
+        var sidecar: JSON = [
+            "name": "side", "image": "a:1", "restartPolicy": "Always", "livenessProbe": probe,
+            "readinessProbe": probe, "env": [["name": "A", "value": "1"]],
+        ]
+        sidecar["livenessProbe"]["terminationGracePeriodSeconds"] = 50
+        var node = Node(sidecars: [sidecar])
+        node.life.stop("side", .probeFailed(.liveness))
+        node.life.stop("side", .resumed(message: ""))
+        #expect(node.life["side"].stopsBy == node.now + .seconds(50))
+        let actions = [ProbePurpose.liveness, .readiness].map { purpose in
+            node.life.probe(
+                ProbeKey(name: "side", id: "side-0", purpose: purpose), isEarly: false, at: node.now
+            )?.action
+        }
+        #expect(actions == [nil, .exec(["1 $(B) $(A)"])])
+    }
+
     @Test func `the events of a start name their container`() {
         #expect(
             Node().events == ["Pulled", "Created", "Started"].map { $0 + " spec.containers{app}" })

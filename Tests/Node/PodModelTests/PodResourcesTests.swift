@@ -62,4 +62,12 @@ import Testing
     func `a wrong reservation is refused`(text: String) {
         #expect(SystemReserved(flag: text) == nil)
     }
+
+    @Test func `a container without a limit gets that of its pod`() {
+        let pod: JSON = ["spec": ["resources": ["limits": ["cpu": "2", "memory": "1Ki"]]]]
+        let own: JSON = ["limits": ["cpu": "500m"]]
+        #expect(
+            ["cpu", "memory"].map { PodResources.limit($0, of: own, in: pod) } == [500, 1_024])
+        #expect(PodResources.limit("memory", of: own, in: [:]) == nil)
+    }
 }

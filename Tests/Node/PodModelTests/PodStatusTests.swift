@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("r", "0", "0", "Running"), ("r", "0", "1", "Running"), ("r", "1", "w", "Pending"),
+        ("r", "0", "0", "Running"), ("r", "0", "1", "Running"), ("r", "1", "w", "Running"),
         ("1", "0", "0", "Succeeded"), ("0", "0", "1", "Failed"), ("0", "1", "w", "Failed"),
     ])
     func `a pod ends only when its sidecars have stopped`(
@@ -41,6 +41,7 @@ import Testing
     ) throws {
         var pod = try pod("Never")
         pod["spec"]["initContainers"] = [["name": "side", "restartPolicy": "Always"], ["name": "i1"]]
+        pod["status"] = ["phase": "Running"]
         let containers = [container("side", sidecar), container("i1", initial), container("a", main), container("b", main)]
         #expect(PodStatusReport.status(of: pod, containers, facts())["phase"].stringValue == phase)
         #expect(PodPhase.isOver(pod, containers))
@@ -56,6 +57,48 @@ import Testing
         let refused = PodStatusReport.status(of: try pod("Always"), [], rejected)
         #expect(refused["phase"] == "Failed" && refused["reason"] == "OutOfcpu")
         #expect(refused["message"] == "no room")
+    }
+
+    @Test(arguments: [("r", "Running", nil), ("0", "Failed", "Terminated")] as [(String, JSON, JSON?)])
+    func `a pod that the node fails keeps its phase while a container runs, and its address after that`(
+        _ state: String, _ phase: JSON, _ reason: JSON?
+    ) throws {
+        var pod = try pod("Always")
+        pod["status"] = ["phase": "Running", "podIP": "10.1.0.2"]
+        var facts = facts()
+        facts.podAddress = ""
+        facts.rejection = ("Terminated", "shutdown")
+        let status = PodStatusReport.status(of: pod, [container("a", state), container("b", "1")], facts)
+        #expect(status["phase"] == phase && status["reason"] == reason && status["podIP"] == "10.1.0.2")
+        #expect(condition("Ready", status) == "False PodFailed t9")
+        #expect(condition("DisruptionTarget", status).hasPrefix("True") == (reason != nil))
+    }
+
+    @Test func `every closed readiness gate is named`() throws {
+        var pod = try pod("Always")
+        pod["spec"] = ["readinessGates": [["conditionType": "x"], ["conditionType": "y"], ["conditionType": "z"]]]
+        pod["status"] = ["conditions": [["type": "x", "status": "Unknown"], ["type": "y", "status": "True"]]]
+        let ready = condition("Ready", PodStatusReport.status(of: pod, [], facts()))
+        #expect(ready.contains(#""x" is not "True", but Unknown, corresponding condition of pod readiness gate "z""#))
+    }
+
+    @Test func `termination messages share 12 KiB`() throws {
+        var ended = container("a", "1")
+        var end = try #require(ended.termination)
+        end.message = String(repeating: "x", count: 4_096)
+        ended.state = .terminated(end)
+        let status = PodStatusReport.status(of: try pod("Never", initial: ["i1", "i2"]), [ended], facts())
+        #expect(status["containerStatuses"][0]["state"]["terminated"]["message"].stringValue?.count == 3_072)
+    }
+
+    @Test(arguments: [("r", ["i1", "a", "b"]), ("1", ["i1", "i2"])])
+    func `a sidecar that ends does not hold up what the start has reached`(_ second: String, _ starts: [String]) throws {
+        var situation = PodSituation()
+        situation.containers = [container("i1", "1"), container("i2", second)]
+        situation.containers[1].isStarted = second == "r"
+        #expect(
+            PodPlan.actions(for: try pod("Always", initial: ["i1+", "i2+"]), situation)
+                == starts.map { .start(container: $0, attempt: $0.hasPrefix("i") ? 1 : 0) })
     }
 
     // As after a restore, or with a new disk.

@@ -83,11 +83,11 @@ extension PodStateMachine {
         time: Duration, isEarly: Bool
     )? {
         guard var prober = self[key.name].prober, prober.containerID == key.id else { return nil }
-        let isEnding: Bool = self[key.name].stopsBy != nil
+        let isEnding: Bool = isSuspended(key)
         guard let time = prober.next(key.purpose, isEnding: isEnding, at: now) else { return nil }
         self[key.name].prober = prober
         let early: Duration = now + max(.milliseconds(20), (now - prober.since) / 50)
-        let isEarly: Bool = key.purpose == .readiness && prober.isEager && !isEnding && early < time
+        let isEarly: Bool = key.purpose == .readiness && prober.isEager && early < time
         return (isEarly ? early : time, isEarly)
     }
 
@@ -96,11 +96,16 @@ extension PodStateMachine {
         action: ProbeAction, timeout: Duration, isFirst: Bool
     )? {
         guard let prober = self[key.name].prober, prober.containerID == key.id,
-            key.purpose == .startup || prober.isStarted, self[key.name].stopsBy == nil,
+            key.purpose == .startup || prober.isStarted, !isSuspended(key),
             let machine = prober.machines[key.purpose], let due = machine.nextAt,
             isEarly || due <= now, let action = action(of: key)
         else { return nil }
         return (action, machine.timing.timeout, key.purpose == .readiness && !prober.isReady)
+    }
+
+    /// Readiness is still probed while a container is being stopped, so that it can leave its Services.
+    private func isSuspended(_ key: ProbeKey) -> Bool {
+        key.purpose != .readiness && self[key.name].stopsBy != nil
     }
 
     private func action(of key: ProbeKey) -> ProbeAction? {
@@ -108,7 +113,15 @@ extension PodStateMachine {
             return nil
         }
         // A probe that is wrong has been reported, and is not run.
-        return try? ProbeAction(probe, of: container, podAddress: podAddress)
+        let action: ProbeAction? = try? ProbeAction(probe, of: container, podAddress: podAddress)
+        guard case .exec(let command)? = action else { return action }
+        // As with the kubelet, only literal values are known here, and a variable with `valueFrom` is empty.
+        let variables: [CoreV1.EnvVar] = Container(container).env
+        return .exec(
+            command.map { text in
+                VariableExpansion.expand(text) { name in variables.last { $0.name == name }?.value }
+                    ?? text
+            })
     }
 
     mutating func probed(_ key: ProbeKey, _ answer: ProbeAnswer, isEarly: Bool) {
@@ -127,7 +140,8 @@ extension PodStateMachine {
         // An early failure is not counted.
         guard answer.isGood || !isEarly else { return }
         if prober.machines[key.purpose]?.answered(answer.isGood, at: now) == true { wake() }
-        guard !answer.isGood else { return }
+        // A container that is being stopped is expected to fail its probe.
+        guard !answer.isGood, self[key.name].stopsBy == nil else { return }
         record(
             .warning("Unhealthy", "\(key.purpose.rawValue) probe failed: \(answer.message)").about(
                 key.name))

@@ -14,14 +14,23 @@ extension PodStateMachine {
         return seconds < 0 ? 1 : min(seconds, Int64(Int32.max))
     }
 
+    /// A probe that has failed may have its own grace period.
+    private func graceSeconds(of name: String, _ reason: PodAction.StopReason) -> Int64 {
+        guard case .probeFailed(let purpose) = reason else { return graceSeconds }
+        let probe: CoreV1.Probe? =
+            purpose == .startup ? container(name).startupProbe : container(name).livenessProbe
+        return probe?.terminationGracePeriodSeconds.map { Int64(Int32(clamping: $0.count)) }
+            ?? graceSeconds
+    }
+
     mutating func stop(_ name: String, _ reason: PodAction.StopReason) {
         guard let run = view.containers.last(where: { $0.name == name && $0.isRunning }) else {
             return
         }
         // An eviction gives no grace, as with the kubelet's hard thresholds.
-        var deadline: Duration =
-            now
-            + .seconds(rejection?.reason == "Evicted" || reason == .allRestart ? 0 : graceSeconds)
+        let hasGrace: Bool = rejection?.reason != "Evicted" && reason != .allRestart
+        var deadline: Duration = now + .seconds(hasGrace ? graceSeconds(of: name, reason) : 0)
+        if case .resumed = reason { deadline = self[name].stopsBy ?? deadline }
         if reason == .podEnds {
             // Sidecars, which end later, share the pod's one grace period.
             deadline = min(deadline, podEndsAt ?? deadline)
@@ -31,13 +40,16 @@ extension PodStateMachine {
         if let promised = self[name].stopsBy, promised <= deadline { return }
         let next: ContainerStop = stop(run, reason, by: deadline)
         outbox.append(.stop(next))
-        if reason == .podEnds, next.runsPreStop { beginSidecarHooks(beside: next) }
+        if reason == .podEnds { outbox += sidecarHooks(in: view, beside: next).map(PodEffect.stop) }
     }
 
     /// A sidecar gets its signal after the other containers, but its hook at once, as with the
     /// kubelet. A proxy uses that time to drain its connections.
-    private mutating func beginSidecarHooks(beside first: ContainerStop) {
-        for run in view.containers where run.isRunning {
+    private mutating func sidecarHooks(in view: RuntimeView, beside first: ContainerStop)
+        -> [ContainerStop]
+    {
+        var hooks: [ContainerStop] = []
+        for run in view.containers where run.isRunning && first.runsPreStop {
             let spec: Container = container(run.name)
             guard spec.isSidecar, spec.lifecycle?.preStop != nil, self[run.name].stopsBy == nil,
                 self[run.name].hookedRun != run.id
@@ -45,8 +57,9 @@ extension PodStateMachine {
             (self[run.name].hookedRun, self[run.name].stopsBy) = (run.id, first.deadline)
             var hook: ContainerStop = first
             (hook.id, hook.name, hook.sendsSignal) = (run.id, run.name, false)
-            outbox.append(.stop(hook))
+            hooks.append(hook)
         }
+        return hooks
     }
 
     /// The next stage of stops when the machine shuts down: the containers, then one sidecar after
@@ -71,7 +84,8 @@ extension PodStateMachine {
         {
             rejection = ("Terminated", "Pod was terminated in response to imminent node shutdown.")
         }
-        return running.map { stop($0, .podEnds, by: deadline) }
+        let stops: [ContainerStop] = running.map { stop($0, .podEnds, by: deadline) }
+        return stops + stops.flatMap { sidecarHooks(in: view, beside: $0) }
     }
 
     private mutating func stop(
@@ -80,6 +94,9 @@ extension PodStateMachine {
         var stop: ContainerStop = ContainerStop(id: run.id, name: run.name, deadline: deadline)
         defer { self[run.name].stopsBy = deadline }
         stop.record = rejection.map { .podFailure(reason: $0.reason, message: $0.message) }
+        if stop.record == nil, canRestartAll, PodPhase.isOver(pod, observations(of: view)) {
+            stop.record = .podEnd
+        }
         // One that is being stopped has had its hook, and its requests are not waited for again.
         guard self[run.name].stopsBy == nil, rejection?.reason != "Evicted" else { return stop }
         let message: String =
@@ -97,7 +114,8 @@ extension PodStateMachine {
         if reason != .podEnds, reason != .allRestart { stop.record = .restart(message: message) }
         record(.normal("Killing", message).about(run.name))
         stop.followsPreStop = self[run.name].hookedRun == run.id
-        stop.runsPreStop = graceSeconds > 0 && reason != .allRestart && !stop.followsPreStop
+        stop.runsPreStop =
+            graceSeconds(of: run.name, reason) > 0 && reason != .allRestart && !stop.followsPreStop
         guard reason == .podEnds else { return stop }
         // At shutdown its endpoints may never leave, so hook and signal keep most of the time.
         let spare: Int64 =

@@ -254,7 +254,7 @@ package struct PodStateMachine: Sendable {
             return next([.report, .effect(.deletePod), .effect(.cleanUp)])
         }
         guard !isShuttingDown else { return next([.report]) }
-        let isOver: Bool = PodPhase.isOver(pod, observations(of: view))
+        let isOver: Bool = rejection != nil || PodPhase.isOver(pod, observations(of: view))
         var steps: [Step] =
             isOver || isTerminating ? [] : [.effect(.driveVolumes), .limits, .resize]
         if isIdle, rejection?.reason == "Evicted" { steps.append(.effect(.releaseVolumes)) }
@@ -262,8 +262,6 @@ package struct PodStateMachine: Sendable {
             if hasEngine, let id = sandbox.current?.id { steps.append(.effect(.stopSandbox(id))) }
             steps.append(.effect(.releaseDevices))
         }
-        // The end is stored before sidecars are stopped, whose exit must not restart the pod.
-        if isOver, canRestartAll { steps.append(.report) }
         steps += isOver || isTerminating ? [.plan] : [.plan, .refresh]
         next(steps + [.confirm, .report, .prune])
     }

@@ -8,8 +8,14 @@ package enum StopRecord: Sendable, Equatable {
     case restart(message: String)
     /// The node has failed the pod, as in an eviction.
     case podFailure(reason: String, message: String)
+    /// The pod has finished, so the exit of a sidecar does not restart all containers.
+    case podEnd
 
     package init?(_ json: JSON) {
+        if json["podEnd"] == true {
+            self = .podEnd
+            return
+        }
         guard let message = json["message"].stringValue else { return nil }
         self =
             json["podFailure"].stringValue.map { .podFailure(reason: $0, message: message) }
@@ -18,6 +24,7 @@ package enum StopRecord: Sendable, Equatable {
 
     package var json: JSON {
         switch self {
+        case .podEnd: ["podEnd": true]
         case .restart(let message): ["message": .string(message)]
         case .podFailure(let reason, let message):
             ["podFailure": .string(reason), "message": .string(message)]
