@@ -37,10 +37,8 @@ extension PodWorker {
     }
 
     func resize(_ run: ContainerRun, to resources: JSON) async throws {
-        func limit(_ name: String) -> Int64? {
-            let amount: Int64 = PodResources.amount(resources["limits"], name)
-            return amount > 0 ? amount : nil
-        }
+        let pod: JSON = life.pod
+        func limit(_ name: String) -> Int64? { PodResources.limit(name, of: resources, in: pod) }
         // The kernel would kill the container to get below the limit.
         if let bytes = limit("memory"), let used = try? await runtime.stats(run.id).memoryBytes,
             used > bytes

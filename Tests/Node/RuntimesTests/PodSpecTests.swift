@@ -43,6 +43,7 @@ import Testing
             #"{"command": ["a"], "volumeMounts": [{"name": "v", "subPath": "../x"}]}"#,
             "invalid subPath \"../x\""
         ),
+        (#"{"command": ["a"], "volumeMounts": [{"name": "v", "subPathExpr": "$(A)"}]}"#, "missing value for A"),
     ])
     func `what cannot be had is named`(_ container: String, _ message: String) {
         let failure = #expect(throws: ConfigurationFailure.self) { try spec(container) }

@@ -78,9 +78,8 @@ extension ContainerSpec {
             .filter { $0["persistentVolumeClaim"]["readOnly"] == true }
             .compactMap { $0["name"].stringValue }
         mounts = try Self.mounts(of: container, environment, ground, readOnly: readOnly)
-        let given = container.value(at: "resources.limits")
-        limits.memoryBytesMax = Self.quantity(given["memory"])?.roundedUp
-        limits.cpuThousandthsMax = Self.quantity(given["cpu"])?.thousandthsRoundedUp
+        limits.memoryBytesMax = PodResources.limit("memory", of: container["resources"], in: pod)
+        limits.cpuThousandthsMax = PodResources.limit("cpu", of: container["resources"], in: pod)
         let (own, podwide) = (container["securityContext"], pod.value(at: "spec.securityContext"))
         user = (own["runAsUser"] ?? podwide["runAsUser"]).integerValue
         group = (own["runAsGroup"] ?? podwide["runAsGroup"]).integerValue
@@ -129,7 +128,7 @@ extension ContainerSpec {
             guard var source = ground.volumes[name] else {
                 throw ConfigurationFailure("volumeMount \(GoText.quoted(name)) names no volume")
             }
-            let expanded = try environment.expand([mount["subPathExpr"].stringValue ?? ""])[0]
+            let expanded = try environment.expand(subPath: CoreV1.VolumeMount(mount).subPathExpr)
             let path = mount["subPath"].stringValue ?? expanded
             guard path.utf8.count < PATH_MAX else {
                 throw ConfigurationFailure(
