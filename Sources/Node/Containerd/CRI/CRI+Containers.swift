@@ -57,6 +57,7 @@ extension CRI {
         let gidMappings: Field<[Message<IDMapping>]> = 7
         let recursiveReadOnly: Field<Bool> = 8
         let image: Field<Message<ImageSpec>> = 9
+        let imageSubPath: Field<String> = 10
     }
 
     struct Device: ProtobufSchema {

@@ -174,6 +174,7 @@ struct CRIRequests: Sendable {
         return ProtobufMessage {
             $0.containerPath = mount.target
             if mount.isImage { $0.image.image = mount.source } else { $0.hostPath = mount.source }
+            if !mount.imageSubPath.isEmpty { $0.imageSubPath = mount.imageSubPath }
             $0.uidMappings = ids
             $0.gidMappings = ids
             $0.readonly = mount.isReadOnly

@@ -82,16 +82,19 @@ extension ContainerFactory {
                 throw ConfigurationFailure(
                     "volume \(name) has volumeMode Block, but is specified in volumeMounts")
             }
-            if foreign[name]?.isImage == true, !(mount.subPath + mount.subPathExpr).isEmpty {
-                throw ConfigurationFailure("subPath is not supported for the image volume \(name)")
-            }
         }
         guard !foreign.isEmpty else { return try make() }
         var spec: ContainerSpec = try await offPoolUntilCancelled(make)
         for (index, mount) in mounts.enumerated() {
             guard let volume = foreign[mount.name] else { continue }
             if volume.isReadOnly { spec.mounts[index].isReadOnly = true }
-            spec.mounts[index].isImage = volume.isImage
+            guard volume.isImage else { continue }
+            // The source is the image's ID with the `subPath` appended, which the engine resolves.
+            let subPath: [UInt8] = Array(
+                spec.mounts[index].source.utf8.dropFirst(volume.path.utf8.count + 1))
+            spec.mounts[index].imageSubPath = String(decoding: subPath, as: UTF8.self)
+            spec.mounts[index].source = volume.path
+            spec.mounts[index].isImage = true
         }
         return spec
     }

@@ -44,8 +44,9 @@ extension ContainerFactory {
         if image != nil {
             let pins: String = "\(folder)/subpaths/\(name)"
             let readOnly: Set<String> = Set(drivenDirectories.values)
+                .union(foreign.values.filter(\.isImage).map(\.path))
             ground.resolveSubPath = { (index, volume, subPath) throws(HostFailure) in
-                // No container writes to a driver's volume.
+                // No container writes to a driver's volume or to an image.
                 if readOnly.contains(volume) { return volume + "/" + subPath }
                 try HostMounts.pin(subPath, of: volume, at: "\(pins)/\(index)")
                 return "\(pins)/\(index)"

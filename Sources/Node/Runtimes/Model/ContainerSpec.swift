@@ -90,6 +90,8 @@ package struct Mount: Sendable, Equatable {
     package var recursiveReadOnly: String = "Disabled"
     /// Whether `source` is the ID of an image.
     package var isImage: Bool = false
+    /// The directory of that image to mount; empty for its root.
+    package var imageSubPath: String = ""
     /// Whether its files may get the container's SELinux label.
     package var mayRelabel: Bool = false
 
