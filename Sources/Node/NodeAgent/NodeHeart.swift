@@ -105,7 +105,7 @@ struct NodeHeart {
             patch["metadata"]["annotations"][name] = .string(value)
         }
         if isFirst {
-            for (name, value) in settings.registration.labels.sorted(by: <) where Resource(node).labels[name] != .string(value) {
+            for (name, value) in wantedLabels.sorted(by: <) where Resource(node).labels[name] != .string(value) {
                 patch["metadata"]["labels"][name] = .string(value)
             }
             warnOfMissingTaints(of: node)
@@ -135,12 +135,18 @@ struct NodeHeart {
         }
     }
 
+    /// Set at each start. The kubelet still sets the two beta labels, and older charts select by them.
+    private var wantedLabels: [String: String] {
+        let beta: [String: String] = ["beta.kubernetes.io/os": "linux", "beta.kubernetes.io/arch": settings.architecture]
+        return beta.merging(settings.registration.labels, uniquingKeysWith: { $1 })
+    }
+
     private var newNode: JSON {
         var node: JSON = ["apiVersion": "v1", "kind": "Node", "metadata": ["name": .string(settings.name)]]
         let own: [String: String] = [
             "kubernetes.io/hostname": settings.name, "kubernetes.io/os": "linux", "kubernetes.io/arch": settings.architecture,
         ]
-        for (name, value) in own.merging(settings.registration.labels, uniquingKeysWith: { $1 }).sorted(by: <) {
+        for (name, value) in own.merging(wantedLabels, uniquingKeysWith: { $1 }).sorted(by: <) {
             node["metadata"]["labels"][name] = .string(value)
         }
         if !settings.registration.taints.isEmpty { node["spec"]["taints"] = .array(settings.registration.taints) }
