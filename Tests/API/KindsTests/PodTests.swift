@@ -105,4 +105,14 @@ import Testing
         #expect(object["spec"]["containers"][0]["resources"]["requests"] == limits)
         #expect(object["status"]["qosClass"] == "Guaranteed")
     }
+
+    @Test(arguments: [(3_599, ">= 3600"), (7_862_401, "<= 7862400")] as [(JSON, String)])
+    func `a certificate's lifetime is refused in the words that the conformance tests match`(seconds: JSON, bound: String) {
+        let source: JSON = [
+            "signerName": "a.dev/b", "keyType": "ED25519", "credentialBundlePath": "c", "maxExpirationSeconds": seconds,
+        ]
+        var object = Objects.pod
+        object["spec"]["volumes"] = [["name": "v", "projected": ["sources": [["podCertificate": source]]]]]
+        #expect(errors(pod, object).contains { $0.hasSuffix("if provided, maxExpirationSeconds must be " + bound) })
+    }
 }

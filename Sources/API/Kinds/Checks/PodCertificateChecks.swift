@@ -11,10 +11,13 @@ extension Findings {
                 path,
                 "specify at least one of credentialBundlePath, keyPath, and certificateChainPath")
         }
-        if source.signerName.prefix(while: { $0 != "/" }).hasSuffix("kubernetes.io") {
-            range(
-                path + ".maxExpirationSeconds",
-                source.maxExpirationSeconds.map { .integer(Int64($0.count)) }, 3_600...86_400)
+        let isBuiltIn: Bool = source.signerName.prefix { $0 != "/" }.hasSuffix("kubernetes.io")
+        let longest: Int = isBuiltIn ? 86_400 : 7_862_400
+        if let seconds = source.maxExpirationSeconds?.count, !(3_600...longest).contains(seconds) {
+            let bound: String = seconds > longest ? "<= \(longest)" : ">= 3600"
+            invalid(
+                path + ".maxExpirationSeconds", .integer(Int64(seconds)),
+                "if provided, maxExpirationSeconds must be \(bound)")
         }
         for (key, _) in source.userAnnotations.entries where !key.contains("/") {
             invalid(path + ".userAnnotations", .string(key), "must be a domain-prefixed key")

@@ -89,7 +89,6 @@ EmptyDirVolumeSource sizeLimit min=0
 VolumeProjection podCertificate since=37
 PodCertificateProjection signerName domainPath
 PodCertificateProjection keyType enum=ECDSAP256,ECDSAP384,ECDSAP521,ED25519,RSA3072,RSA4096
-PodCertificateProjection maxExpirationSeconds min=3600 max=7862400
 PodCertificateProjection credentialBundlePath,keyPath,certificateChainPath relativePath
 VolumeProjection clusterTrustBundle,podCertificate since=37
 ClusterTrustBundleProjection . one=name,signerName atMostOne=name,labelSelector
