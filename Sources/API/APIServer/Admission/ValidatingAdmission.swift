@@ -17,7 +17,7 @@ struct ValidatingAdmission: Sendable {
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
         "StorageClass", "MutatingAdmissionPolicy", "ClusterTrustBundle", "ResourceClaim",
-        "ResourceClaimTemplate",
+        "ResourceClaimTemplate", "DeviceClass",
         "Pod", "Namespace", "PersistentVolumeClaim", "PriorityClass", "ValidatingAdmissionPolicy",
         "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration", "NetworkPolicy",
         "Service", "CertificateSigningRequest", "FlowSchema", "PriorityLevelConfiguration",
@@ -92,6 +92,9 @@ struct ValidatingAdmission: Sendable {
                 class: request, among: external.admission.objects(.priorityClasses))
         case "ResourceClaim", "ResourceClaimTemplate":
             errors = DeviceAdminAccess.errors(of: request)
+        case "DeviceClass":
+            let before: [FieldError] = DeviceSelectors.problems(ofClass: request.oldObject)
+            errors = DeviceSelectors.problems(ofClass: object).filter { !before.contains($0) }
         case "ClusterTrustBundle": errors = TrustBundleChecks.errors(of: object)
         case "ValidatingAdmissionPolicy", "MutatingAdmissionPolicy":
             errors = AdmissionPolicy(object).problems

@@ -104,6 +104,7 @@ package struct ServedResource: Sendable {
     /// there what they have given to a node or a pod.
     var metadataWithStatus: [String] {
         if isCustom || isDefinition { return [] }
+        if ["ValidatingAdmissionPolicy", "VolumeAttachment", "FlowSchema"].contains(kind.kind) { return [] }
         return kind.kind == "Deployment" ? ["annotations"] : ["annotations", "labels"]
     }
 
