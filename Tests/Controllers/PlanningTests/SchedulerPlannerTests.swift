@@ -38,10 +38,10 @@ import Testing
             text == """
                 bind Pod a/a to big
                 event Pod a/a Scheduled: Successfully assigned a/a to big
-                bind Pod a/b to small
-                event Pod a/b Scheduled: Successfully assigned a/b to small
-                bind Pod a/c to big
-                event Pod a/c Scheduled: Successfully assigned a/c to big
+                bind Pod a/b to big
+                event Pod a/b Scheduled: Successfully assigned a/b to big
+                bind Pod a/c to small
+                event Pod a/c Scheduled: Successfully assigned a/c to small
                 bind Pod a/d to big
                 event Pod a/d Scheduled: Successfully assigned a/d to big
                 """)

@@ -76,9 +76,11 @@ import Testing
 
     @Test func `every closed readiness gate is named`() throws {
         var pod = try pod("Always")
-        pod["spec"] = ["readinessGates": [["conditionType": "x"], ["conditionType": "y"], ["conditionType": "z"]]]
+        pod["spec"]["readinessGates"] = [["conditionType": "x"], ["conditionType": "y"], ["conditionType": "z"]]
         pod["status"] = ["conditions": [["type": "x", "status": "Unknown"], ["type": "y", "status": "True"]]]
-        let ready = condition("Ready", PodStatusReport.status(of: pod, [], facts()))
+        var containers = ["a", "b"].map { container($0, "r") }
+        for index in containers.indices { containers[index].isReady = true }
+        let ready = condition("Ready", PodStatusReport.status(of: pod, containers, facts()))
         #expect(ready.contains(#""x" is not "True", but Unknown, corresponding condition of pod readiness gate "z""#))
     }
 
