@@ -114,9 +114,9 @@ package struct GarbageCollector: Planner {
         if dependents.contains(where: { $0.isTerminating && $0.awaitsDependents }) {
             // They wait for each other in a circle: this one does not hold its owner up.
             let owners = object.owners.map { owner in
-                var json = owner.json
-                json["blockOwnerDeletion"] = nil
-                return json
+                var reference = MetaV1.OwnerReference(owner.json)
+                if owner.blocksOwnerDeletion { reference.blockOwnerDeletion = false }
+                return reference.json
             }
             if owners != object.owners.map(\.json) {
                 return plan.append(Self.patchOwners(of: object, to: owners))

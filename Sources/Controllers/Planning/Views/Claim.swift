@@ -12,12 +12,13 @@ struct Claim<Child: ObjectView> {
     ///   - candidates: what the owner controls or selects.
     ///   - finalizer: by which the owner holds what is its own; comes with an adoption and goes
     ///     with a release.
+    ///   - isMember: what the owner demands of a child besides its labels.
     init(
         by owner: some ObjectView, selector: LabelSelector, among candidates: [Child],
-        finalizer: String? = nil
+        finalizer: String? = nil, isMember: (Child) -> Bool = { _ in true }
     ) {
         for child in candidates {
-            let isSelected = selector.matches(child.labels)
+            let isSelected = selector.matches(child.labels) && isMember(child)
             if let controller = child.controller {
                 guard controller.uid == owner.uid else { continue }
                 if isSelected {
@@ -26,6 +27,9 @@ struct Claim<Child: ObjectView> {
                     release(child, by: owner, finalizer)
                 }
             } else if isSelected, !owner.isTerminating, !child.isTerminating {
+                // A deleted owner that the cache still shows would take the child with it.
+                let confirmation: Action = owner.patchingMetadata { _ in }
+                if !plan.actions.contains(confirmation) { plan.append(confirmation) }
                 adopt(child, by: owner, finalizer)
             }
         }
@@ -35,8 +39,9 @@ struct Claim<Child: ObjectView> {
         _ child: Child, by owner: some ObjectView, _ finalizer: String?
     ) {
         let others = child.finalizers.filter { $0 != finalizer }
+        let owners: [JSON] = child.owners.filter { $0.uid != owner.uid }.map(\.json)
         setOwners(
-            of: child, to: child.owners.map(\.json) + [owner.controllerReference],
+            of: child, to: owners + [owner.controllerReference],
             finalizers: finalizer.map { others + [$0] })
         owned.append(child)
     }
@@ -52,14 +57,12 @@ struct Claim<Child: ObjectView> {
     private mutating func setOwners(
         of child: Child, to owners: [JSON], finalizers: [String]?
     ) {
-        var metadata: JSON = [
-            "uid": .string(child.uid), "ownerReferences": .array(owners),
-            "resourceVersion": .string(child.resourceVersion),
-        ]
-        if let finalizers, finalizers != child.finalizers {
-            metadata["finalizers"] = .array(finalizers.map(JSON.string))
-        }
-        plan.append(.patch(child.reference, ["metadata": metadata]))
+        plan.append(
+            child.patchingMetadata { metadata in
+                metadata.uid = child.uid
+                metadata.ownerReferences = owners.map(MetaV1.OwnerReference.init)
+                if let finalizers, finalizers != child.finalizers { metadata.finalizers = finalizers }
+            })
     }
 }
 

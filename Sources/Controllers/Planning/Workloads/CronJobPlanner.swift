@@ -186,10 +186,7 @@ extension CronJobStep {
     /// Changes nothing, and is refused if the cron job is not as the cache has it: an old one does
     /// not tell of a job that was started and is gone again, and its time would get another.
     private mutating func confirm() {
-        plan.append(
-            .patch(
-                cronJob.reference,
-                ["metadata": ["resourceVersion": .string(cronJob.resourceVersion)]]))
+        plan.append(cronJob.patchingMetadata { _ in })
     }
 
     /// Whether a job may still be started for a time; tells of times that were missed.

@@ -167,7 +167,7 @@ extension Rollout {
             patch["metadata"]["annotations"][member.name] = member.value
         }
         if set.revision > 0, set.revision < revision {
-            patch["metadata"]["annotations"][Self.historyAnnotation] = .string(Self.history(of: set))
+            patch[as: ReplicaSet.self].metadata.annotations[Self.historyAnnotation] = Self.history(of: set)
         }
         if set.minReadySeconds != deployment.minReadySeconds {
             patch["spec"]["minReadySeconds"] = .integer(Int64(deployment.minReadySeconds))

@@ -44,10 +44,9 @@ package struct StatefulSetPlanner: Planner {
         let set = StatefulSet(object.json)
         guard let selector = set.selector, !selector.isEmpty else { return Plan() }
         let candidates: [Pod] = observed[.pod].candidates(for: set, selector)
-        // As in Kubernetes, pods that nobody controls are taken in only under a name of the set.
+        // As in Kubernetes, a pod belongs to the set only under one of the set's names.
         let claim = Claim(
-            by: set, selector: selector,
-            among: candidates.filter { $0.controller != nil || set.ordinal(of: $0) != nil })
+            by: set, selector: selector, among: candidates, isMember: { set.ordinal(of: $0) != nil })
         guard claim.plan.isSettled else { return claim.plan }
         let history = RevisionHistory(
             of: set, selector: selector, pods: claim.owned, in: observed[.controllerRevision])
