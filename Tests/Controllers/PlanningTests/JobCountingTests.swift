@@ -189,4 +189,30 @@ import Testing
         scene.observed[.job].advance(to: 1)
         #expect(isReleased("p", by: scene.plan(JobPlanner(), job())))
     }
+
+    @Test(arguments: [(0, 10), (2, 40)] as [(Int64, Int64)])
+    func `a deleted pod delays its replacement, longer after failures whose pods are gone`(
+        failed: Int64, delay: Int64
+    ) {
+        let plan = plan(
+            job().with(["status": ["failed": .integer(failed)]]), [pod("p").terminating])
+        #expect(plan.created.isEmpty && plan.requeueAfterSeconds == delay)
+    }
+
+    @Test func `a pod that the Job has dismissed causes no delay`() {
+        let dismissed = pod("p").terminating.with(["metadata": ["finalizers": []]])
+        #expect(plan(job(), [dismissed]).created.count == 2)
+    }
+
+    @Test func `the status lists 500 uncounted pods at most, and the rest are not replaced`() {
+        let plan = plan(job(["completions": 502]), (0..<501).map { pod("p\($0)", "Succeeded") })
+        #expect(plan.status["uncountedTerminatedPods"]["succeeded"].arrayValue?.count == 500)
+        #expect(plan.created.count == 1)
+    }
+
+    @Test(arguments: ["Complete", "Failed"] as [JSON], [0, 30, 45] as [Int64])
+    func `a finished Job is deleted when its TTL has passed`(verdict: JSON, ttl: Int64) {
+        let plan = plan(job(["ttlSecondsAfterFinished": .integer(ttl)], condition: verdict))
+        #expect(ttl > 30 ? plan.requeueAfterSeconds == 15 : plan.deleted == ["job"])
+    }
 }

@@ -48,6 +48,11 @@ struct JobTally {
     private(set) var failed: Int
     private(set) var heldFailures: Int = 0
     private(set) var uncounted: [Outcome: [String]] = [:]
+    /// Ended pods for which the status has no room yet. They keep their finalizer.
+    private var deferred: [Outcome: Int] = [:]
+
+    /// This keeps the status below 20 kB, as in Kubernetes.
+    private static let uncountedMax: Int = 500
 
     enum Outcome: String, CaseIterable {
         case succeeded
@@ -87,13 +92,18 @@ struct JobTally {
                 Self.release(pod, &plan)
                 continue
             }
-            uncounted[outcome, default: []].append(pod.uid)
+            if uncounted.values.reduce(0, { $0 + $1.count }) < Self.uncountedMax {
+                uncounted[outcome, default: []].append(pod.uid)
+            } else {
+                deferred[outcome, default: 0] += 1
+            }
         }
     }
 
     /// Those written down count as well.
     func count(_ outcome: Outcome) -> Int {
         (outcome == .succeeded ? succeeded : failed) + (uncounted[outcome]?.count ?? 0)
+            + deferred[outcome, default: 0]
     }
 
     private mutating func add(_ count: Int, to outcome: Outcome) {

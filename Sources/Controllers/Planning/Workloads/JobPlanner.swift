@@ -271,6 +271,12 @@ extension JobStep {
 
 /// The pods of a job.
 extension JobStep {
+    /// Until a pod succeeds, the status tells how many have failed in a row.
+    private var backOffSeconds: Int64 {
+        let recorded: Int = tally.count(.succeeded) == 0 ? tally.count(.failed) : 0
+        return JobBackoff.seconds(after: pods, recorded: recorded, at: now)
+    }
+
     private mutating func keepRunning(in cache: ObjectCache) {
         let wanted: Int
         if let completions = job.completions {
@@ -285,7 +291,7 @@ extension JobStep {
         }
         let missing: Int = wanted - active.count - pods.count(where: job.awaitsEnd)
         guard missing > 0 else { return }
-        let wait = JobBackoff.seconds(after: pods, at: now)
+        let wait = backOffSeconds
         if wait > 0 { return plan.append(.requeue(afterSeconds: wait)) }
         var slots: PodSlots<Job> = PodSlots(of: job, in: cache)
         for _ in 0..<min(missing, ReplicaSetPlanner.burst(for: job)) {
@@ -318,7 +324,7 @@ extension JobStep {
         var room: Int = min(job.parallelism - taken.count, ReplicaSetPlanner.burst(for: job))
         let families: [Int?: [Pod]] = Dictionary(grouping: pods, by: JobIndexes.index)
         let commonWait: Int64? =
-            job.backoffLimitPerIndex == nil ? JobBackoff.seconds(after: pods, at: now) : nil
+            job.backoffLimitPerIndex == nil ? backOffSeconds : nil
         var slots: PodSlots<Job>?
         for index in open.ranges.joined() where !taken.contains(index) {
             guard room > 0 else { return }
