@@ -177,4 +177,18 @@ import Testing
         let held = size == 4 ? ["FailedComputeMetricsReplicas"] : []
         #expect(size == wanted && step.notes.map(\.reason) == ["FailedGetResourceMetric"] + held)
     }
+
+    @Test(
+        arguments: [(nil, 8), (["scaleDown": ["stabilizationWindowSeconds": 300]], 4)]
+            as [(JSON?, Int)])
+    func `only without a behavior does an earlier recommendation raise the size`(
+        behavior: JSON?, wanted: Int
+    ) throws {
+        var history = ScalingHistory()
+        var first = step(behavior, at: 0)
+        var second = step(behavior, at: 15)
+        #expect(first.decide(current: 2, [.success(try queue(80, current: 2))], &history) == 4)
+        #expect(
+            second.decide(current: 4, [.success(try queue(20, current: 4))], &history) == wanted)
+    }
 }

@@ -32,7 +32,8 @@ package struct ScalingHistory: Sendable {
         }
         recommendations.removeAll { now.seconds(since: $0.time) > max(up, down) }
         recommendations.append((now, proposed))
-        return min(max(current, least), most)
+        // Without a behavior, Kubernetes takes the highest recommendation even above the current size.
+        return behavior == nil ? most : min(max(current, least), most)
     }
 
     /// The furthest that the policies of one direction allow now.
