@@ -10,6 +10,8 @@ package struct Heartbeats: Sendable {
     private static let gapSecondsMax: Int64 = 15
 
     private var times: [String: WallTime] = [:]
+    /// When Nodes were deleted. Each deletion drops the entries that are older than ten minutes.
+    private(set) var deletions: [String: WallTime] = [:]
     /// The first and the last of the renewals that were seen without such a gap.
     private var renewals: (first: WallTime, last: WallTime)?
 
@@ -39,7 +41,10 @@ package struct Heartbeats: Sendable {
             else { return }
             times[new.name] = now
         case .removed(let object):
-            if object.kind == .node { times[object.name] = nil }
+            guard object.kind == .node else { return }
+            times[object.name] = nil
+            deletions = deletions.filter { now.seconds(since: $0.value) < 600 }
+            deletions[object.name] = now
         case .stale: break
         }
     }
@@ -47,6 +52,7 @@ package struct Heartbeats: Sendable {
     /// Goes with the clock when it is set: that makes nobody silent for longer, or for less.
     package mutating func clockWasSet(bySeconds seconds: Int64) {
         times = times.mapValues { $0.adding(seconds: seconds) }
+        deletions = deletions.mapValues { $0.adding(seconds: seconds) }
         renewals = renewals.map { ($0.first.adding(seconds: seconds), $0.last.adding(seconds: seconds)) }
     }
 

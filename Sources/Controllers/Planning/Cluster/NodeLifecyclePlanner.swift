@@ -58,7 +58,8 @@ package struct NodeLifecyclePlanner: Planner {
         var plan = Plan()
         let pods = observed[.pod].pods(on: reference.name)
         guard let node = observed.object(reference) else {
-            forgetPods(pods, ifGoneFrom: observed[.node], at: now, &plan)
+            let deletion: WallTime? = observed.heartbeats.deletions[reference.name]
+            forgetPods(pods, ifGoneFrom: observed[.node], since: deletion, at: now, &plan)
             return plan
         }
         judgeHeartbeat(of: node, in: observed, at: now, &plan)
@@ -72,12 +73,25 @@ package struct NodeLifecyclePlanner: Planner {
             if status != "True" { markNotReady(pods, at: now, &plan) }
             for pod in pods { evict(pod, from: node, listening, at: now, &plan) }
         }
+        if plan.isSettled { setBetaLabels(of: node, &plan) }
         return plan
+    }
+
+    /// Older manifests select nodes by the deprecated labels, which follow the stable ones.
+    private func setBetaLabels(of node: Resource, _ plan: inout Plan) {
+        let present: StringMap = Node(node.json).metadata.labels
+        var wanted: StringMap = present
+        for key in ["kubernetes.io/arch", "kubernetes.io/os"] {
+            if let value = present[key] { wanted["beta." + key] = value }
+        }
+        guard let labels = present.patch(to: wanted) else { return }
+        plan.append(node.patchingMetadata { $0.labels = labels })
     }
 
     /// Pods of a node that does not exist go, as nobody else will say that they are gone.
     private func forgetPods(
-        _ pods: [Pod], ifGoneFrom nodes: ObjectCache, at now: WallTime, _ plan: inout Plan
+        _ pods: [Pod], ifGoneFrom nodes: ObjectCache, since deletion: WallTime?, at now: WallTime,
+        _ plan: inout Plan
     ) {
         // What the store holds and nobody can read is listed without a uid: it may be the node.
         let isUnreadable = nodes.object(uid: "") != nil
@@ -86,9 +100,10 @@ package struct NodeLifecyclePlanner: Planner {
                 plan.append(.requeue(afterSeconds: 1))
                 continue
             }
-            // A node may register after its pods; one that has reported on a pod was there.
-            let left = pod.creation.adding(seconds: gracePeriodSeconds).seconds(since: now)
-            let isAwaited = left > 0 && !pod.isTerminating && pod.json["status"]["startTime"] == nil
+            // A deleted node may register again, and a new node may register after its pods.
+            let starts: [WallTime?] = [deletion, pod.status.startTime == nil ? pod.creation : nil]
+            let left: Int64 = starts.compactMap { $0?.adding(seconds: gracePeriodSeconds).seconds(since: now) }.max() ?? 0
+            let isAwaited = left > 0 && !pod.isTerminating
             // The condition tells a Job that the pod is not to blame.
             if !isAwaited, !pod.isFinished {
                 var conditions = Conditions(pod)
@@ -114,9 +129,7 @@ package struct NodeLifecyclePlanner: Planner {
         var conditions = Conditions(node)
         for type in ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"] {
             let isKnown = conditions[type] != nil
-            guard isKnown || type == "Ready", conditions[type]["status"] != "Unknown" else {
-                continue
-            }
+            guard conditions[type]["status"] != "Unknown" else { continue }
             conditions.set(
                 type, "Unknown", isKnown ? "NodeStatusUnknown" : "NodeStatusNeverUpdated",
                 isKnown
