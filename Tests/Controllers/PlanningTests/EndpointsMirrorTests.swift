@@ -38,4 +38,30 @@ import Testing
             of: "db-mirror-0")
         #expect(patch == ["metadata": ["labels": ["tier": "y", "team": .null]]])
     }
+
+    @Test func `a slice follows the annotations of its Endpoints, except kubectl's record`() throws
+    {
+        let annotated = endpoints.with([
+            "metadata": [
+                "annotations": [
+                    "team": "x", "kubectl.kubernetes.io/last-applied-configuration": "{}",
+                ]
+            ]
+        ])
+        let slice = try #require(plan([annotated]).created.first)
+        #expect(
+            slice["metadata"]["annotations"] == ["team": "x"] && plan([annotated, slice]).isSettled)
+        #expect(
+            plan([endpoints, slice]).patch(of: "db-mirror-0") == [
+                "metadata": ["annotations": ["team": .null]]
+            ])
+    }
+
+    @Test(arguments: [(1_000, []), (1_001, ["TooManyAddressesToMirror"])])
+    func `addresses beyond the limit are reported`(count: Int, reasons: [String]) {
+        let addresses: [JSON] = (0..<count).map { ["ip": .string("10.0.\($0 / 256).\($0 % 256)")] }
+        #expect(
+            plan([endpoints.with(["subsets": [["addresses": .array(addresses)]]])]).reasons
+                == reasons)
+    }
 }

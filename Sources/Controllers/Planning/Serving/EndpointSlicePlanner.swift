@@ -239,10 +239,9 @@ private struct SliceLayout {
             patch["endpoints"] = .array(endpoints)
         }
         if slice.json["ports"] ?? [] != ports.json { patch["ports"] = ports.json }
-        let wanted: JSON = labels(ports)
-        for label in [wanted, slice.labels].flatMap({ $0.objectValue?.members ?? [] })
-        where slice.labels[label.name] != wanted[label.name] {
-            patch["metadata"]["labels"][label.name] = wanted[label.name] ?? .null
+        let present: StringMap = DiscoveryV1.EndpointSlice(slice.json).metadata.labels
+        if let labels = present.patch(to: StringMap(labels(ports))) {
+            patch[as: DiscoveryV1.EndpointSlice.self].metadata.labels = labels
         }
         guard patch != .emptyObject else { return }
         patch["metadata"]["resourceVersion"] = .string(slice.resourceVersion)

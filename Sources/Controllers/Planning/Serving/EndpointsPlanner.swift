@@ -52,6 +52,14 @@ package struct EndpointsPlanner: Planner {
             present.annotation("control-plane.alpha.kubernetes.io/leader") == nil
         {
             mirrored = Self.slices(mirroring: present)
+            if CoreV1.Endpoints(present.json).subsets.contains(where: {
+                $0.addresses.count + $0.notReadyAddresses.count > Self.addressesMax
+            }) {
+                plan.emit(
+                    .warning, "TooManyAddressesToMirror",
+                    "Only \(Self.addressesMax) addresses of a subset are mirrored to EndpointSlices; split the subset",
+                    about: present, by: Self.name)
+            }
         }
         keep(mirrored, for: reference, in: observed[.endpointSlice], &plan)
         return plan
@@ -170,11 +178,17 @@ package struct EndpointsPlanner: Planner {
             var labels: JSON = endpoints.labels ?? [:]
             labels[EndpointSlicePlanner.serviceLabel] = .string(endpoints.name)
             labels[EndpointSlicePlanner.managerLabel] = mirrorName
-            let metadata: JSON = [
+            var metadata: JSON = [
                 "name": .string("\(endpoints.name)-mirror-\(index)"),
                 "namespace": .string(endpoints.namespace),
                 "labels": labels, "ownerReferences": [endpoints.controllerReference],
             ]
+            var annotations: StringMap = CoreV1.Endpoints(endpoints.json).metadata.annotations
+            annotations["endpoints.kubernetes.io/last-change-trigger-time"] = nil
+            annotations["kubectl.kubernetes.io/last-applied-configuration"] = nil
+            if !annotations.isEmpty {
+                metadata[as: MetaV1.ObjectMeta.self].annotations = annotations
+            }
             return [
                 "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": metadata,
                 "addressType": "IPv4",
@@ -200,10 +214,13 @@ package struct EndpointsPlanner: Planner {
             for field in ["endpoints", "ports"] where old.json[field] ?? [] != slice[field] {
                 patch[field] = slice[field]
             }
-            let labels: JSON? = Resource(slice).labels
-            for label in [labels, old.labels].flatMap({ $0.objectValue?.members ?? [] })
-            where old.labels[label.name] != labels[label.name] {
-                patch["metadata"]["labels"][label.name] = labels[label.name] ?? .null
+            let before: MetaV1.ObjectMeta = DiscoveryV1.EndpointSlice(old.json).metadata
+            let after: MetaV1.ObjectMeta = DiscoveryV1.EndpointSlice(slice).metadata
+            for map in [\MetaV1.ObjectMeta.labels, \.annotations] {
+                guard let change = before[keyPath: map].patch(to: after[keyPath: map]) else {
+                    continue
+                }
+                patch[as: DiscoveryV1.EndpointSlice.self].metadata[keyPath: map] = change
             }
             if patch != .emptyObject { plan.append(.patch(old.reference, patch)) }
         }
