@@ -167,7 +167,7 @@ import Testing
             ])
         #expect(
             nodes(loop, .pod).count == pods && nodes(loop, .volumeAttachment).count == attachments)
-        #expect(says(loop, "Multi-Attach error") == (pods > attachments))
+        #expect(says(loop, "Volume is already used by pod(s) ") == (pods > attachments))
     }
 
     @Test func `a driver that needs no attachment gets none`() throws {

@@ -75,10 +75,15 @@ package struct AttachmentPlanner: Planner {
         for pod in users where !pod.isTerminating {
             guard let node = pod.nodeName, !nodes.contains(node) else { continue }
             guard isShared || nodes.isEmpty else {
+                let holders: [String] = users.filter { nodes.contains($0.nodeName ?? "") }.map(
+                    \.name)
+                let cause: String =
+                    holders.isEmpty
+                    ? "exclusively attached to one node and can't be attached to another"
+                    : "used by pod(s) " + holders.joined(separator: ", ")
                 plan.emit(
                     .warning, "FailedAttachVolume",
-                    "Multi-Attach error for volume \(GoText.quoted(volume.name)) Volume is already "
-                        + "exclusively attached to one node and can't be attached to another",
+                    "Multi-Attach error for volume \(GoText.quoted(volume.name)) Volume is already \(cause)",
                     about: pod, by: Self.name)
                 continue
             }

@@ -11,6 +11,8 @@ extension PersistentVolume {
     /// The uid of the claim that has it; empty if none does.
     var claimUID: String { claimReference["uid"].stringValue ?? "" }
 
+    var className: String { annotation(VolumeClaim.classAnnotation) ?? spec.storageClassName }
+
     /// Whether it goes when its claim is gone.
     package var goesWithClaim: Bool {
         spec.persistentVolumeReclaimPolicy == "Delete"
@@ -95,7 +97,7 @@ extension Observed {
         let candidates = own.map { [$0] } ?? self[.persistentVolume].all
         return candidates.map { PersistentVolume($0.json) }
             .first {
-                $0.isReserved(for: claim) && !$0.isTerminating
+                $0.isReserved(for: claim) && !$0.isTerminating && $0.isBlock == claim.isBlock
                     && (!$0.claimUID.isEmpty || $0.folder != nil || $0.mismatch(with: claim) == nil)
             }
     }
@@ -125,7 +127,7 @@ extension [PersistentVolume] {
 extension PersistentVolume {
     fileprivate func suits(_ claim: VolumeClaim) -> Bool {
         guard claimReference == nil, !isTerminating else { return false }
-        guard spec.storageClassName == claim.className ?? "" else { return false }
+        guard className == claim.className ?? "" else { return false }
         return mismatch(with: claim) == nil && claim.selector?.matches(labels) ?? true
     }
 
@@ -135,7 +137,7 @@ extension PersistentVolume {
         let attributes: String = "spec.volumeAttributesClassName"
         let modes: [JSON] = json.value(at: "spec.accessModes").arrayValue ?? []
         if capacity < Self.amount(claim.storage) { return "requested PV is too small" }
-        if claimReference == nil, let wanted = claim.className, spec.storageClassName != wanted {
+        if claimReference == nil, let wanted = claim.className, className != wanted {
             return "storageClassName does not match"
         }
         if json.value(at: attributes) ?? "" != claim.json.value(at: attributes) ?? "" {

@@ -8,16 +8,24 @@ extension VolumeClaim {
     static let protection = "kubernetes.io/pvc-protection"
     /// Names the node of the first pod that uses a claim.
     static let nodeAnnotation = "volume.kubernetes.io/selected-node"
+    /// The deprecated way to name the class of a claim or a volume. It overrides the field.
+    static let classAnnotation: String = "volume.beta.kubernetes.io/storage-class"
+    /// kube-scheduler takes a claim for bound only if it has this annotation.
+    static let boundAnnotation: String = "pv.kubernetes.io/bind-completed"
+    /// Marks a claim or a volume whose counterpart was chosen by the controller, not by a user.
+    static let chosenAnnotation: String = "pv.kubernetes.io/bound-by-controller"
 
     /// The volume that is bound to it, or is to be; nil if none is named.
     package var volumeName: String? { spec.volumeName.isEmpty ? nil : spec.volumeName }
 
     /// Its class: nil if it takes the default, empty if it wants none.
-    var className: String? { spec.storageClassName }
+    var className: String? { annotation(Self.classAnnotation) ?? spec.storageClassName }
     /// Where the first pod that uses it is to run; nil if that is open.
     var selectedNode: String? { annotation(Self.nodeAnnotation) }
     /// Pending, Bound or Lost.
     var phase: String { json.value(at: "status.phase").stringValue ?? "Pending" }
+    var wasBound: Bool { phase != "Pending" || annotation(Self.boundAnnotation) != nil }
+
     /// How its storage is to be mounted.
     var accessModes: [JSON] { json.value(at: "spec.accessModes").arrayValue ?? [] }
     /// How much storage it asks for.

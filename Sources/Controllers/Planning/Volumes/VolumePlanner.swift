@@ -21,7 +21,12 @@ package struct VolumePlanner: Planner {
         switch object.kind {
         case .persistentVolumeClaim:
             let claim = VolumeClaim(object.json)
-            let volumes = Set([claim.ownVolumeName, claim.volumeName ?? claim.ownVolumeName])
+            var volumes = Set([claim.ownVolumeName, claim.volumeName ?? claim.ownVolumeName])
+            // Other volumes that were reserved for the claim learn that it has made its choice.
+            if claim.volumeName != nil, claim.phase == "Pending" {
+                volumes.formUnion(
+                    observed[.persistentVolume].all { PersistentVolume($0.json).claimUID == claim.uid }.map(\.name))
+            }
             return [object.reference]
                 + volumes.sorted().map { ObjectReference(.persistentVolume, "", $0) }
         case .persistentVolume:
@@ -55,11 +60,21 @@ package struct VolumePlanner: Planner {
     ) -> Plan {
         guard let object = observed.object(reference) else { return Plan() }
         if reference.kind == .persistentVolume {
-            return plan(PersistentVolume(object.json), in: observed, at: now)
+            let step: Plan = plan(PersistentVolume(object.json), in: observed, at: now)
+            return protect(object, with: PersistentVolume.protection, after: step)
         }
         let claim = VolumeClaim(object.json)
         if claim.isTerminating { return release(claim, in: observed) }
-        return claim.volumeName == nil ? bind(claim, in: observed) : settle(claim, in: observed)
+        let step: Plan = claim.volumeName == nil ? bind(claim, in: observed) : settle(claim, in: observed)
+        return protect(object, with: VolumeClaim.protection, after: step)
+    }
+
+    /// Restores a finalizer that an update has dropped, as `kubectl replace` does.
+    private func protect(_ object: Resource, with finalizer: String, after step: Plan) -> Plan {
+        guard step.isSettled, !object.isTerminating, !object.finalizers.contains(finalizer) else { return step }
+        var plan: Plan = step
+        plan.append(object.patchingMetadata { $0.finalizers = object.finalizers + [finalizer] })
+        return plan
     }
 }
 
@@ -138,7 +153,14 @@ extension VolumePlanner {
                 .normal, "FailedBinding", "no persistent volumes available for this claim and no storage class is set",
                 about: claim, by: Self.name)
         }
-        guard let storageClass, storageClass.isExternal else { return plan }
+        guard let storageClass else { return plan }
+        guard storageClass.isExternal else {
+            plan.emit(
+                .warning, "ProvisioningFailed",
+                "no volume matches the claim, and the provisioner \(storageClass.provisioner) cannot create one",
+                about: claim, by: Self.name)
+            return plan
+        }
         var wanted: [String: String] = [
             "volume.kubernetes.io/storage-provisioner": storageClass.provisioner,
             "volume.beta.kubernetes.io/storage-provisioner": storageClass.provisioner,
@@ -164,22 +186,20 @@ extension VolumePlanner {
     private func join(_ claim: VolumeClaim, _ volume: PersistentVolume) -> Plan {
         var plan = Plan()
         if volume.claimUID != claim.uid {
-            plan.append(
-                .patch(
-                    volume.reference,
-                    [
-                        "metadata": ["resourceVersion": .string(volume.resourceVersion)],
-                        "spec": ["claimRef": claim.claimReference],
-                    ]))
+            var patch = PersistentVolume(["spec": ["claimRef": claim.claimReference]])
+            patch.metadata.resourceVersion = volume.resourceVersion
+            if volume.claimReference == nil { patch.metadata.annotations[VolumeClaim.chosenAnnotation] = "yes" }
+            plan.append(.patch(volume.reference, patch.json))
         }
-        if claim.volumeName == nil {
-            plan.append(
-                .patch(
-                    claim.reference,
-                    [
-                        "metadata": ["resourceVersion": .string(claim.resourceVersion)],
-                        "spec": ["volumeName": .string(volume.name)],
-                    ]))
+        if claim.volumeName == nil || claim.annotation(VolumeClaim.boundAnnotation) == nil {
+            var patch = VolumeClaim(.emptyObject)
+            patch.metadata.resourceVersion = claim.resourceVersion
+            patch.metadata.annotations[VolumeClaim.boundAnnotation] = "yes"
+            if claim.volumeName == nil {
+                patch.metadata.annotations[VolumeClaim.chosenAnnotation] = "yes"
+                patch.spec.volumeName = volume.name
+            }
+            plan.append(.patch(claim.reference, patch.json))
         }
         return plan
     }
@@ -195,7 +215,7 @@ extension VolumePlanner {
         }
         guard volume.isBound(to: claim) else {
             let isFree = volume.claimReference == nil || volume.isReserved(for: claim)
-            if !isFree, claim.phase != "Pending" {
+            if !isFree, claim.wasBound {
                 return lose(
                     claim, "ClaimMisbound", "volume \(GoText.quoted(volume.name)) is now bound to a different claim",
                     in: observed)
@@ -217,6 +237,7 @@ extension VolumePlanner {
                 about: claim, by: Self.name)
             return plan
         }
+        if claim.annotation(VolumeClaim.boundAnnotation) == nil { return join(claim, volume) }
         // A directory has no size to change.
         if volume.folder != nil, claim.phase == "Bound", let storage = claim.storage,
             PersistentVolume.amount(storage) > volume.capacity
@@ -240,7 +261,7 @@ extension VolumePlanner {
     /// Marks a bound claim as Lost, once the cache of volumes is new enough to be believed.
     private func lose(_ claim: VolumeClaim, _ reason: String, _ message: String, in observed: Observed) -> Plan {
         var plan = Plan()
-        guard claim.phase == "Bound" else { return plan }
+        guard claim.wasBound, claim.phase != "Lost" else { return plan }
         guard observed.knowsAll(.persistentVolume, asOf: claim) else {
             plan.append(.requeue(afterSeconds: 1))
             return plan
@@ -302,8 +323,18 @@ extension VolumePlanner {
             // A claim that has no volume yet gets none that is to be deleted.
             let awaited = volume.isTerminating ? nil : volume.name
             if let claim, claim.volumeName ?? awaited == volume.name {
+                if claim.volumeName == nil, claim.isBlock != volume.isBlock {
+                    let message: String = "Cannot bind volume \(volume.name) to claim \(claim.key): incompatible volumeMode"
+                    plan.emit(.warning, "VolumeMismatch", message, about: volume, by: Self.name)
+                    plan.emit(.warning, "VolumeMismatch", message, about: claim, by: Self.name)
+                    return plan
+                }
                 phase = "Bound"
             } else if observed.knowsAll(.persistentVolumeClaim, asOf: volume) {
+                if claim != nil, let unbinding = volume.unbinding {
+                    plan.append(unbinding)
+                    return plan
+                }
                 phase = "Released"
             } else {
                 // Taken for released, it might lose its data.
@@ -327,6 +358,20 @@ extension VolumePlanner {
                     ? volume.removal(of: LocalStorage.finalizer) : .requeue(afterSeconds: 1))
         }
         return plan
+    }
+}
+
+extension PersistentVolume {
+    /// Frees a volume whose claim has taken another one. A user's reservation by name stays. It is
+    /// nil for a volume that is to be deleted by its provisioner, or that is a node's directory.
+    fileprivate var unbinding: Action? {
+        let isProvisioned: Bool = annotation("pv.kubernetes.io/provisioned-by") != nil
+        guard !isTerminating, folder == nil, !(isProvisioned && goesWithClaim) else { return nil }
+        let isChosen: Bool = annotation(VolumeClaim.chosenAnnotation) != nil
+        var patch = PersistentVolume(["spec": ["claimRef": isChosen ? .null : ["uid": .null]]])
+        patch.metadata.resourceVersion = resourceVersion
+        if isChosen { patch.metadata.annotations = StringMap([VolumeClaim.chosenAnnotation: .null] as JSON) }
+        return .patch(reference, patch.json)
     }
 }
 
