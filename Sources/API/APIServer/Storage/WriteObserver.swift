@@ -25,6 +25,10 @@ package struct WriteObserver: Sendable {
         if isGone, resource.kind.group.isEmpty, resource.kind.kind == "Node" {
             await ResourceUsage.forget(object["metadata"]["name"].stringValue ?? "", in: store)
         }
+        if isGone, resource.kind.group.isEmpty, resource.kind.kind == "Service" {
+            // As in Kubernetes, a failure here does not fail the deletion of the Service.
+            try? await deleteEndpoints(of: CoreV1.Service(object))
+        }
         if resource.isDefinition {
             if isGone {
                 await unserve(object["metadata"]["name"].stringValue ?? "", at: revision)
@@ -39,6 +43,19 @@ package struct WriteObserver: Sendable {
             // Where the server stops nobody asks any more.
             try? await caches.onLoop { caches in caches.rightsInForce.expect(source, at: revision) }
         }
+    }
+
+    /// The controller deletes only the Endpoints that it wrote: it cannot tell a user's Endpoints
+    /// whose Service is gone from those whose Service is yet to come.
+    private func deleteEndpoints(of service: CoreV1.Service) async throws(APIFailure) {
+        guard service.spec.selector.isEmpty,
+            let resource = registry.contents.stored(GroupName("endpoints", group: ""))
+        else { return }
+        let key: Bytes = resource.keys.key(namespace: service.namespace, name: service.name)
+        guard let endpoints = try await store.object(key),
+            Resource(try resource.parse(endpoints)).finalizers.isEmpty
+        else { return }
+        _ = try await store.delete(key, expecting: endpoints.revision)
     }
 
     /// Serves the resources of a definition, as it was at a revision. Watches in versions that are
