@@ -86,7 +86,9 @@ package struct ResourceQuota: Sendable {
         case "persistentvolumeclaims":
             let spec: PersistentVolumeClaimSpec = PersistentVolumeClaim(object).spec
             usage["requests.storage"] = spec.resources.requests["storage"]
-            let prefix: String = (spec.storageClassName ?? "") + classSuffix
+            let legacy: String? = Resource(object).annotation(
+                "volume.beta.kubernetes.io/storage-class")
+            let prefix: String = (legacy ?? spec.storageClassName ?? "") + classSuffix
             for name in ["requests.storage", resource.name] { usage[prefix + name] = usage[name] }
         default: break
         }

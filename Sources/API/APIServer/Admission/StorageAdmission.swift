@@ -12,7 +12,11 @@ enum StorageAdmission {
     static func check(claim request: AdmissionRequest, _ call: ResourceCall)
         async throws(APIFailure)
     {
-        let spec: PersistentVolumeClaimSpec = PersistentVolumeClaim(request.object ?? .null).spec
+        let claim = PersistentVolumeClaim(request.object ?? .null)
+        var spec: PersistentVolumeClaimSpec = claim.spec
+        if let name = claim.annotation("volume.beta.kubernetes.io/storage-class") {
+            spec.storageClassName = name
+        }
         guard let old = request.oldObject else {
             let feature: String? =
                 spec.volumeMode == "Block"
