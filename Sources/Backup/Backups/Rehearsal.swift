@@ -144,6 +144,7 @@ package struct Rehearsal: Sendable {
         else { return claim }
         claim.spec[optional: \.volumeName] = nil
         claim.spec.storageClassName = nil
+        claim.metadata.annotations["volume.beta.kubernetes.io/storage-class"] = nil
         claim.spec.selector = nil
         claim.spec.dataSource = nil
         claim.spec.dataSourceRef = nil

@@ -155,6 +155,7 @@ extension RestoreSelection {
             })
             where member.name.hasPrefix("backup.keelson.dev/")
                 || member.name == LocalStorage.stateAnnotation
+                || member.name == "pv.kubernetes.io/bound-by-controller"
             {
                 AssignedFields.take(
                     ["metadata", "annotations", member.name], from: present, into: &object)
