@@ -171,12 +171,14 @@ extension AccessPolicy {
                 for rule in role.rules where known.insert(rule).inserted { rules.append(rule) }
                 continue
             }
-            for other in names where !seen.contains(other) {
-                let labels = roles[other]?.labels
-                guard selectors.contains(where: { $0.matches(labels) }) else { continue }
-                seen.insert(other)
-                next.append(other)
+            // Kubernetes lists the rules by selector, and then by the name of their role.
+            var selected: [ExactText] = []
+            for selector in selectors {
+                for other in names where selector.matches(roles[other]?.labels) {
+                    if seen.insert(other).inserted { selected.append(other) }
+                }
             }
+            next += selected.reversed()
         }
         return rules
     }

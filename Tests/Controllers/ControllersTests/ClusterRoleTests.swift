@@ -42,4 +42,18 @@ import Testing
             #expect(plan.contains(name) && plan.contains(#"["boats"]"#), "\(plan)")
         }
     }
+
+    @Test func `rules are in the order of the names of their roles`() {
+        func role(_ name: String) -> JSON {
+            [
+                "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole",
+                "metadata": ["name": .string(name), "labels": ["part": "yes"]],
+                "rules": [["verbs": ["get"], "apiGroups": [""], "resources": [.string(name)]]],
+            ]
+        }
+        var whole = role("whole")
+        whole["aggregationRule"] = ["clusterRoleSelectors": [["matchLabels": ["part": "yes"]]]]
+        let rules = AccessPolicy.rules(gatheredBy: "whole", among: [role("b"), role("a"), whole])
+        #expect(rules.map { $0.json["resources"] } == [["a"], ["b"]])
+    }
 }
