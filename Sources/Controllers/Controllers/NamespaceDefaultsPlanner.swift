@@ -48,8 +48,8 @@ struct NamespaceDefaultsPlanner: SelectivePlanner {
         guard !certificates.isEmpty else { return plan }
         let data: JSON = ["ca.crt": .string(Set(certificates).sorted().joined())]
         if let bundle = observed[CoreKinds.configMap][ObjectKey(namespace.name, Self.bundleName)] {
-            if CoreV1.ConfigMap(bundle.json).data["ca.crt"] != data["ca.crt"].stringValue {
-                plan.append(.guardedPatch(of: bundle, ["data": data]))
+            if let change = CoreV1.ConfigMap(bundle.json).data.patch(to: StringMap(data)) {
+                plan.append(.guardedPatch(of: bundle, ["data": change.json]))
             }
         } else {
             var bundle = CoreV1.ConfigMap(object("ConfigMap", Self.bundleName))

@@ -87,7 +87,9 @@ struct TokenSecretController: Sendable {
         let present: StringMap = CoreV1.Secret(secret.json).data
         var data: StringMap = present
         data["ca.crt"] = Base64.encode((CoreV1.ConfigMap(authority).data["ca.crt"] ?? "").utf8)
-        data["namespace"] = Base64.encode(secret.namespace.utf8)
+        if data["namespace"]?.isEmpty ?? true {
+            data["namespace"] = Base64.encode(secret.namespace.utf8)
+        }
         if data["token"]?.isEmpty ?? true {
             address.subresource = "token"
             let bound: JSON = [
