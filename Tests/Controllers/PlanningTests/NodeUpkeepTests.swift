@@ -6,28 +6,6 @@ import Testing
 
 /// A node's labels and conditions, and the pods of a deleted node.
 @Suite struct NodeUpkeepTests {
-    @Test(
-        arguments: [
-            ([:], nil), (["beta.kubernetes.io/os": "linux"], nil),
-            (["kubernetes.io/os": "linux"], ["beta.kubernetes.io/os": "linux"]),
-            (
-                ["kubernetes.io/arch": "amd64", "beta.kubernetes.io/arch": "arm"],
-                ["beta.kubernetes.io/arch": "amd64"]
-            ),
-        ] as [(JSON, JSON?)])
-    func `the beta labels follow the stable ones`(labels: JSON, patch: JSON?) {
-        let node = Samples.node("n1", labels: labels).with([
-            "status": [
-                "conditions": [
-                    ["type": "Ready", "status": "True", "lastHeartbeatTime": Scene.ago(0)]
-                ]
-            ]
-        ])
-        #expect(
-            Scene([node]).plan(NodeLifecyclePlanner(), node).patch(of: "n1")["metadata"]["labels"]
-                == patch)
-    }
-
     @Test func `a node that never reported gets four unknown conditions`() {
         let node = Samples.node("n1")
         let conditions =

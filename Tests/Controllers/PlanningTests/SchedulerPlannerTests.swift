@@ -79,7 +79,7 @@ import Testing
         ])
         let why =
             "0/5 nodes are available: 1 Too many pods, 2 Insufficient cpu, "
-            + "2 node(s) had untolerated taint(s)."
+            + "2 node(s) had untolerated taint {gpu: yes}."
         #expect(
             loop.plans()[0].1.description == """
                 status Pod a/p PodScheduled=False(Unschedulable)

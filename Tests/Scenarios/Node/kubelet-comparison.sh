@@ -9,6 +9,7 @@ plug a1 0 3
 start a1 $(invitation agent)
 eventually k image import --data-dir "$T/a1" "$T/hello.tar"
 eventually ready_nodes 2
+must test "$(field node/a1 .metadata.labels | sed s/a1/stock/)" = "$(field node/stock .metadata.labels)"
 
 # The agent starts its own containerd again. The scenario's PID namespace has no others.
 restart_containerds() {

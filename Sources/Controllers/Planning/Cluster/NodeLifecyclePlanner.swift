@@ -73,19 +73,7 @@ package struct NodeLifecyclePlanner: Planner {
             if status != "True" { markNotReady(pods, at: now, &plan) }
             for pod in pods { evict(pod, from: node, listening, at: now, &plan) }
         }
-        if plan.isSettled { setBetaLabels(of: node, &plan) }
         return plan
-    }
-
-    /// Older manifests select nodes by the deprecated labels, which follow the stable ones.
-    private func setBetaLabels(of node: Resource, _ plan: inout Plan) {
-        let present: StringMap = Node(node.json).metadata.labels
-        var wanted: StringMap = present
-        for key in ["kubernetes.io/arch", "kubernetes.io/os"] {
-            if let value = present[key] { wanted["beta." + key] = value }
-        }
-        guard let labels = present.patch(to: wanted) else { return }
-        plan.append(node.patchingMetadata { $0.labels = labels })
     }
 
     /// Pods of a node that does not exist go, as nobody else will say that they are gone.

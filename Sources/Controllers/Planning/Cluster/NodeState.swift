@@ -122,8 +122,8 @@ struct NodeState {
     /// Why a pod cannot run here: the verdict of the first filter that rejects it.
     func problems(for pod: SchedulingPod) -> [String] {
         if traits.isCordoned, !pod.tolerates(Self.cordon) { return ["node(s) were unschedulable"] }
-        if !traits.taints.isEmpty, untoleratedTaint(for: pod) != nil {
-            return ["node(s) had untolerated taint(s)"]
+        if !traits.taints.isEmpty, let taint = untoleratedTaint(for: pod) {
+            return ["node(s) had untolerated taint {\(taint.key): \(taint.value)}"]
         }
         if pod.choosesNodes, !NodeChoice.allows(node, for: pod.pod) {
             return ["node(s) didn't match Pod's node affinity/selector"]
