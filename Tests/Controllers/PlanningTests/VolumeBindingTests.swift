@@ -9,6 +9,8 @@ import Testing
     private static let bound = "pv.kubernetes.io/bind-completed"
     private static let chosen = "pv.kubernetes.io/bound-by-controller"
     private static let reference: JSON = ["namespace": "a", "name": "data", "uid": "data"]
+    private static let provisioned = "pv.kubernetes.io/provisioned-by"
+    private static let named: JSON = ["uid": .null]
     private static let gold: JSON = ["spec": ["storageClassName": "gold"]]
     private static let betaGold: JSON = [
         "metadata": ["annotations": ["volume.beta.kubernetes.io/storage-class": "gold"]]
@@ -53,13 +55,12 @@ import Testing
     }
 
     @Test(
-        arguments: [
-            ([chosen: "yes"], JSON.null), ([:], ["uid": .null]),
-            (["pv.kubernetes.io/provisioned-by": "disks.test"], nil),
-        ] as [(JSON, JSON?)])
+        arguments: [(chosen, JSON.null), ("other", named), (provisioned, nil)] as [(String, JSON?)])
     func `a volume whose claim took another is freed, or released to its provisioner`(
-        annotations: JSON, reference: JSON?
+        key: String, reference: JSON?
     ) {
+        var annotations = JSON.emptyObject
+        annotations[key] = "yes"
         let volume = volume.with([
             "metadata": ["annotations": annotations],
             "spec": ["claimRef": Self.reference, "persistentVolumeReclaimPolicy": "Delete"],
