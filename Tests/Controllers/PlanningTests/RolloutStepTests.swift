@@ -174,6 +174,17 @@ import Testing
         #expect(scene.plan(ReplicaSetPlanner(), set(2, 0)).reasons.first == "FailedDelete")
     }
 
+    @Test func `a refused creation is not reported as a refused deletion`() {
+        let condition: JSON = [
+            "type": "ReplicaFailure", "status": "True", "reason": "FailedCreate",
+        ]
+        let shrunk = set(2, 0).with(["status": ["conditions": [condition]]])
+        var scene = Scene([shrunk, Scene.pod("p").owned(by: shrunk)])
+        scene.observed.failures[Resource(shrunk).reference] = .badRequest("exceeded quota")
+        let plan = scene.plan(ReplicaSetPlanner(), shrunk)
+        #expect(plan.reasons == ["SuccessfulDelete"] && plan.status["conditions"] == nil)
+    }
+
     @Test func `minReadySeconds reaches the new ReplicaSet, whether it exists or not`() {
         let deployment = deployment(0).with(["spec": ["minReadySeconds": 7]])
         #expect(plan(deployment, [set(2, 0)]).created.first["spec"]["minReadySeconds"] == 7)

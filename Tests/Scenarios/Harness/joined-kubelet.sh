@@ -59,9 +59,10 @@ for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/p
     must mount --bind "$file" "/proc/sys/${setting%=*}"
 done
 must mount -t tmpfs tmpfs /var/lib; must mount -t tmpfs tmpfs /var/log
+# Its garbage collector takes a container that is about to start for a dead one, and would then remove the last run.
 start_kubelet() {
     nsenter --net=/run/netns/k1 "$TOOLS/kubernetes/bin/kubelet" --config "$T/kubelet.yaml" --kubeconfig "$T/node.config" \
-        --hostname-override stock --node-ip 10.9.0.2 >> "$T/kubelet.log" 2>&1 &
+        --hostname-override stock --node-ip 10.9.0.2 --maximum-dead-containers-per-container 2 >> "$T/kubelet.log" 2>&1 &
     KUBELET=$!
     disown
 }

@@ -32,7 +32,7 @@ mounts() { shop exec "$1" -- cat /v/tls.crt | cmp - "$T/$1.crt"; }
 waits_for() { says "$2" shop get pod "$1" -o 'jsonpath={..waiting.message}'; }
 
 step "each type of key"
-must fails_with 'between 3600 and 7862400|greater than or equal to 3600' pod short "$(projection ED25519 'maxExpirationSeconds: 3599')"
+must fails_with 'must be >= 3600' pod short "$(projection ED25519 'maxExpirationSeconds: 3599')"
 must fails_with 'Unsupported value: "DSA"' pod odd "$(projection DSA)"
 types=(ED25519 ECDSAP256 ECDSAP384 ECDSAP521 RSA3072 RSA4096)
 for type in "${types[@]}"; do must not says Warning pod "${type,,}" "$(projection "$type" 'userAnnotations: {example.org/path: web}')"; done

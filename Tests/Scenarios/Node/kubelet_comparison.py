@@ -21,6 +21,7 @@ CAUSES = {"main": "exit exit liveness startup postStart image resize deadline re
           "sidecar": "exit liveness startup postStart image deadline readiness deletion mainExit"}
 # Whether these appear depends on the moment at which a node looks.
 TIMED_EVENTS = {"BackOff"}
+LOST_LOG = "Error on reading termination message from logs"
 # What a container writes down about its surroundings.
 SURROUNDINGS = ("id -u; id -G; pwd; hostname; umask; env | sort; cat /proc/self/oom_score_adj /etc/hosts /files/*; "
                 "grep -E '^(CapEff|CapBnd|NoNewPrivs|Seccomp):' /proc/self/status; stat -Lc '%n %a %u %g' /files/* /scratch /dev/termination-log; "
@@ -187,6 +188,9 @@ def without_kept_differences(theirs, ours):
             # The kubelet forgets the earlier run when it removes the pod's containers.
             if field.endswith(" lastState") and not theirs[field]:
                 ours[field] = {}
+            # It also removes their logs, and then replaces a message that it had taken from them.
+            if field.endswith(" state") and LOST_LOG in (ended := theirs[field].get("terminated", {})).get("message", ""):
+                theirs = {**theirs, field: {"terminated": {**ended, "message": "farewell\n"}}}
             # The kubelet fails a pod that is deleted during initialization, but leaves the reason of these conditions as it was.
             if field in ("condition Ready", "condition ContainersReady") and (theirs[field], ours.get(field)) == (("False", "ContainersNotReady"), ("False", "PodFailed")):
                 ours[field] = theirs[field]
@@ -249,11 +253,13 @@ def main(phase, first, last, *with_planted):
         return all(story.planted for story in different)
     before = look(stories)
     each(stories, Story.disturb)
-    different = compare("after the cause", stories, lambda story, seen: seen != before[story][0])
+    # A postStart hook that a restart has cut off cannot fail any more.
+    different = compare("after the cause", stories, lambda story, seen: seen != before[story][0] or story.cause == "postStart" and seen["subject started"])
     found = [story for story, (theirs, ours) in look(stories).items() if story.planted and theirs != ours]
     each(stories, lambda story, node: send("DELETE", "pods/" + story.name(node)))
     different += compare("after the deletion", [story for story in stories if story not in different], lambda _, seen: seen["phase"] in ("Succeeded", "Failed"))
     each(stories, lambda story, node: send("PATCH", "pods/" + story.name(node), {"metadata": {"finalizers": None}}))
+    send("DELETE", "events")
     if with_planted:
         print(f"{len(found)} of {len(PLANTED)} planted differences were found")
     return all(story.planted for story in different) and len(found) == len(PLANTED) * len(with_planted)

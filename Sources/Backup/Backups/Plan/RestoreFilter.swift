@@ -82,7 +82,8 @@ package struct RestoreFilter: Sendable, Equatable {
         var result: JSON = value
         for member in value.objectValue?.members ?? [] {
             let new: String? =
-                member.name == "storageClassName"
+                ["storageClassName", "volume.beta.kubernetes.io/storage-class"].contains(
+                    member.name)
                 ? member.value.stringValue.flatMap { storageClasses[$0] } : nil
             result[member.name] = new.map(JSON.string) ?? renamed(member.value)
         }

@@ -43,14 +43,17 @@ package struct ReplicaSetPlanner: Planner {
         let claim = Claim(by: set, selector: selector, among: candidates.filter(\.isActive))
         var plan = claim.plan
         let pods = claim.owned
-        let failure = observed.failures[reference]
+        let hasFailed: Bool = observed.failures[reference] != nil
+        // A refused creation says nothing about the deletions that follow a scale-down.
+        let isOutdated: Bool = pods.count >= set.replicas && Conditions(set).condition("ReplicaFailure")?.reason == "FailedCreate"
+        let failure = isOutdated ? nil : observed.failures[reference]
         var status = status(of: set, pods, failure, at: now)
         if countsTerminating {
             let count: Int = candidates.count { $0.isTerminating && !$0.isFinished && $0.controller?.uid == set.uid }
             status["terminatingReplicas"] = .integer(Int64(count))
         }
         // What failed last time may fail again, and nothing after it is done: so tell it first.
-        if failure != nil { plan.updateStatus(of: set, to: status) }
+        if hasFailed { plan.updateStatus(of: set, to: status) }
         let finished: FinishedReplicas = FinishedReplicas(of: set, among: candidates)
         if !set.isTerminating {
             if pods.count < set.replicas, let seconds = finished.backOffSeconds(at: now) {
@@ -70,7 +73,7 @@ package struct ReplicaSetPlanner: Planner {
                 for pod in DeletionOrder.first(count, of: pods, beside: related) { delete(pod, of: set, &plan) }
             }
         }
-        if failure == nil { plan.updateStatus(of: set, to: status) }
+        if !hasFailed { plan.updateStatus(of: set, to: status) }
         for pod in finished.surplus.prefix(Self.burstMax) {
             plan.append(.delete(pod.reference, uid: pod.uid, .background))
         }

@@ -74,9 +74,6 @@ extension ContainerFactory {
         }
         await mountDrivenVolumes(to: &spec)
         var own: [Mount] = try await networkFiles(sandbox.spec, isProcess: image == nil)
-        if image != nil, spec.security.hasReadOnlyRoot {
-            for index in own.indices { own[index].isReadOnly = true }
-        }
         if let source = volumes[InClusterAccess.volumeName],
             !InClusterAccess.isMounted(in: container)
         {

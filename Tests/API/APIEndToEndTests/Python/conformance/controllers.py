@@ -11,6 +11,7 @@ import os
 import pathlib
 import random
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -33,6 +34,7 @@ ACCEPTED = [
      "a controller that loses a race with its own cache warns nobody"),
     (r"Pod\(.*\)\.status\.conditions\.Ready", '("False",?)+', '("False( NodeNotReady)?",?)+', "a pod says that it is unready because of its node"),
     (r"Pod\(.*\)\.labels\.pod-template-generation", r'"1"(,"\d")*', r'("\d",?)+', "a DaemonSet that adopts its history goes on counting"),
+    (r"Deployment\(one\)\.number", "", '"1"', "a revision is claimed before its ReplicaSet is created, so that an outdated controller cannot roll back"),
     (r"Event\(StatefulSet\)\.RecreatingFailedPod", "", '"exists"', "routine Events do not use up an object's allowance for warnings"),
 ]
 # Only while Kubernetes has a pod that is not ready.
@@ -202,11 +204,12 @@ def coverage_report(program):
     with tempfile.TemporaryDirectory() as directory:
         os.environ["LLVM_PROFILE_FILE"] = f"{directory}/%c%p.profraw"
         yield
+        tools = pathlib.Path(shutil.which("swift")).resolve().parent
         merged, lines = f"{directory}/merged", pathlib.Path(program).with_name("coverage.txt")
-        subprocess.run(["llvm-profdata", "merge", "-o", merged, *pathlib.Path(directory).glob("*.profraw")], check=True)
+        subprocess.run([tools / "llvm-profdata", "merge", "-o", merged, *pathlib.Path(directory).glob("*.profraw")], check=True)
         subject = [program, "-instr-profile", merged, servers.ROOT / "Sources/Controllers/Planning/Workloads"]
-        subprocess.run(["llvm-cov", "report", "-show-region-summary=false", "-show-branch-summary=false", *subject], check=True)
-        lines.write_bytes(subprocess.check_output(["llvm-cov", "show", *subject]))
+        subprocess.run([tools / "llvm-cov", "report", "-show-region-summary=false", "-show-branch-summary=false", *subject], check=True)
+        lines.write_bytes(subprocess.check_output([tools / "llvm-cov", "show", *subject]))
         print("each line's count is in", lines, flush=True)
 
 
