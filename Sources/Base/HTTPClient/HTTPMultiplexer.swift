@@ -78,6 +78,7 @@ final class HTTPMultiplexer: Sendable {
     private func drive(_ multi: UnsafeMutableRawPointer) {
         var streams: [UInt: Stream] = unsafe [:]
         var lastUse: ContinuousClock.Instant = .now
+        var nextStallCheck: ContinuousClock.Instant = lastUse
         func end(_ key: UInt, _ failure: HTTPFailure?) {
             guard let stream = unsafe streams.removeValue(forKey: key) else { return }
             unsafe curl_multi_remove_handle(multi, stream.order.connection.easy)
@@ -107,7 +108,12 @@ final class HTTPMultiplexer: Sendable {
                     end(key, unsafe stream.order.connection.failure(code, stream.order.request))
                 }
             }
-            timedOut += unsafe streams.compactMap { unsafe $1.hasStalled(at: lastUse) ? $0 : nil }
+            if lastUse >= nextStallCheck {
+                nextStallCheck = lastUse + .milliseconds(250)
+                timedOut += unsafe streams.compactMap {
+                    unsafe $1.hasStalled(at: lastUse) ? $0 : nil
+                }
+            }
             for key in timedOut {
                 guard let request = unsafe streams[key]?.order.request else { continue }
                 end(key, .timedOut)

@@ -23,7 +23,10 @@ package struct FieldProjection: Sendable, Hashable {
         }
         let given: [ArraySlice<UInt8>] = paths(in: text)
         guard text.utf8.count <= Self.bytesMax, given.count <= Self.pathsMax,
-            !given.contains(where: { $0.first == Self.dot || $0.contains([Self.dot, Self.dot]) })
+            !given.contains(where: {
+                $0.first == Self.dot
+                    || zip($0, $0.dropFirst()).contains { $0 == (Self.dot, Self.dot) }
+            })
         else {
             throw .badRequest(
                 "fields must be up to \(Self.pathsMax) paths of \(Self.bytesMax) bytes together, "

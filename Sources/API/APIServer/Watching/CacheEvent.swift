@@ -16,6 +16,10 @@ final class CacheEvent {
     /// Who reads it from now on comes alone: nothing is kept for others.
     private var isPublished = false
 
+    /// The hashes of one field's values, after and before the change.
+    private var hashedKey: Bytes = []
+    private var hashes: (new: Int?, old: Int?) = (nil, nil)
+
     init(revision: Revision, place: String, object: VersionedObject?, previous: VersionedObject?) {
         self.revision = revision
         self.place = place
@@ -25,6 +29,19 @@ final class CacheEvent {
 
     /// Bytes that it holds.
     var bytes: Int { (object?.bytes.count ?? 0) + (previous?.bytes.count ?? 0) }
+
+    /// False if neither version of the object has this value. It is quick, since after a restart each
+    /// node passes over the recent changes of all pods.
+    func mayHave(_ field: WatchIndex.Field) -> Bool {
+        if hashedKey != field.key {
+            guard [object, previous].allSatisfy({ $0 == nil || $0?.selectorValues?.hasFields == true }) else { return true }
+            func hash(_ values: SelectorValues?) -> Int? {
+                values.map { $0.bytes[$0.range(of: field.key) ?? 0..<0].hashValue }
+            }
+            (hashedKey, hashes) = (field.key, (hash(object?.selectorValues), hash(previous?.selectorValues)))
+        }
+        return hashes.new == field.valueHash || hashes.old == field.valueHash
+    }
 
     /// What a watcher with this filter has to be told; nil for nothing.
     func change(seenThrough filter: WatchFilter) -> (WatchEventType, VersionedObject)? {

@@ -5,8 +5,13 @@ internal import Primitives
 struct WatchIndex {
     /// A field with its value, as `SelectorValues` has them.
     struct Field {
-        var key: Bytes
-        var value: Bytes
+        let key: Bytes
+        let value: Bytes
+        let valueHash: Int
+
+        init(key: Bytes, value: Bytes) {
+            (self.key, self.value, valueHash) = (key, value, value[...].hashValue)
+        }
     }
 
     private typealias Sessions = [Int: WatchSession]

@@ -117,7 +117,7 @@ final class WatchSession: StreamReceiver {
                 send(event)
             } else if let event = cache.event(next) {
                 next += 1
-                if event.revision > after { send(event) }
+                if event.revision > after, requiredField.map(event.mayHave) != false { send(event) }
             } else if next < cache.firstNumber {
                 flush()
                 lost()
