@@ -71,6 +71,9 @@ struct Feed {
             let seconds: Int64 = .random(in: 1_800..<3_600)
             renewalSecond = now + seconds
             if exchange(&hasWatchedSinceList, with: true), let newest = epochs?.items.last {
+                // A revert may have undone writes of the node that the watch never showed. It finds
+                // those by reading its pods from the cache again.
+                if isUrgent, epoch != newest.id { expireWatchers() }
                 epoch = newest.id
             }
             return .unbroken(seconds: seconds)

@@ -41,6 +41,16 @@ import Testing
                 == resumes)
     }
 
+    @Test(arguments: [true, false])
+    func `after a restart the node reads only its pods from the cache again`(isPods: Bool) {
+        var feed = brokenFeed()
+        let (lines, line) = AsyncStream.makeStream(of: [UInt8].self)
+        feed.add(line, id: 1, after: feed.version)
+        _ = feed.nextWatch(
+            now: 5, isUrgent: isPods, after: 100, epochs: Self.first.appending(id: "b", after: 100))
+        withExtendedLifetime(lines) { #expect(feed.hasReaders != isPods) }
+    }
+
     @Test func `a resumed watch belongs to the new epoch`() {
         var feed = brokenFeed()
         let second = Self.first.appending(id: "b", after: 100)

@@ -82,6 +82,12 @@ final class Monitor {
         }
         for (name, since) in awaySince where now - since >= Self.evictionSeconds {
             cluster.safety.causes.insert(name)
+            // An only server that is a node itself has lost all the others, and still has a healthy one.
+            if cluster.servers.map(\.name) == [name], intent.nodes.contains(name),
+                cluster.servers.allSatisfy({ $0.link != .up })
+            {
+                cluster.safety.causes.formUnion(intent.nodes)
+            }
         }
         let away: [Machine] = cluster.machines.filter {
             ($0.role == .server || intent.nodes.contains($0.node)) && !strangers.contains($0.node)
