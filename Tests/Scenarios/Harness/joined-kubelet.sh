@@ -32,7 +32,7 @@ for hierarchy in "${hierarchies[@]}"; do must mkdir -p "$hierarchy/$CGROUP"; don
 for file in /sys/fs/cgroup/cpuset/cpuset.{cpus,mems}; do [ ! -e $file ] || cat $file > "/sys/fs/cgroup/cpuset/$CGROUP/${file##*/}"; done
 remove_kubelet() {
     local groups=("${hierarchies[@]/%//$CGROUP}")
-    kill -KILL "$KUBELET"
+    pkill -KILL --exact kubelet
     find "${groups[@]}" -name cgroup.procs -exec cat {} + | sort -u | xargs -r kill -KILL
     sleep 1
     find "${groups[@]}" -depth -type d -delete
@@ -61,9 +61,9 @@ done
 must mount -t tmpfs tmpfs /var/lib; must mount -t tmpfs tmpfs /var/log
 # Its garbage collector takes a container that is about to start for a dead one, and would then remove the last run.
 start_kubelet() {
-    nsenter --net=/run/netns/k1 "$TOOLS/kubernetes/bin/kubelet" --config "$T/kubelet.yaml" --kubeconfig "$T/node.config" \
-        --hostname-override stock --node-ip 10.9.0.2 --maximum-dead-containers-per-container 2 >> "$T/kubelet.log" 2>&1 &
-    KUBELET=$!
+    # A data race at its start sometimes ends it with code 2.
+    while nsenter --net=/run/netns/k1 "$TOOLS/kubernetes/bin/kubelet" --config "$T/kubelet.yaml" --kubeconfig "$T/node.config" \
+        --hostname-override stock --node-ip 10.9.0.2 --maximum-dead-containers-per-container 2; [ $? = 2 ]; do sleep 1; done >> "$T/kubelet.log" 2>&1 &
     disown
 }
 start_kubelet

@@ -24,8 +24,8 @@ for ((first = $2; first < $2 + $3; first += width)); do
     [ $batches != 1 ] || batch+=(planted)
     step "seeds $first to $last"
     run_python kubelet_comparison start "${batch[@]}" || differs=yes
-    must kill -0 "$KUBELET"
-    if ((restarts & 1)); then kill -KILL "$KUBELET"; stop a1 -KILL; fi
+    must pgrep --exact kubelet
+    if ((restarts & 1)); then must pkill -KILL --exact kubelet; stop a1 -KILL; fi
     if ((restarts & 2)); then restart_containerds; fi
     if ((restarts & 1)); then start_kubelet; start a1 agent --runtime containerd; fi
     if ((restarts)); then run_python kubelet_comparison restarted "${batch[@]}" || differs=yes; fi

@@ -73,7 +73,8 @@ final class Machine: @unchecked Sendable {
 
     /// The line of its store's identity that names the cluster.
     var clusterID: Substring? {
-        guard !isForeign else { return nil }
+        // With a token it founds nothing, and may join again once its old member is gone.
+        guard !isForeign || !joinFlags.isEmpty else { return nil }
         return HostFiles.text(directory + "/member/identity")?.split(separator: "\n").first {
             $0.hasPrefix("cluster")
         }

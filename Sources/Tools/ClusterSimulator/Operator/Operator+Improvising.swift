@@ -69,6 +69,8 @@ extension Operator {
         }
         if intent.cordoned == machine.node { intent.cordoned = nil }
         try desk.request("DELETE", "\(Workloads.nodes)/\(machine.node)", unless: 404)
+        // No server hears of it again if its certificate is void.
+        if hasVoidedCredentials { monitor.strangers.insert(machine.node) }
         block(for: .seconds(Scheduler.shared.random.below(90)))
         // A clone may be the one that holds the node.
         for other in cluster.machines where other.node == machine.node && other.isOn {
