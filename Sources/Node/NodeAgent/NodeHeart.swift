@@ -1,4 +1,5 @@
 internal import APIClient
+internal import Environment
 internal import HostNetwork
 internal import HostSystem
 internal import Kinds
@@ -17,6 +18,8 @@ internal import ServiceModel
 struct NodeHeart {
     /// A failed attempt is repeated after this time.
     private static let retryMilliseconds: Int64 = 1_000
+    /// A node that was ready stays so while its engine starts, or all its pods would leave their Services.
+    private static let engineStartSeconds: Int64 = 15
     private static let deleted = APIFailure(
         410, .unknown, "the Node has been deleted; restart Keelson on this machine to register it again")
 
@@ -35,11 +38,15 @@ struct NodeHeart {
     func run(taking usage: UsageReporter.Outbox) async {
         var lease: NodeLease = NodeLease(node: settings.name, client: client, clockwork: clockwork)
         var isFirst: Bool = true
+        let engineDue: MonotonicInstant = clockwork.monotonic().adding(seconds: Self.engineStartSeconds)
+        var hasEngineWorked: Bool = false
         while !Task.isCancelled {
             do throws(APIFailure) {
                 let runtime = await runtimeStatus()
+                if runtime.problem == nil { hasEngineWorked = true }
+                let awaitsEngine: Bool = await !isShuttingDown() && !hasEngineWorked && clockwork.monotonic() < engineDue
                 try await lease.renew(usage: usage.take()) { [isFirst] (known) async throws(APIFailure) in
-                    try await register(runtime, known: known, isFirst: isFirst)
+                    try await register(runtime, known: known, isFirst: isFirst, awaitsEngine: awaitsEngine)
                 }
                 isFirst = false
                 await clockwork.pause(
@@ -87,7 +94,7 @@ struct NodeHeart {
     }
 
     /// Makes the Node where there is none, and sets its status where it is not what it should be.
-    private func register(_ runtime: RuntimeStatus, known: JSON?, isFirst: Bool = false) async throws(APIFailure) -> JSON {
+    private func register(_ runtime: RuntimeStatus, known: JSON?, isFirst: Bool = false, awaitsEngine: Bool = false) async throws(APIFailure) -> JSON {
         var node: JSON
         do throws(APIFailure) {
             if let known { node = known } else { node = try await client.get(address) }
@@ -111,6 +118,7 @@ struct NodeHeart {
             warnOfMissingTaints(of: node)
         }
         if patch != .emptyObject { node = try await client.patch(address, patch) }
+        if awaitsEngine, Node(node).isReady { return node }
         var status = status(of: node, runtime, await pressure?.signals ?? [])
         // An extended resource that an administrator has put into the capacity is allocatable in full.
         let devices: Set<String> = await deviceResources()

@@ -105,7 +105,8 @@ extension PodWorker {
             await node.services?.drainGateways(life.podAddress, atMostMilliseconds: gateway)
             await node.services?.drain(life.podAddress, atMostMilliseconds: services)
         }
-        if stop.runsPreStop {
+        // A round may have observed the container before its stop ended, and then asks for another.
+        if stop.runsPreStop, stoppedRuns[stop.name] != stop.id {
             _ = await runHook(
                 "preStop", stop.name, stop.id, max(.seconds(1), stop.deadline - node.now))
         }
@@ -114,6 +115,7 @@ extension PodWorker {
             let least: Duration = .seconds(stop.runsPreStop || stop.followsPreStop ? 2 : 0)
             let grace: Duration = max(least, stop.deadline - node.now)
             try await runtime.stopContainer(stop.id, grace: grace)
+            stoppedRuns[stop.name] = stop.id
         } catch {
             if Task.isCancelled { return }
             node.log.warning(

@@ -44,6 +44,8 @@ actor PodWorker {
     var awaitsStart: Bool
     let factory: ContainerFactory
     var life: PodStateMachine
+    /// The ID of the last run of each container that this worker has stopped.
+    var stoppedRuns: [String: String] = [:]
     /// What `admit` has found, for the creation that follows.
     private var image: ImageRecord?
     private var alarms = Alarms()

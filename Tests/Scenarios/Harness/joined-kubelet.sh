@@ -61,9 +61,9 @@ done
 must mount -t tmpfs tmpfs /var/lib; must mount -t tmpfs tmpfs /var/log
 # Its garbage collector takes a container that is about to start for a dead one, and would then remove the last run.
 start_kubelet() {
-    # A data race at its start sometimes ends it with code 2.
+    # It exits while containerd is away, and sometimes on a data race at its start.
     while nsenter --net=/run/netns/k1 "$TOOLS/kubernetes/bin/kubelet" --config "$T/kubelet.yaml" --kubeconfig "$T/node.config" \
-        --hostname-override stock --node-ip 10.9.0.2 --maximum-dead-containers-per-container 2; [ $? = 2 ]; do sleep 1; done >> "$T/kubelet.log" 2>&1 &
+        --hostname-override stock --node-ip 10.9.0.2 --maximum-dead-containers-per-container 2; [ $? != 137 ]; do sleep 1; done >> "$T/kubelet.log" 2>&1 &
     disown
 }
 start_kubelet

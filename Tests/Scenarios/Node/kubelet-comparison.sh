@@ -14,6 +14,7 @@ must test "$(field node/a1 .metadata.labels | sed s/a1/stock/)" = "$(field node/
 # The agent starts its own containerd again. The scenario's PID namespace has no others.
 restart_containerds() {
     must pkill -KILL --exact containerd
+    sleep 1
     setsid nsenter --net=/run/netns/k1 "${containerd[@]}" >> "$T/containerd.log" 2>&1 &
     disown
 }
@@ -22,6 +23,7 @@ for ((first = $2; first < $2 + $3; first += width)); do
     last=$((first + width < $2 + $3 ? first + width - 1 : $2 + $3 - 1))
     batch=("$first" "$last") restarts=$((batches++ % 4))
     [ $batches != 1 ] || batch+=(planted)
+    export RESTARTS_CONTAINERD=$((restarts == 2))
     step "seeds $first to $last"
     run_python kubelet_comparison start "${batch[@]}" || differs=yes
     must pgrep --exact kubelet

@@ -180,9 +180,12 @@ class Story:
         return seen
 
 
-def without_kept_differences(theirs, ours):
-    """What the agent reports of a deleted pod beyond the kubelet, because it tells users more."""
+def without_kept_differences(story, theirs, ours):
+    """Where the agent differs because that tells users more."""
     ours = dict(ours)
+    # When containerd ends under a postStart hook, the kubelet tries in vain to stop the container. The agent lets it run at once.
+    if story.cause == "postStart" and os.environ["RESTARTS_CONTAINERD"] == "1":
+        theirs = {**theirs, "events": [each for each in theirs["events"] if each in ours["events"] or each.split()[1] not in ("Killing", "FailedPreStopHook")]}
     if theirs["is deleted"] and theirs["phase"] in ("Succeeded", "Failed"):
         for field in theirs:
             # The kubelet forgets the earlier run when it removes the pod's containers.
@@ -199,7 +202,7 @@ def without_kept_differences(theirs, ours):
 
 def look(stories):
     pods, events = {pod["metadata"]["name"]: pod for pod in send("GET", "pods")["items"]}, send("GET", "events")["items"]
-    return {story: without_kept_differences(*(story.look(node, pods, events) for node in NODES)) for story in stories}
+    return {story: without_kept_differences(story, *(story.look(node, pods, events) for node in NODES)) for story in stories}
 
 
 def compare(title, stories, has_begun):
