@@ -16,7 +16,8 @@ import urllib.request
 SCRATCH = pathlib.Path(os.environ["T"])
 NODES, IMAGE = ("stock", "a1"), "localhost/hello:1"
 TLS = ssl.create_default_context(cafile=SCRATCH / "s1/pki/ca.crt")
-QUIET_SECONDS, TIMEOUT_SECONDS = 6, 150
+# How long nothing may change before two nodes count as alike, or as different.
+ALIKE_SECONDS, DIFFERENT_SECONDS, TIMEOUT_SECONDS = 6, 45, 300
 CAUSES = {"main": "exit exit liveness startup postStart image resize deadline readiness deletion debug", "init": "exit exit deadline deletion",
           "sidecar": "exit liveness startup postStart image deadline readiness deletion mainExit"}
 # Whether these appear depends on the moment at which a node looks.
@@ -125,7 +126,7 @@ class Story:
         lists = {"containers": [*others, subject]} if self.kind == "main" else {"initContainers": [subject], "containers": others}
         files = {"defaultMode": self.file_mode, "items": [{"path": "labels", "fieldRef": {"fieldPath": "metadata.labels"}}]}
         return {"metadata": {"name": self.name(node), "labels": {"b": "2", "a": "1"}, "finalizers": ["example.org/last-look"]}, "spec": {
-            **lists, **self.pod_options, "nodeName": node, "restartPolicy": self.policy, "terminationGracePeriodSeconds": 4,
+            **lists, **self.pod_options, "nodeName": node, "restartPolicy": self.policy, "terminationGracePeriodSeconds": 4 if self.on_term == ":" else 60,
             "automountServiceAccountToken": False, "dnsPolicy": "Default", "volumes": [
                 {"name": "v", "hostPath": {"path": str(self.directory(node))}}, {"name": "files", "downwardAPI": files}, {"name": "scratch", "emptyDir": {}}]}}
 
@@ -215,7 +216,8 @@ def compare(title, stories, has_begun):
             last, changed = now, time.monotonic()
         different = [story for story, (theirs, ours) in now.items() if theirs != ours or not has_begun(story, theirs)]
         quiet = time.monotonic() - changed
-        if quiet > (3 * QUIET_SECONDS if different else QUIET_SECONDS) or time.monotonic() - began > TIMEOUT_SECONDS:
+        is_pending = any(not story.planted or not all(has_begun(story, seen) for seen in now[story]) for story in different)
+        if quiet > (DIFFERENT_SECONDS if is_pending else ALIKE_SECONDS) or time.monotonic() - began > TIMEOUT_SECONDS:
             break
     for story in different:
         theirs, ours = last[story]

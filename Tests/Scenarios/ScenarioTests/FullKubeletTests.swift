@@ -14,6 +14,6 @@ struct FullKubeletTests {
     }
 
     @Test func `seeded pods live and end as under a kubelet`() throws {
-        try Scenario.run("Node/kubelet-comparison", "1", "96")
+        try Scenario.run("Node/kubelet-comparison", "1", "128")
     }
 }

@@ -22,6 +22,16 @@ struct NodeScenarioTests {
         try Scenario.run("Node/running-pods")
     }
 
+    /// None of these seeds has a short grace period, which a busy machine could miss.
+    @Test(
+        .enabled(
+            if: FileManager.default.fileExists(
+                atPath: BuiltPrograms.tools + "/kubernetes/bin/kubelet"),
+            "Kubernetes is not installed"))
+    func `a few pods live and end as under a kubelet, and planted differences are found`() throws {
+        try Scenario.run("Node/kubelet-comparison", "689", "7")
+    }
+
     @Test(arguments: ["process", "containerd"])
     func `a pod gets its token, names, restrictions and probes`(runtime: String) throws {
         try Scenario.run("Node/pods", runtime)

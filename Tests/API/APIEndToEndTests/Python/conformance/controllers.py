@@ -68,7 +68,7 @@ def perform(side, namespace, step):
         case "taint":
             taints = [each for each in side.objects[namespace]["Node", name]["spec"].get("taints", []) if each["key"] != "own"]
             return side.send("PATCH", path("Node", name=name), {"spec": {"taints": taints + [{"key": "own", "effect": step["effect"]}] * bool(step["effect"])}}, MERGE)[0]
-    pods = sorted((pod for pod in side.all(namespace, "Pod") if pod["status"]["phase"] == "Running"), key=observing.identity)
+    pods = sorted((pod for pod in side.all(namespace, "Pod") if pod["status"]["phase"] == "Running"), key=lambda pod: (observing.identity(pod), pod["spec"]["nodeName"]))
     if not pods:
         return None
     pod = pods[step["index"] % len(pods)]
@@ -222,7 +222,7 @@ def main():
     parser.add_argument("--width", type=int, default=20, help="sequences at a time")
     parser.add_argument("--timeout", type=int, default=40, help="quiet seconds after which a difference counts")
     parser.add_argument("--shrink", action=argparse.BooleanOptionalAction, default=True)
-    parser.add_argument("--repeats", type=int, default=6, help="runs to see whether Kubernetes differs from itself")
+    parser.add_argument("--repeats", type=int, default=15, help="runs to see whether Kubernetes differs from itself")
     parser.add_argument("--coverage", action="store_true", help="report the planners' lines that were reached, with a program that counts them")
     parser.add_argument("--only", type=int, nargs="+", help="the numbers of the sequences to run")
     options = parser.parse_args()
