@@ -142,12 +142,19 @@ package actor NodeService {
         return active
     }
 
-    /// Whether a new pod wants a host port that another has. The scheduler sees to that for those it binds.
-    private func lacksHostPorts(_ pod: JSON) async -> Bool {
-        let wanted: [HostPort] = HostPort.all(of: pod)
-        guard !wanted.isEmpty, runtime.images != nil, pod["status"]["startTime"] == nil else { return false }
-        return await activePods().filter { $0["metadata"]["deletionTimestamp"] == nil }.flatMap(HostPort.all)
-            .contains { wanted.contains(where: $0.conflicts) }
+    private func rejection(of pod: JSON) async -> (reason: String, message: String)? {
+        let isUnscheduled: Bool = PodAdmission.bypassesScheduler(pod)
+        guard PodAdmission.isNew(pod), isUnscheduled || !HostPort.all(of: pod).isEmpty else { return nil }
+        var matchesNode: Bool = true
+        // Without a server, the pod runs.
+        if isUnscheduled, NodeFit.choosesNodes(pod),
+            let node = try? await client.get(ObjectClient.Address(.node, name: settings.name))
+        {
+            matchesNode = NodeFit.labels(of: node, allow: pod)
+        }
+        return PodAdmission.rejection(
+            of: pod, beside: await activePods(), allocatable: NodeResources(settings).allocatable,
+            matchesNode: matchesNode, hasHostPorts: runtime.images != nil)
     }
 
     package var pages: KubeletHandlers {
@@ -270,15 +277,10 @@ package actor NodeService {
             clockwork: clockwork, log: log)
         parts.activePods = { [weak self] in await self?.activePods() ?? [] }
         let worker = PodWorker(pod, address: address, on: parts, pace: pace)
-        let isRefused: Bool = await lacksHostPorts(pod)
+        let rejection: (reason: String, message: String)? = await rejection(of: pod)
         guard workers[uid] == nil else { return await hand(pod) }
         workers[uid] = worker
-        if isRefused {
-            await worker.take(
-                .rejected(
-                    reason: "NodePorts",
-                    message: "Pod was rejected: node(s) didn't have free ports for the requested pod ports"))
-        }
+        if let rejection { await worker.take(.rejected(reason: rejection.reason, message: rejection.message)) }
         start.yield(worker)
     }
 

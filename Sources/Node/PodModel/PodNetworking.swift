@@ -8,6 +8,8 @@ package struct ResolverConfiguration: Sendable, Equatable {
     package var servers: [String] = []
     package var searches: [String] = []
     package var options: [String] = []
+    /// Whether name servers or search domains had to be left out.
+    package private(set) var isTruncated: Bool = false
 
     package init() {}
 
@@ -54,6 +56,7 @@ package struct ResolverConfiguration: Sendable, Equatable {
         options = options.reversed().filter { names.insert($0.prefix { $0 != ":" }).inserted }
             .reversed()
         // The limits of the C library's resolver.
+        isTruncated = Self.words(servers).count > 3 || Self.words(searches).count > 32
         servers = Array(Self.words(servers).prefix(3))
         searches = Array(Self.words(searches).prefix(32))
         options = Self.words(options)

@@ -11,6 +11,20 @@ eventually k image import --data-dir "$T/a1" "$T/hello.tar"
 eventually ready_nodes 2
 must test "$(field node/a1 .metadata.labels | sed s/a1/stock/)" = "$(field node/stock .metadata.labels)"
 
+step "both reject a pod that does not fit, and warn of too many name servers"
+for node in stock a1; do
+    pod() { must k run "$1-$node" --image localhost/hello:1 --restart Never --overrides '{"spec": {"nodeName": "'$node'", '"$2"'}}'; }
+    pod elsewhere '"nodeSelector": {"disk": "none"}'
+    pod large '"containers": [{"name": "c", "image": "localhost/hello:1", "resources": {"requests": {"cpu": "9000"}}}]'
+    pod names '"terminationGracePeriodSeconds": 0, "dnsPolicy": "Default", "dnsConfig": {"nameservers": ["192.0.2.1", "192.0.2.2", "192.0.2.3"]}'
+done
+for node in stock a1; do
+    eventually says '^Failed NodeAffinity' field "pod/elsewhere-$node" '.status.phase} {.status.reason'
+    eventually says '^Failed OutOfcpu' field "pod/large-$node" '.status.phase} {.status.reason'
+    eventually says DNSConfigForming k get events --field-selector "involvedObject.name=names-$node"
+done
+must k delete pods --all
+
 # The agent starts its own containerd again. The scenario's PID namespace has no others.
 restart_containerds() {
     must pkill -KILL --exact containerd

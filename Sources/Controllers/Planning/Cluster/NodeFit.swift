@@ -7,4 +7,12 @@ package enum NodeFit {
         NodeState(SchedulingNode(Resource(node)), .empty).problems(for: SchedulingPod(Pod(pod)))
             .first
     }
+
+    /// Whether the pod has a node selector or a node affinity.
+    package static func choosesNodes(_ pod: JSON) -> Bool { SchedulingPod(Pod(pod)).choosesNodes }
+
+    /// Whether those allow this node.
+    package static func labels(of node: JSON, allow pod: JSON) -> Bool {
+        NodeChoice.allows(Resource(node), for: Pod(pod))
+    }
 }

@@ -17,6 +17,10 @@ extension ContainerFactory {
         spec.logDirectory = logFolder
         spec.resolver = ResolverConfiguration(
             of: pod, host: hostResolver, clusterDNS: settings.clusterDNS)
+        if spec.resolver.isTruncated {
+            warnOnce(
+                "DNSConfigForming", "Only the first 3 name servers and 32 search domains are used")
+        }
         spec.hostPorts = HostPort.all(of: pod)
         spec.isolation = try PodIsolation(of: pod)
         spec.resources = PodResources(of: pod)
