@@ -2,6 +2,7 @@
 each step, both must come to rest with the same status, Events and signals, and their containers must see the same surroundings. The
 container `subject` misbehaves only in its first run."""
 
+import collections
 import copy
 import json
 import os
@@ -22,6 +23,8 @@ CAUSES = {"main": "exit exit liveness startup postStart image resize deadline re
           "sidecar": "exit liveness startup postStart image deadline readiness deletion mainExit"}
 # Whether these appear depends on the moment at which a node looks.
 TIMED_EVENTS = {"BackOff"}
+# The kubelet calls a container unhealthy when containerd could not run its probe. The agent does not.
+PROBE_NOT_RUN = "probe errored and resulted in unknown state"
 LOST_LOG = "Error on reading termination message from logs"
 # What a container writes down about its surroundings.
 SURROUNDINGS = ("id -u; id -G; pwd; hostname; umask; env | sort; cat /proc/self/oom_score_adj /etc/hosts /files/*; "
@@ -82,7 +85,7 @@ class Story:
         self.pod_options, self.container_options = ({name: dice.choice(values) for name, values in options.items() if dice.random() < 0.4}
                                                     for options in (POD_OPTIONS, CONTAINER_OPTIONS))
         self.file_mode, self.last_words = dice.choice([0o644, 0o444, 0o755]), dice.choice(["", "", "> /dev/termination-log"])
-        self.planted = {}
+        self.planted, self.restarts = {}, collections.Counter()
 
     def on(self, node):
         """The story as that node gets it."""
@@ -109,9 +112,9 @@ class Story:
 
     def pod(self, node):
         subject = self.container("subject", self.on_term) | self.container_options
-        probe = {**shell("[ ! -e /v/subject.sick ]"), "periodSeconds": 2, "failureThreshold": 1, "timeoutSeconds": 20}
+        probe = {**shell("[ ! -e /v/subject.sick ]"), "periodSeconds": 4, "failureThreshold": 1, "timeoutSeconds": 20}
         # It fails once the test says so, and succeeds at once in later runs.
-        gate = "[ -e /v/passed ] && exit; until [ -e /v/subject.sick ]; do sleep 0.5; done; touch /v/passed; exit 1"
+        gate = "[ -e /v/passed ] && exit; until [ -e /v/subject.sick ]; do sleep 1; done; touch /v/passed; exit 1"
         subject.update({
             "liveness": {"livenessProbe": probe}, "readiness": {"readinessProbe": probe},
             "startup": {"startupProbe": {**probe, **shell(gate), "timeoutSeconds": 600}},
@@ -177,13 +180,15 @@ class Story:
             text = (self.directory(node) / "subject.sees").read_text().replace(self.name(node), "POD")
             seen["surroundings"] = re.sub(r"10\.244\.\d+\.\d+", "ADDRESS", text).splitlines()
         seen["events"] = sorted({f"{event['type']} {event['reason']} {event['involvedObject'].get('fieldPath', '')}" for event in events
-                                 if event["involvedObject"]["name"] == self.name(node) and event["reason"] not in TIMED_EVENTS})
+                                 if event["involvedObject"]["name"] == self.name(node) and event["reason"] not in TIMED_EVENTS
+                                 and not (node == NODES[0] and PROBE_NOT_RUN in event["message"])})
         return seen
 
 
 def without_kept_differences(story, theirs, ours):
     """Where the agent differs because that tells users more."""
     ours = dict(ours)
+    story.restarts |= collections.Counter({field: value for field, value in theirs.items() if field.endswith(" restartCount")})
     # When containerd ends under a postStart hook, the kubelet tries in vain to stop the container. The agent lets it run at once.
     if story.cause == "postStart" and os.environ["RESTARTS_CONTAINERD"] == "1":
         theirs = {**theirs, "events": [each for each in theirs["events"] if each in ours["events"] or each.split()[1] not in ("Killing", "FailedPreStopHook")]}
@@ -192,6 +197,10 @@ def without_kept_differences(story, theirs, ours):
             # The kubelet forgets the earlier run when it removes the pod's containers.
             if field.endswith(" lastState") and not theirs[field]:
                 ours[field] = {}
+            # If it removes the last run first, its report goes back to an earlier one.
+            if field.endswith(" restartCount") and theirs[field] < story.restarts[field]:
+                subject = field.replace("restartCount", "state")
+                theirs = {**theirs, field: story.restarts[field], subject: ours[subject]}
             # It also removes their logs, and then replaces a message that it had taken from them.
             if field.endswith(" state") and LOST_LOG in (ended := theirs[field].get("terminated", {})).get("message", ""):
                 theirs = {**theirs, field: {"terminated": {**ended, "message": "farewell\n"}}}
