@@ -129,7 +129,7 @@ class Story:
         lists = {"containers": [*others, subject]} if self.kind == "main" else {"initContainers": [subject], "containers": others}
         files = {"defaultMode": self.file_mode, "items": [{"path": "labels", "fieldRef": {"fieldPath": "metadata.labels"}}]}
         return {"metadata": {"name": self.name(node), "labels": {"b": "2", "a": "1"}, "finalizers": ["example.org/last-look"]}, "spec": {
-            **lists, **self.pod_options, "nodeName": node, "restartPolicy": self.policy, "terminationGracePeriodSeconds": 4 if self.on_term == ":" else 60,
+            **lists, **self.pod_options, "nodeName": node, "restartPolicy": self.policy, "terminationGracePeriodSeconds": 12 if self.on_term == ":" else 60,
             "automountServiceAccountToken": False, "dnsPolicy": "Default", "volumes": [
                 {"name": "v", "hostPath": {"path": str(self.directory(node))}}, {"name": "files", "downwardAPI": files}, {"name": "scratch", "emptyDir": {}}]}}
 
@@ -215,6 +215,10 @@ def look(stories):
     return {story: without_kept_differences(story, *(story.look(node, pods, events) for node in NODES)) for story in stories}
 
 
+def awaits_kill(seen):
+    return seen["subject saw"][-1:] == ["term"] and "running" in seen.get("subject state", {})
+
+
 def compare(title, stories, has_begun):
     """Waits until each pair is alike and at rest. Returns the stories that stay different."""
     last, changed, began = {}, time.monotonic(), time.monotonic()
@@ -223,7 +227,7 @@ def compare(title, stories, has_begun):
         now = look(stories)
         if now != last:
             last, changed = now, time.monotonic()
-        different = [story for story, (theirs, ours) in now.items() if theirs != ours or not has_begun(story, theirs)]
+        different = [story for story, (theirs, ours) in now.items() if theirs != ours or not has_begun(story, theirs) or awaits_kill(theirs)]
         quiet = time.monotonic() - changed
         is_pending = any(not story.planted or not all(has_begun(story, seen) for seen in now[story]) for story in different)
         if quiet > (DIFFERENT_SECONDS if is_pending else ALIKE_SECONDS) or time.monotonic() - began > TIMEOUT_SECONDS:
