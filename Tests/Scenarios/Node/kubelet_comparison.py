@@ -202,7 +202,7 @@ def without_kept_differences(story, theirs, ours):
                 subject = field.replace("restartCount", "state")
                 theirs = {**theirs, field: story.restarts[field], subject: ours[subject]}
             # It also removes their logs, and then replaces a message that it had taken from them.
-            if field.endswith(" state") and LOST_LOG in (ended := theirs[field].get("terminated", {})).get("message", ""):
+            if field.endswith((" state", " lastState")) and LOST_LOG in (ended := theirs[field].get("terminated", {})).get("message", ""):
                 theirs = {**theirs, field: {"terminated": {**ended, "message": "farewell\n"}}}
             # The kubelet fails a pod that is deleted during initialization, but leaves the reason of these conditions as it was.
             if field in ("condition Ready", "condition ContainersReady") and (theirs[field], ours.get(field)) == (("False", "ContainersNotReady"), ("False", "PodFailed")):
