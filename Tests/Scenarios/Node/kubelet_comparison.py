@@ -2,7 +2,6 @@
 each step, both must come to rest with the same status, Events and signals, and their containers must see the same surroundings. The
 container `subject` misbehaves only in its first run."""
 
-import collections
 import copy
 import json
 import os
@@ -11,6 +10,7 @@ import random
 import re
 import ssl
 import sys
+import threading
 import time
 import urllib.request
 
@@ -26,6 +26,9 @@ TIMED_EVENTS = {"BackOff"}
 # The kubelet calls a container unhealthy when containerd could not run its probe. The agent does not.
 PROBE_NOT_RUN = "probe errored and resulted in unknown state"
 LOST_LOG = "Error on reading termination message from logs"
+STATUS_LISTS = ("initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses")
+# By pod and container: what the kubelet said first of an ended container of a finished, deleted pod.
+LAST_REPORTS = {}
 # What a container writes down about its surroundings.
 SURROUNDINGS = ("id -u; id -G; pwd; hostname; umask; env | sort; cat /proc/self/oom_score_adj /etc/hosts /files/*; "
                 "grep -E '^(CapEff|CapBnd|NoNewPrivs|Seccomp):' /proc/self/status; stat -Lc '%n %a %u %g' /files/* /scratch /dev/termination-log; "
@@ -48,12 +51,24 @@ PLANTED = [({"policy": "Never", "cause": "exit", "code": 1}, {"policy": "OnFailu
            ({"cause": "exit", "pod_options": {}}, {"pod_options": {"securityContext": {"fsGroup": 2000}}})]
 
 
-def send(method, path, body=None):
+def connect(method, path, body=None):
     kind = "application/strategic-merge-patch+json" if method == "PATCH" else "application/json"
     request = urllib.request.Request("https://10.9.0.1:6443/api/v1/namespaces/default/" + path, body and json.dumps(body).encode(),
                                      {"Authorization": "Bearer admin", "Content-Type": kind}, method=method)
-    with urllib.request.urlopen(request, context=TLS) as response:
+    return urllib.request.urlopen(request, context=TLS)
+
+
+def send(*request):
+    with connect(*request) as response:
         return json.load(response)
+
+
+def keep_last_reports(events):
+    """While the kubelet removes a deleted pod's containers and logs, it rewrites their statuses from whatever is left."""
+    for pod in (json.loads(line)["object"] for line in events):
+        if "deletionTimestamp" in pod["metadata"] and pod["status"]["phase"] in ("Succeeded", "Failed"):
+            for container in (each for field in STATUS_LISTS for each in pod["status"].get(field, []) if "terminated" in each["state"]):
+                LAST_REPORTS.setdefault((pod["metadata"]["name"], container["name"]), container)
 
 
 def shell(script):
@@ -85,7 +100,7 @@ class Story:
         self.pod_options, self.container_options = ({name: dice.choice(values) for name, values in options.items() if dice.random() < 0.4}
                                                     for options in (POD_OPTIONS, CONTAINER_OPTIONS))
         self.file_mode, self.last_words = dice.choice([0o644, 0o444, 0o755]), dice.choice(["", "", "> /dev/termination-log"])
-        self.planted, self.restarts = {}, collections.Counter()
+        self.planted = {}
 
     def on(self, node):
         """The story as that node gets it."""
@@ -169,7 +184,8 @@ class Story:
         seen["is deleted"] = "deletionTimestamp" in pods[self.name(node)]["metadata"]
         for condition in status.get("conditions", []):
             seen["condition " + condition["type"]] = (condition["status"], condition.get("reason"))
-        for container in status.get("initContainerStatuses", []) + status.get("containerStatuses", []) + status.get("ephemeralContainerStatuses", []):
+        for latest in (each for field in STATUS_LISTS for each in status.get(field, [])):
+            container = LAST_REPORTS.get((self.name(node), latest["name"]), latest)
             fields = {field: container.get(field) for field in ("ready", "started", "restartCount", "volumeMounts", "user")}
             fields.update(state=state(container["state"]), lastState=state(container.get("lastState", {})))
             seen.update({f"{container['name']} {field}": value for field, value in fields.items()})
@@ -188,7 +204,6 @@ class Story:
 def without_kept_differences(story, theirs, ours):
     """Where the agent differs because that tells users more."""
     ours = dict(ours)
-    story.restarts |= collections.Counter({field: value for field, value in theirs.items() if field.endswith(" restartCount")})
     # When containerd ends under a postStart hook, the kubelet tries in vain to stop the container. The agent lets it run at once.
     if story.cause == "postStart" and os.environ["RESTARTS_CONTAINERD"] == "1":
         theirs = {**theirs, "events": [each for each in theirs["events"] if each in ours["events"] or each.split()[1] not in ("Killing", "FailedPreStopHook")]}
@@ -197,11 +212,7 @@ def without_kept_differences(story, theirs, ours):
             # The kubelet forgets the earlier run when it removes the pod's containers.
             if field.endswith(" lastState") and not theirs[field]:
                 ours[field] = {}
-            # If it removes the last run first, its report goes back to an earlier one.
-            if field.endswith(" restartCount") and theirs[field] < story.restarts[field]:
-                subject = field.replace("restartCount", "state")
-                theirs = {**theirs, field: story.restarts[field], subject: ours[subject]}
-            # It also removes their logs, and then replaces a message that it had taken from them.
+            # It may remove their logs first, and then has no termination message to take from them.
             if field.endswith((" state", " lastState")) and LOST_LOG in (ended := theirs[field].get("terminated", {})).get("message", ""):
                 theirs = {**theirs, field: {"terminated": {**ended, "message": "farewell\n"}}}
             # The kubelet fails a pod that is deleted during initialization, but leaves the reason of these conditions as it was.
@@ -269,6 +280,7 @@ def main(phase, first, last, *with_planted):
         each(stories * (phase == "start"), Story.create)
         different = compare("after the " + phase.removesuffix("ed"), stories, lambda _, seen: seen["subject saw"])
         return all(story.planted for story in different)
+    threading.Thread(target=keep_last_reports, args=[connect("GET", "pods?watch=1&fieldSelector=spec.nodeName=" + NODES[0])], daemon=True).start()
     before = look(stories)
     each(stories, Story.disturb)
     # A postStart hook that a restart has cut off cannot fail any more.
