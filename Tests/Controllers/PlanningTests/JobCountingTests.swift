@@ -212,7 +212,9 @@ import Testing
 
     @Test(arguments: ["Complete", "Failed"] as [JSON], [0, 30, 45] as [Int64])
     func `a finished Job is deleted when its TTL has passed`(verdict: JSON, ttl: Int64) {
-        let plan = plan(job(["ttlSecondsAfterFinished": .integer(ttl)], condition: verdict))
+        let plan = plan(
+            job(["ttlSecondsAfterFinished": .integer(ttl)], condition: verdict),
+            [Scene.pod("other").with(["metadata": ["labels": .null]])])
         #expect(ttl > 30 ? plan.requeueAfterSeconds == 15 : plan.deleted == ["job"])
     }
 }

@@ -106,7 +106,8 @@ import Testing
             ]
         }
         var objects = [Samples.node("n1", taints: .array(taints))]
-        objects[0]["status"]["conditions"] = [["type": "Ready", "status": "Unknown"]]
+        objects[0]["status"]["conditions"] = .array(
+            ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].map { ["type": .string($0), "status": "Unknown"] })
         for name in ["a", "b"] {
             var pod = Samples.pod(name, node: "n1")
             pod["status"]["conditions"] = [["type": "Ready", "status": "True"]]

@@ -51,7 +51,8 @@ import Testing
         let claim = claim.with([
             "metadata": ["annotations": [Self.bound: "yes"]], "spec": ["volumeName": "disk"],
         ])
-        #expect(plan(claim).status["phase"] == "Lost")
+        #expect(
+            plan(claim, Scene.object(.persistentVolume, "other", in: "")).status["phase"] == "Lost")
     }
 
     @Test(

@@ -204,9 +204,9 @@ class Story:
 def without_kept_differences(story, theirs, ours):
     """Where the agent differs because that tells users more."""
     ours = dict(ours)
-    # When containerd ends under a postStart hook, the kubelet tries in vain to stop the container. The agent lets it run at once.
+    # When containerd ends under a postStart hook, the kubelet tries in vain to stop the container and to start the next. The agent waits.
     if story.cause == "postStart" and os.environ["RESTARTS_CONTAINERD"] == "1":
-        theirs = {**theirs, "events": [each for each in theirs["events"] if each in ours["events"] or each.split()[1] not in ("Killing", "FailedPreStopHook")]}
+        theirs = {**theirs, "events": [each for each in theirs["events"] if each in ours["events"] or each.split()[1] not in ("Killing", "FailedPreStopHook", "InspectFailed", "Failed")]}
     if theirs["is deleted"] and theirs["phase"] in ("Succeeded", "Failed"):
         for field in theirs:
             # The kubelet forgets the earlier run when it removes the pod's containers.
