@@ -27,7 +27,9 @@ import Testing
 
     @Test(.enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes, which micromamba installs"))
     func `controllers and the scheduler reach what those of Kubernetes reach`() throws {
-        try run("controllers.py", ["--seed=1", "--sequences=12", "--width=6", "--no-shrink", "--families=(?!racy)"])
+        try run(
+            "controllers.py",
+            ["--seed=1", "--sequences=12", "--width=6", "--no-shrink", "--families=(?!racy)"])
     }
 
     @Test func `the programs of envtest behave as a suite expects`() throws {

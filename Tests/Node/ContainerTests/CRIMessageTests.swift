@@ -20,7 +20,8 @@ import Testing
 
     @Test func `every field has the peer's name, number and type`() throws {
         let parts = ["Sandboxes", "Containers", "Images"].map { "Containerd/CRI/CRI+" + $0 }
-        #expect(try differences("cri", parts) == "")
+        // Debian 13 has the file of Kubernetes 1.32, and `image_sub_path = 10` came with 1.33.
+        #expect(try differences("cri", parts) == "Mount.imageSubPath is unknown")
         #expect(try differences("csi", ["Mounting/CSI/CSIMessages"]) == "")
         #expect(try differences("pluginregistration", ["Mounting/CSI/RegistrationMessages"]) == "")
         // Debian 12 has the file of Kubernetes 1.20, and CDI devices came with 1.28.
