@@ -45,6 +45,12 @@ extension JSON {
         get {
             if case .object(let object) = self { object[name] } else { nil }
         }
+        // An assignment through `_modify` would allocate two frames.
+        set {
+            guard var members = takeObject() ?? newValue.map({ _ in JSONObject() }) else { return }
+            members[name] = newValue
+            self = .object(members)
+        }
         _modify {
             var object = takeObject()
             let isObject = object != nil

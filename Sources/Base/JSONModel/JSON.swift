@@ -52,6 +52,7 @@ public struct JSONObject: Sendable {
     /// value in place copies nothing but what is shared.
     public subscript(name: String) -> JSON? {
         get { position(of: name).map { members[$0].value } }
+        set { put(newValue, at: position(of: name), name) }
         _modify {
             let position = position(of: name)
             var value: JSON?

@@ -16,12 +16,13 @@ package final class GRPCCall: StreamReceiver {
     /// Requests on one stream that may come while its answers have no room.
     private static let requestsWhileFullMax = 10_000
 
-    /// The stream below.
-    package let stream: HTTPStream
+    /// The stream below. It is nil only while the call waits to be reused, when nothing refers to it.
+    package private(set) var stream: HTTPStream!
     private let router: GRPCRouter
-    private let route: GRPCRoute
-    private let began: NIODeadline?
-    private var method: GRPCMethod?
+    private var route: GRPCRoute
+    private var began: NIODeadline
+    /// Whether a method that may write has only read. Such calls are timed apart.
+    package var isReadOnly: Bool = false
     private var receiver: (any GRPCMessageReceiver)?
     private var buffer: Bytes = []
     private var start = 0
@@ -49,9 +50,29 @@ package final class GRPCCall: StreamReceiver {
         self.stream = stream
         self.router = router
         self.route = route
-        began = router.measuresLatency ? .now() : nil
+        began = .now()
         route.started += 1
     }
+
+    /// Makes a retired call that of the stream's next request.
+    func reopened(on stream: HTTPStream, route: GRPCRoute) -> GRPCCall {
+        self.stream = stream
+        if self.route !== route { self.route = route }
+        began = .now()
+        route.started += 1
+        (hasRequest, isFinished, isReadOnly) = (false, false, false)
+        (deadline, ticket) = (nil, 0)
+        return self
+    }
+
+    func leaveStream() {
+        stream = nil
+        onCancel = nil
+        if !buffer.isEmpty { (buffer, start) = ([], 0) }
+    }
+
+    /// How long ago the call began.
+    package var elapsedNanoseconds: Int64 { (NIODeadline.now() - began).nanoseconds }
 
     /// A header or metadata entry of the request, by its name in lower case.
     package func metadata(_ name: String) -> String? { stream.head.header(name) }
@@ -62,14 +83,13 @@ package final class GRPCCall: StreamReceiver {
     /// Whether the call is over.
     package var isOver: Bool { isFinished || stream.isGone }
 
-    /// Reads timeout and compression; answers what is wrong with them.
-    func readHead() -> GRPCStatus? {
-        // The router has refused what is no timeout.
-        if let text = metadata("grpc-timeout"), let timeout = try? GRPCTimeout(text) {
+    /// Takes timeout and compression; answers what is wrong with them.
+    func configure(timeout: GRPCTimeout?, encoding: String?) -> GRPCStatus? {
+        if let timeout {
             if timeout.amount.nanoseconds == 0 { return Self.expired }
-            deadline = NIODeadline.now() + timeout.amount
+            deadline = began + timeout.amount
         }
-        switch metadata("grpc-encoding") {
+        switch encoding {
         case nil, "identity": accepts = .identity
         case "gzip": accepts = .gzip
         case .some(let other):
@@ -81,20 +101,25 @@ package final class GRPCCall: StreamReceiver {
     }
 
     /// Starts the call.
-    func begin(_ method: GRPCMethod) {
-        self.method = method
+    func begin() {
         stream.receiver = self
         if deadline != nil { router.watch(self) }
-        if case .streaming(let open) = method { receiver = open(self) }
+        if case .streaming(let open) = route.method { receiver = open(self) }
     }
 
     // SAFETY: the bytes are copied during the call.
     /// Takes a part of the body in: whole messages go to the method.
     package func received(_ bytes: UnsafeRawBufferPointer) {
         guard !isFinished else { return }
+        if buffer.isEmpty { swap(&buffer, &router.spareBuffer) }
         unsafe buffer.append(contentsOf: bytes)
         while !isFinished, let message = nextMessage() { take(message) }
-        if start > 64 << 10 {
+        if start == buffer.count {
+            // If a method has kept its reader, this makes a new buffer.
+            buffer.removeAll(keepingCapacity: buffer.capacity <= 64 << 10)
+            start = 0
+            swap(&buffer, &router.spareBuffer)
+        } else if start > 64 << 10 {
             buffer.removeFirst(start)
             start = 0
         }
@@ -107,7 +132,7 @@ package final class GRPCCall: StreamReceiver {
             refuse(GRPCStatus(.unknown, "unexpected EOF"))
             return
         }
-        switch method {
+        switch route.method {
         case .streaming: receiver?.requestsEnded()
         default:
             if !hasRequest { refuse(GRPCStatus(.unknown, "EOF")) }
@@ -146,15 +171,9 @@ package final class GRPCCall: StreamReceiver {
         }
         guard available >= Self.prefixBytes + count else { return nil }
         let from = start + Self.prefixBytes
-        let message = buffer
         start = from + count
-        if start == message.count {
-            // The reader keeps the bytes; the next message starts a buffer of its own.
-            buffer = []
-            start = 0
-        }
-        if flag == 1 { return unpack(message[from..<from + count]) }
-        return ProtobufReader(message, from: from, to: from + count)
+        if flag == 1 { return unpack(buffer[from..<start]) }
+        return ProtobufReader(buffer, from: from, to: start)
     }
 
     private func unpack(_ packed: ArraySlice<UInt8>) -> ProtobufReader? {
@@ -182,7 +201,7 @@ package final class GRPCCall: StreamReceiver {
     private func take(_ message: ProtobufReader) {
         route.received += 1
         router.receivedBytes += UInt64(message.remaining)
-        switch method {
+        switch route.method {
         case .unary(let handle):
             // grpc-go looks at no message behind the first.
             guard !hasRequest else { return }
@@ -212,13 +231,21 @@ package final class GRPCCall: StreamReceiver {
     /// Sends a message; `writer` must have begun with `messageWriter`.
     package func send(_ writer: consuming ProtobufWriter) {
         guard !isFinished else { return }
+        send(frame(consume writer))
+    }
+
+    private func frame(_ writer: consuming ProtobufWriter) -> Bytes {
         // The writer gives its bytes up, or the next line would copy them.
         var bytes = writer.takeBytes()
         Self.writeLength(into: &bytes)
         route.sent += 1
         router.sentBytes += UInt64(bytes.count - Self.prefixBytes)
+        return bytes
+    }
+
+    private func send(_ message: Bytes) {
         stream.start(status: 200, headers: Self.answerHeaders)
-        stream.send(bytes)
+        stream.send(message)
     }
 
     /// Begins a message of `count` bytes, which `sendPart` then sends piece by piece.
@@ -249,6 +276,16 @@ package final class GRPCCall: StreamReceiver {
         return writer
     }
 
+    /// The same for a unary call's response, in the buffer of an earlier one.
+    package func responseWriter(capacity: Int) -> ProtobufWriter {
+        guard stream.spareBytes.capacity >= capacity + Self.prefixBytes else {
+            return Self.messageWriter(capacity: capacity)
+        }
+        var writer = ProtobufWriter(reusing: exchange(&stream.spareBytes, with: []))
+        writer.bytes.append(contentsOf: repeatElement(0, count: Self.prefixBytes))
+        return writer
+    }
+
     /// Fills in the prefix of a message.
     static func writeLength(into bytes: inout Bytes) {
         let count = bytes.count - prefixBytes
@@ -260,18 +297,27 @@ package final class GRPCCall: StreamReceiver {
 
     /// Answers a unary call.
     package func answer(_ writer: consuming ProtobufWriter) {
-        send(writer)
+        guard !isFinished else { return }
+        let message: Bytes = frame(consume writer)
+        if stream.respondToCall(with: message) { return close(.ok) }
+        send(message)
         finish(.ok)
+    }
+
+    private func close(_ code: GRPCStatus.Code) {
+        isFinished = true
+        if position != nil { router.unwatch(self) }
+        receiver = nil
+        onCancel = nil
+        route.ended(
+            code, nanoseconds: elapsedNanoseconds, isReadOnly: isReadOnly,
+            measuresLatency: router.measuresLatency)
     }
 
     /// Ends the call.
     package func finish(_ status: GRPCStatus) {
         guard !isFinished else { return }
-        isFinished = true
-        router.unwatch(self)
-        receiver = nil
-        onCancel = nil
-        route.ended(status.code, began: began)
+        close(status.code)
         var trailers: [(name: String, value: String)] =
             status.code == .ok ? Self.successTrailers : [("grpc-status", "\(status.code.rawValue)")]
         if !status.message.isEmpty { trailers.append(("grpc-message", status.encodedMessage)) }
@@ -297,12 +343,8 @@ package final class GRPCCall: StreamReceiver {
 
     private func end(_ code: GRPCStatus.Code) {
         guard !isFinished else { return }
-        isFinished = true
-        router.unwatch(self)
-        route.ended(code, began: began)
         let (receiver, onCancel) = (receiver, onCancel)
-        self.receiver = nil
-        self.onCancel = nil
+        close(code)
         receiver?.cancelled()
         drop(onCancel)
     }

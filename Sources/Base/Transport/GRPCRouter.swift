@@ -1,4 +1,5 @@
 package import NIOCore
+internal import Primitives
 package import Wire
 
 /// What a gRPC method does with a call.
@@ -38,12 +39,12 @@ extension HTTPResponder {
 /// Finds the method for each gRPC call and hands other requests on. Belongs to one event loop.
 package final class GRPCRouter: StreamRouter {
     private var methods: [String: GRPCRoute] = [:]
-    /// The route of the previous call, which spares most calls the hashing of their path.
-    private var recent: (path: String, route: GRPCRoute)?
     private var services: Set<String> = []
     private let http: any HTTPResponder
     /// Bytes of one request message (etcd: its request limit and 512 KiB).
     package let messageBytesMax: Int
+    /// The empty buffer that the next request's message is read into.
+    var spareBuffer: Bytes = []
     /// Calls that have a deadline.
     private var timed: [GRPCCall] = []
     /// Whether the routes count their calls by latency too.
@@ -66,65 +67,68 @@ package final class GRPCRouter: StreamRouter {
     /// Adds a method, `service` with its package.
     package func register(_ service: String, _ name: String, _ method: GRPCMethod) {
         services.insert(service)
-        recent = nil
         methods["/\(service)/\(name)"] = GRPCRoute(service: service, name: name, method: method)
     }
 
     /// Takes a request in.
     package func accept(_ stream: HTTPStream) {
+        guard let asked = stream.sharedHead?.call ?? readCall(stream) else { return }
+        let call: GRPCCall =
+            stream.call?.reopened(on: stream, route: asked.route)
+            ?? GRPCCall(stream: stream, router: self, route: asked.route)
+        if case .unary = asked.route.method, stream.isMultiplexed {
+            if stream.call == nil { stream.call = call }
+        } else {
+            stream.call = nil
+        }
+        if let refusal = call.configure(timeout: asked.timeout, encoding: asked.encoding) {
+            call.finish(refusal)
+            return
+        }
+        call.begin()
+    }
+
+    /// - Returns: nil if the request was handed on or refused.
+    private func readCall(_ stream: HTTPStream) -> SharedHead.Call? {
+        let head: RequestHead = stream.head
+        guard isCall(stream, head.header("content-type") ?? "") else { return nil }
+        var timeout: GRPCTimeout?
+        do throws(GRPCTimeoutError) {
+            if let text = head.header("grpc-timeout") { timeout = try GRPCTimeout(text) }
+        } catch {
+            refuse(stream, 400, GRPCStatus(.internal, "malformed grpc-timeout: \(error.description)"))
+            return nil
+        }
+        guard let route = methods[head.target] else {
+            refuse(stream, 200, unknown(head.target))
+            return nil
+        }
+        let call = SharedHead.Call(route: route, timeout: timeout, encoding: head.header("grpc-encoding"))
+        stream.sharedHead?.call = call
+        return call
+    }
+
+    /// Hands on, or refuses as grpc-go does, a request that is no gRPC call.
+    private func isCall(_ stream: HTTPStream, _ type: String) -> Bool {
         let head = stream.head
-        let type = head.header("content-type") ?? ""
         let isGRPC =
             type == "application/grpc" || type.hasPrefix("application/grpc+")
             || type.hasPrefix("application/grpc;")
         // gRPC needs HTTP/2; pages may be asked for in both versions (etcd).
         if head.version != 2 || (!isGRPC && http.serves(head)) {
+            stream.call = nil
             http.accept(stream)
-            return
-        }
-        if let (status, refusal) = objection(to: head, type, isGRPC) {
-            refuse(stream, status, refusal)
-            return
-        }
-        guard let route = route(for: head.target) else {
-            refuse(stream, 200, unknown(head.target))
-            return
-        }
-        let call = GRPCCall(stream: stream, router: self, route: route)
-        if let refusal = call.readHead() {
-            call.finish(refusal)
-            return
-        }
-        call.begin(route.method)
-    }
-
-    private func route(for path: String) -> GRPCRoute? {
-        if let recent, recent.path == path { return recent.route }
-        guard let route = methods[path] else { return nil }
-        recent = (path, route)
-        return route
-    }
-
-    /// What is wrong with a head whatever its method, with the HTTP status: grpc-go's.
-    private func objection(
-        to head: RequestHead, _ type: String, _ isGRPC: Bool
-    ) -> (Int, GRPCStatus)? {
-        guard isGRPC else {
+        } else if !isGRPC {
             let text = "invalid gRPC request content-type: \"\(type)\""
-            return (415, GRPCStatus(.invalidArgument, text))
-        }
-        guard head.method == "POST" else {
+            refuse(stream, 415, GRPCStatus(.invalidArgument, text))
+        } else if head.method != "POST" {
             let text =
                 "Received a HEADERS frame with :method \"\(head.method)\" which should be POST"
-            return (405, GRPCStatus(.internal, text))
+            refuse(stream, 405, GRPCStatus(.internal, text))
+        } else {
+            return true
         }
-        guard let timeout = head.header("grpc-timeout") else { return nil }
-        do throws(GRPCTimeoutError) {
-            _ = try GRPCTimeout(timeout)
-            return nil
-        } catch {
-            return (400, GRPCStatus(.internal, "malformed grpc-timeout: \(error.description)"))
-        }
+        return false
     }
 
     private func refuse(_ stream: HTTPStream, _ status: Int, _ refusal: GRPCStatus) {

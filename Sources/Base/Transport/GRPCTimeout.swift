@@ -22,7 +22,7 @@ struct GRPCTimeout {
         guard text.utf8.count >= 2 else { throw .tooShort(text) }
         guard text.utf8.count <= 9 else { throw .tooLong(text) }
         let nanoseconds: Int64
-        switch text.last {
+        switch text.utf8.last.map(Unicode.Scalar.init) {
         case "H": nanoseconds = 3_600_000_000_000
         case "M": nanoseconds = 60_000_000_000
         case "S": nanoseconds = 1_000_000_000
@@ -31,9 +31,11 @@ struct GRPCTimeout {
         case "n": nanoseconds = 1
         default: throw .unknownUnit(text)
         }
-        let digits = text.dropLast()
-        guard digits.utf8.allSatisfy({ (0x30...0x39).contains($0) }), let count = Int64(digits)
-        else { throw .noNumber(String(digits)) }
+        var count: Int64 = 0
+        for digit in text.utf8.dropLast() {
+            guard (0x30...0x39).contains(digit) else { throw .noNumber(String(text.dropLast())) }
+            count = 10 * count + Int64(digit - 0x30)
+        }
         let most = Self.secondsMax * 1_000_000_000
         let (product, overflows) = count.multipliedReportingOverflow(by: nanoseconds)
         amount = .nanoseconds(overflows ? most : min(product, most))

@@ -202,7 +202,6 @@ final class HTTP1Connection: ChannelInboundHandler {
 
 extension HTTP1Connection: StreamCarrier {
     /// One answer at a time bounds itself.
-    var outgoing: OutgoingBytes? { nil }
 
     func hasRoom(for stream: HTTPStream) -> Bool { true }
 

@@ -9,6 +9,8 @@ final class HTTP2Connection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
+    private static let spareStreamsMax: Int = 64
+
     private let router: any StreamRouter
     private let turn: LoopTurn
     private let limits: HTTP2Limits
@@ -17,13 +19,13 @@ final class HTTP2Connection: ChannelInboundHandler {
     private var session: HTTP2Session?
     private var context: ChannelHandlerContext?
     var remoteIP: String? { context?.channel.remoteAddress?.ipAddress }
-    var streams: [Int32: HTTPStream] = [:]
-    /// The stream used last: callbacks come in runs of one.
-    private var recent: (id: Int32, stream: HTTPStream)?
-    /// The request whose header block is being read.
-    var opening: IncomingHead?
+    var streams: [CounterKey: HTTPStream] = [:]
+    /// Closed streams of unary calls, which nothing else refers to and later requests reuse.
+    private var spareStreams: [HTTPStream] = []
+    /// The stream whose header block is being read.
+    private var opening: Int32?
     private var headers: HeaderCache = HeaderCache()
-    let outgoing: OutgoingBytes?
+    let outgoing: OutgoingBytes
     /// Streams whose owners wait for room.
     private var waiting: [Int32: HTTPStream] = [:]
     /// Those of them of which much was sent.
@@ -149,8 +151,7 @@ final class HTTP2Connection: ChannelInboundHandler {
     private func tellRelieved() {
         guard !relieved.isEmpty || !waiting.isEmpty else { return }
         let mayAllHaveRoom =
-            outgoing.map { $0.isRelieved || (areDrainedWaiting && $0.hasRoom(streamBytes: 0)) }
-            ?? true
+            outgoing.isRelieved || (areDrainedWaiting && outgoing.hasRoom(streamBytes: 0))
         guard mayAllHaveRoom || !relieved.isEmpty else { return }
         let streams =
             mayAllHaveRoom ? waiting.keys.sorted().compactMap { waiting[$0] } : relieved
@@ -170,12 +171,15 @@ final class HTTP2Connection: ChannelInboundHandler {
     private func vanish() {
         guard session != nil else { return }
         session = nil
-        let open = streams.keys.sorted().compactMap { streams[$0] }
+        let open = streams.values.sorted { $0.id < $1.id }
         streams = [:]
         waiting = [:]
         relieved = []
-        recent = nil
-        for stream in open { stream.vanish() }
+        spareStreams = []
+        for stream in open {
+            stream.vanish()
+            stream.call = nil
+        }
         if !open.isEmpty { turn.schedule() }
         onClose()
     }
@@ -184,7 +188,8 @@ final class HTTP2Connection: ChannelInboundHandler {
 /// What the session reports.
 extension HTTP2Connection: HTTP2SessionDelegate {
     func begins(_ id: Int32) {
-        opening = IncomingHead(id: id)
+        opening = id
+        headers.begin()
     }
 
     func received(_ frame: HTTP2Frame) {
@@ -199,17 +204,18 @@ extension HTTP2Connection: HTTP2SessionDelegate {
 
     /// A request's header block is complete.
     func opened(_ id: Int32) {
-        guard let opening, opening.id == id else { return }
-        self.opening = nil
-        let isTooLarge = opening.bytes > limits.headerListBytesMax
-        guard let head = isTooLarge ? opening.head : opening.finished else {
+        guard opening == id else { return }
+        opening = nil
+        let isTooLarge = headers.bytes > limits.headerListBytesMax
+        let incoming: SharedHead = headers.finish()
+        guard isTooLarge || incoming.isValid else {
             reset(id, .protocolError)
             return
         }
-        let stream = HTTPStream(id: id, head: head, connection: self)
-        stream.announcedBytes = opening.announcedBytes
-        streams[id] = stream
-        recent = (id, stream)
+        let stream: HTTPStream =
+            spareStreams.popLast() ?? HTTPStream(id: id, head: incoming.head, connection: self)
+        stream.open(id: id, incoming)
+        streams[CounterKey(id)] = stream
         if isTooLarge {
             stream.finishWithoutBody(status: 431, headers: [])
         } else {
@@ -220,21 +226,8 @@ extension HTTP2Connection: HTTP2SessionDelegate {
     /// One header of the block that is being read.
     // SAFETY: the buffers are valid during the call, and the cache copies what it keeps.
     func received(_ id: Int32, name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>) -> Bool {
-        let bytesMax: Int = limits.headerListBytesMax
-        unsafe Self.add(name, value, of: id, to: &opening, &headers, bytesMax: bytesMax)
+        if opening == id { unsafe headers.add(name: name, value: value, bytesMax: limits.headerListBytesMax) }
         return true
-    }
-
-    private static func add(
-        _ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>, of id: Int32,
-        to head: inout IncomingHead?, _ cache: inout HeaderCache, bytesMax: Int
-    ) {
-        guard head?.id == id, let position = head?.count else { return }
-        // What is beyond the limit is counted and not kept: a compressed block can stand for
-        // thousands of times its size.
-        head?.bytes += name.count + value.count + IncomingHead.headerOverheadBytes
-        guard (head?.bytes ?? 0) <= bytesMax else { return }
-        head?.take(unsafe cache.header(at: position, name: name, value: value))
     }
 
     /// The client has said its settings.
@@ -285,11 +278,15 @@ extension HTTP2Connection: HTTP2SessionDelegate {
 
     /// The stream is over.
     func closed(_ id: Int32, code: HTTP2ErrorCode) {
-        recent = nil
         if !waiting.isEmpty { waiting[id] = nil }
-        guard let stream = streams.removeValue(forKey: id) else { return }
+        guard var stream = streams.removeValue(forKey: CounterKey(id)) else { return }
+        if !stream.isFinished { turn.schedule() }
         stream.vanish()
-        turn.schedule()
+        if stream.retireCall(), isKnownUniquelyReferenced(&stream), session != nil,
+            spareStreams.count < Self.spareStreamsMax
+        {
+            spareStreams.append(stream)
+        }
     }
 
     /// Gives the session the next bytes of an answer.
@@ -313,6 +310,7 @@ extension HTTP2Connection: HTTP2SessionDelegate {
         }
         if stream.mayBeRelieved { relieved.append(stream) }
         if stream.isDrained, stream.isFinished {
+            if stream.endsWithOK { return .endedCall(filled) }
             return .ended(filled, trailers: .text(stream.trailers ?? []))
         }
         if filled == 0 {
@@ -322,17 +320,19 @@ extension HTTP2Connection: HTTP2SessionDelegate {
         return .filled(filled)
     }
 
-    private func stream(_ id: Int32) -> HTTPStream? {
-        if let recent, recent.id == id { return recent.stream }
-        guard let stream = streams[id] else { return nil }
-        recent = (id, stream)
-        return stream
+    private func stream(_ id: Int32) -> HTTPStream? { streams[CounterKey(id)] }
+
+    /// Sends the response to a unary call, whose message is in the stream's queue.
+    func respondToCall(on id: Int32) {
+        pings.hasSent = true
+        session?.respondToCall(on: id)
+        turn.markDirty(self)
     }
 }
 
 extension HTTP2Connection: StreamCarrier {
     func hasRoom(for stream: HTTPStream) -> Bool {
-        outgoing?.hasRoom(streamBytes: stream.bufferedBytes) ?? true
+        outgoing.hasRoom(streamBytes: stream.bufferedBytes)
     }
 
     func remember(waiting stream: HTTPStream) {

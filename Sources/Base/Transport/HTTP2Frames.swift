@@ -21,6 +21,8 @@ package protocol HTTP2SessionDelegate: AnyObject {
 package enum HTTP2Fill {
     case filled(Int)
     case ended(Int, trailers: HTTP2Fields)
+    /// The body has ended, and the trailers say that the gRPC call has succeeded.
+    case endedCall(Int)
     case deferred
     case failed
 }

@@ -9,12 +9,20 @@ package import NIOCore
 /// nghttp2 copies the headers that are submitted.
 @safe
 package final class HTTP2Session {
+    private static let keptBytesMax: Int = 8 << 10
+
     private var session: OpaquePointer?
+    private let pool: UnsafeMutablePointer<nghttp2_mem>? = unsafe keelson_h2_pool_new()
     private unowned(unsafe) let delegate: any HTTP2SessionDelegate
+    /// The delegate, if it is a listener's connection. Callbacks reach that without a retain.
+    private let connection: Unmanaged<HTTP2Connection>?
+    /// Is written to again once the channel has let go of it.
+    private var output: ByteBuffer?
 
     /// Submits the first SETTINGS frame.
     package init(_ options: HTTP2Options, delegate: any HTTP2SessionDelegate) {
         unsafe self.delegate = delegate
+        unsafe connection = (delegate as? HTTP2Connection).map { unsafe .passUnretained($0) }
         var callbacks: OpaquePointer?
         var option: OpaquePointer?
         unsafe nghttp2_session_callbacks_new(&callbacks)
@@ -25,6 +33,7 @@ package final class HTTP2Session {
         }
         unsafe Self.register(callbacks)
         unsafe nghttp2_option_set_no_auto_window_update(option, options.hasBackPressure ? 1 : 0)
+        unsafe nghttp2_option_set_no_closed_streams(option, 1)
         var settings: [(nghttp2_settings_id, Int?)] = [
             (NGHTTP2_SETTINGS_ENABLE_PUSH, options.isServer ? nil : 0),
             (NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, options.streamsMax),
@@ -41,9 +50,9 @@ package final class HTTP2Session {
         var made: OpaquePointer?
         let user: UnsafeMutableRawPointer = unsafe Unmanaged.passUnretained(self).toOpaque()
         if options.isServer {
-            unsafe nghttp2_session_server_new2(&made, callbacks, user, option)
+            unsafe nghttp2_session_server_new3(&made, callbacks, user, option, pool)
         } else {
-            unsafe nghttp2_session_client_new2(&made, callbacks, user, option)
+            unsafe nghttp2_session_client_new3(&made, callbacks, user, option, pool)
         }
         unsafe session = made
         let entries: [nghttp2_settings_entry] = settings.compactMap { id, value in
@@ -53,7 +62,10 @@ package final class HTTP2Session {
         unsafe nghttp2_session_set_local_window_size(made, 0, 0, options.connectionWindowBytes)
     }
 
-    deinit { unsafe nghttp2_session_del(session) }
+    deinit {
+        unsafe nghttp2_session_del(session)
+        unsafe keelson_h2_pool_delete(pool)
+    }
 
     private static func apply(_ limits: HTTP2Limits, to option: OpaquePointer?) {
         unsafe nghttp2_option_set_max_outbound_ack(option, limits.waitingAcknowledgementsMax)
@@ -92,14 +104,19 @@ package final class HTTP2Session {
     /// channel before this returns.
     package func flush(to context: ChannelHandlerContext) {
         var wrote: Bool = false
-        while context.channel.isWritable {
-            var buffer: ByteBuffer = context.channel.allocator.buffer(capacity: 4_096)
-            while buffer.readableBytes < 256 << 10 {
+        var isDrained: Bool = false
+        while !isDrained, context.channel.isWritable {
+            var buffer: ByteBuffer = output.take() ?? ByteBuffer()
+            if buffer.readableBytes > 0 { buffer.clear() }
+            while !isDrained, buffer.readableBytes < 256 << 10 {
                 var data: UnsafePointer<UInt8>?
                 let count: Int = unsafe nghttp2_session_mem_send(session, &data)
-                guard count > 0 else { break }
+                isDrained = count <= 0
+                guard !isDrained else { break }
+                if buffer.capacity == 0 { buffer.reserveCapacity(Self.keptBytesMax / 2) }
                 unsafe buffer.writeBytes(UnsafeRawBufferPointer(start: data, count: count))
             }
+            if buffer.capacity <= Self.keptBytesMax { output = buffer }
             guard buffer.readableBytes > 0 else { break }
             context.write(NIOAny(buffer), promise: nil)
             wrote = true
@@ -133,6 +150,11 @@ package final class HTTP2Session {
                 unsafe nghttp2_submit_response(session, id, $0, $1, hasBody ? body : nil)
             } >= 0
         }
+    }
+
+    /// Begins the response to a gRPC call.
+    func respondToCall(on id: Int32) {
+        _ = unsafe keelson_h2_submit_grpc_response(session, id, Self.provider)
     }
 
     /// Sends an interim response, if the stream is still open.
@@ -169,40 +191,59 @@ package final class HTTP2Session {
 
     // MARK: Callbacks
 
-    private static func delegate(_ user: UnsafeMutableRawPointer?) -> any HTTP2SessionDelegate {
-        unsafe Unmanaged<HTTP2Session>.fromOpaque(user!).takeUnretainedValue().delegate
+    /// Calls one of the closures with the delegate. The caller of nghttp2 keeps that and this object alive.
+    @inline(__always)
+    private static func withDelegate<Value>(
+        _ user: UnsafeMutableRawPointer?, _ direct: (HTTP2Connection) -> Value,
+        else body: (any HTTP2SessionDelegate) -> Value
+    ) -> Value {
+        unsafe Unmanaged<HTTP2Session>.fromOpaque(user!)._withUnsafeGuaranteedRef { session in
+            guard let connection = unsafe session.connection else {
+                return unsafe body(session.delegate)
+            }
+            return unsafe connection._withUnsafeGuaranteedRef(direct)
+        }
     }
 
     private static func register(_ callbacks: OpaquePointer?) {
         unsafe nghttp2_session_callbacks_set_on_begin_headers_callback(callbacks) {
             _, frame, user in
             let begun: HTTP2Frame = unsafe HTTP2Frame(frame!)
-            if begun.kind == .request { unsafe HTTP2Session.delegate(user).begins(begun.id) }
+            guard begun.kind == .request else { return 0 }
+            unsafe HTTP2Session.withDelegate(
+                user, { $0.begins(begun.id) }, else: { $0.begins(begun.id) })
             return 0
         }
         unsafe nghttp2_session_callbacks_set_on_header_callback(callbacks) {
             _, frame, name, nameLength, value, valueLength, _, user in
-            let fits: Bool = unsafe HTTP2Session.delegate(user).received(
-                frame!.pointee.hd.stream_id,
-                name: UnsafeBufferPointer(start: name, count: nameLength),
-                value: UnsafeBufferPointer(start: value, count: valueLength))
+            let id: Int32 = unsafe frame!.pointee.hd.stream_id
+            let key = unsafe UnsafeBufferPointer(start: name, count: nameLength)
+            let text = unsafe UnsafeBufferPointer(start: value, count: valueLength)
+            let fits: Bool = unsafe HTTP2Session.withDelegate(
+                user, { unsafe $0.received(id, name: key, value: text) },
+                else: { unsafe $0.received(id, name: key, value: text) })
             return fits ? 0 : NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue
         }
         unsafe nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks) { _, frame, user in
-            unsafe HTTP2Session.delegate(user).received(HTTP2Frame(frame!))
+            let whole = unsafe HTTP2Frame(frame!)
+            unsafe HTTP2Session.withDelegate(
+                user, { $0.received(whole) }, else: { $0.received(whole) })
             return 0
         }
         unsafe nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks) {
             session, _, id, data, length, user in
             // One slow stream must not hold up the others. Without back-pressure it does nothing.
             unsafe nghttp2_session_consume_connection(session, length)
-            unsafe HTTP2Session.delegate(user).received(
-                id, UnsafeRawBufferPointer(start: data, count: length))
+            let bytes = unsafe UnsafeRawBufferPointer(start: data, count: length)
+            unsafe HTTP2Session.withDelegate(
+                user, { unsafe $0.received(id, bytes) }, else: { unsafe $0.received(id, bytes) })
             return 0
         }
         unsafe nghttp2_session_callbacks_set_on_stream_close_callback(callbacks) {
-            _, id, code, user in
-            unsafe HTTP2Session.delegate(user).closed(id, code: HTTP2ErrorCode(rawValue: code))
+            _, id, number, user in
+            let code = HTTP2ErrorCode(rawValue: number)
+            unsafe HTTP2Session.withDelegate(
+                user, { $0.closed(id, code: code) }, else: { $0.closed(id, code: code) })
             return 0
         }
     }
@@ -210,12 +251,18 @@ package final class HTTP2Session {
     private static var provider: nghttp2_data_provider {
         var provider: nghttp2_data_provider = unsafe nghttp2_data_provider()
         unsafe provider.read_callback = { session, id, target, length, flags, _, user in
-            switch unsafe HTTP2Session.delegate(user).fill(
-                id, UnsafeMutableRawBufferPointer(start: target, count: length))
+            let room = unsafe UnsafeMutableRawBufferPointer(start: target, count: length)
+            switch unsafe HTTP2Session.withDelegate(
+                user, { unsafe $0.fill(id, room) }, else: { unsafe $0.fill(id, room) })
             {
             case .filled(let count): return count
             case .deferred: return Int(NGHTTP2_ERR_DEFERRED.rawValue)
             case .failed: return Int(NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue)
+            case .endedCall(let count):
+                unsafe flags?.pointee |=
+                    NGHTTP2_DATA_FLAG_EOF.rawValue | NGHTTP2_DATA_FLAG_NO_END_STREAM.rawValue
+                _ = unsafe keelson_h2_submit_grpc_ok(session, id)
+                return count
             case .ended(let count, let trailers):
                 unsafe flags?.pointee |= NGHTTP2_DATA_FLAG_EOF.rawValue
                 guard !trailers.isEmpty else { return count }

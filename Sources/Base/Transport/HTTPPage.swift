@@ -13,6 +13,16 @@ package enum HTTPPage {
         _ path: String, host: String, port: Int, tls: ClientTLSFiles?, timeout: TimeAmount,
         loop: any EventLoop, unixPath: String? = nil
     ) async throws -> String {
+        try await request(path, host: host, port: port, tls: tls, timeout: timeout, loop: loop, unixPath: unixPath).get()
+    }
+
+    /// The same for a caller that is not asynchronous.
+    package static func request(
+        _ path: String, host: String, port: Int, tls: ClientTLSFiles?, timeout: TimeAmount,
+        loop: any EventLoop, unixPath: String?
+    ) -> EventLoopFuture<String> {
+        // A simulated network has no such servers.
+        guard !(loop is any VirtualEventLoop) else { return loop.makeFailedFuture(GRPCConnectFailure("no network")) }
         let done = loop.makePromise(of: String.self)
         let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(timeout)
@@ -37,7 +47,7 @@ package enum HTTPPage {
             channel.closeFuture.whenComplete { _ in done.fail(GRPCConnectFailure("hung up")) }
             loop.scheduleTask(in: timeout) { channel.close(promise: nil) }
         }
-        return try await done.futureResult.get()
+        return done.futureResult
     }
 }
 

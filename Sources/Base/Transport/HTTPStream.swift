@@ -24,9 +24,10 @@ package protocol StreamRouter: AnyObject {
 package final class HTTPStream {
     /// Bytes that may wait to be sent before `isWritable` becomes false.
     package static let bufferedBytesMax = 1 << 20
+    private static let spareBytesMax: Int = 1 << 10
 
     /// What was asked for.
-    package let head: RequestHead
+    package private(set) var head: RequestHead
     /// Who is told about the body and the end.
     package var receiver: (any StreamReceiver)?
     /// Set by the router of a listener that only the owner of the process can reach.
@@ -46,7 +47,16 @@ package final class HTTPStream {
         return ObjectIdentifier(carrier)
     }
 
-    let id: Int32
+    private(set) var id: Int32
+    /// Nil unless the request came over HTTP/2.
+    private(set) var sharedHead: SharedHead?
+    /// The unary gRPC call on a stream of a connection. The connection reuses the two together.
+    var call: GRPCCall?
+    /// The buffer of that call's previous response.
+    var spareBytes: Bytes = []
+    /// The trailers are those of a successful gRPC call.
+    private(set) var endsWithOK: Bool = false
+    var isMultiplexed: Bool { multiplexed != nil }
     /// Bytes of the body still to come by the client's own word (content-length), over HTTP/2.
     var announcedBytes: Int?
     /// Held strongly, since one weak reference slows every retain of the connection. It lets go
@@ -89,6 +99,40 @@ package final class HTTPStream {
         multiplexed = connection
     }
 
+    /// Makes a new or closed stream that of the connection's next request.
+    func open(id: Int32, _ shared: SharedHead) {
+        self.id = id
+        if sharedHead !== shared { (sharedHead, head) = (shared, shared.head) }
+        announcedBytes = shared.announcedBytes
+        trailers = nil
+        (isStarted, isFinished, isGone, endsWithOK) = (false, false, false, false)
+        (isPrivileged, awaitsRoom, isDeferred) = (false, false, false)
+    }
+
+    /// Breaks the cycle between a closed stream and its call.
+    /// - Returns: whether the call can be reused, since nothing else refers to it.
+    func retireCall() -> Bool {
+        guard isKnownUniquelyReferenced(&call) else {
+            call = nil
+            return false
+        }
+        call?.leaveStream()
+        return true
+    }
+
+    /// Sends the whole response to a unary gRPC call.
+    /// - Returns: false, without doing anything, if the response has begun or has no connection.
+    func respondToCall(with message: Bytes) -> Bool {
+        guard let multiplexed, !isGone, !isStarted else { return false }
+        (isStarted, isFinished, endsWithOK) = (true, true, true)
+        queue.append(message)
+        bufferedBytes += message.count
+        multiplexed.outgoing.add(message.count)
+        multiplexed.respondToCall(on: id)
+        receiver = nil
+        return true
+    }
+
     /// Whether more should be sent now. Who is told no is told by `becameWritable` when there is
     /// room again.
     package var isWritable: Bool {
@@ -113,7 +157,7 @@ package final class HTTPStream {
         guard !isGone, isStarted, !isFinished, !bytes.isEmpty else { return }
         queue.append(bytes)
         bufferedBytes += bytes.count
-        carrier?.outgoing?.add(bytes.count)
+        multiplexed?.outgoing.add(bytes.count)
         carrier?.outgoingChanged(self)
     }
 
@@ -135,7 +179,7 @@ package final class HTTPStream {
         trailers = []
         queue.append(body)
         bufferedBytes += body.count
-        carrier?.outgoing?.add(body.count)
+        multiplexed?.outgoing.add(body.count)
         carrier?.start(self, status: status, headers: headers)
         carrier?.outgoingChanged(self)
         receiver = nil
@@ -167,7 +211,8 @@ package final class HTTPStream {
     }
 
     private func dropQueue() {
-        carrier?.outgoing?.remove(bufferedBytes)
+        guard !queue.isEmpty else { return }
+        multiplexed?.outgoing.remove(bufferedBytes)
         queue = []
         first = 0
         sent = 0
@@ -193,8 +238,9 @@ package final class HTTPStream {
         let taken = body(queue[first], sent)
         sent += taken
         bufferedBytes -= taken
-        carrier?.outgoing?.remove(taken)
+        multiplexed?.outgoing.remove(taken)
         guard sent == queue[first].count else { return }
+        if endsWithOK, queue[first].capacity <= Self.spareBytesMax { swap(&spareBytes, &queue[first]) }
         queue[first] = []
         sent = 0
         first += 1
@@ -220,8 +266,6 @@ package enum ResetReason: UInt32 {
 protocol StreamCarrier: AnyObject {
     var peerCertificate: Bytes? { get }
     var hasInvalidPeerCertificate: Bool { get }
-    /// Counts what waits to be sent, where that is bounded over all streams.
-    var outgoing: OutgoingBytes? { get }
     /// Whether the connection takes more for this stream.
     func hasRoom(for stream: HTTPStream) -> Bool
     /// The stream's owner is to be told when there is room.

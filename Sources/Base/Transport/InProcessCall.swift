@@ -11,7 +11,6 @@ package final class InProcessCall: StreamCarrier {
     private var stream: HTTPStream?
     private var buffer: Bytes = []
     var peerCertificate: Bytes? { nil }
-    var outgoing: OutgoingBytes? { nil }
 
     /// Prepares a call whose responses go out on `origin`. The receiver is not retained.
     package init(for origin: HTTPStream, receiver: any GRPCAnswerReceiver) {

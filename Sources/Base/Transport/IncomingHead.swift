@@ -1,10 +1,6 @@
 /// A request's head while its headers arrive over HTTP/2, held to RFC 9113 §8.2 and §8.3. nghttp2
 /// could do this, but it refuses an `:authority` that is a whole URL, as etcdctl 3.4 sends.
 struct IncomingHead {
-    /// The stream.
-    let id: Int32
-    /// Bytes of its header list so far, as HPACK counts them.
-    var bytes = 0
     /// How many headers were taken in.
     private(set) var count: Int = 0
     /// What was kept of it.
@@ -28,16 +24,15 @@ struct IncomingHead {
         static let required: PseudoHeaders = [.method, .path, .scheme]
     }
 
-    init(id: Int32) {
-        self.id = id
+    init() {
         head.headers.reserveCapacity(8)
     }
 
-    /// What has arrived, once no more headers come; nil if it is no head of a request.
-    var finished: RequestHead? {
-        let isPlace = head.target.hasPrefix("/") || (head.method == "OPTIONS" && head.target == "*")
-        guard !isMalformed, seen.isSuperset(of: .required), isPlace else { return nil }
-        return head
+    /// Whether what has arrived is the head of a request, once no more headers come.
+    var isValid: Bool {
+        let isPlace: Bool =
+            head.target.utf8.first == UInt8(ascii: "/") || (head.method == "OPTIONS" && head.target == "*")
+        return !isMalformed && seen.isSuperset(of: .required) && isPlace
     }
 
     /// Takes one header in.

@@ -83,7 +83,6 @@ package struct LocalStreamGone: Error {
 private final class LocalCarrier: StreamCarrier {
     var peerCertificate: Bytes?
     var hasInvalidPeerCertificate: Bool = false
-    let outgoing: OutgoingBytes? = nil
     var stream: HTTPStream?
     private let loop: any EventLoop
     private var status: Int?

@@ -7,6 +7,7 @@ package final class LoopTurn {
     private let loop: any EventLoop
     private var isScheduled = false
     private var dirty: [HTTP2Connection] = []
+    private var flushing: [HTTP2Connection] = []
     /// What waits to be sent on all connections.
     let outgoing = OutgoingBytes()
     /// The work of a turn; set once before the first connection.
@@ -36,12 +37,12 @@ package final class LoopTurn {
     private func run() {
         isScheduled = false
         body()
-        let connections = dirty
-        dirty.removeAll(keepingCapacity: true)
-        for connection in connections {
+        swap(&dirty, &flushing)
+        for connection in flushing {
             connection.isDirty = false
             connection.flush()
         }
+        flushing.removeAll(keepingCapacity: true)
     }
 }
 

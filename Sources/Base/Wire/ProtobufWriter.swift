@@ -14,6 +14,13 @@ public struct ProtobufWriter: Sendable {
         bytes.reserveCapacity(capacity)
     }
 
+    /// Starts empty, in the memory of `buffer` if nothing else refers to that.
+    @inlinable
+    public init(reusing buffer: consuming Bytes) {
+        bytes = consume buffer
+        bytes.removeAll(keepingCapacity: true)
+    }
+
     /// Gives away what was written, without a copy, and starts over.
     @inlinable
     public mutating func takeBytes() -> Bytes {
@@ -37,12 +44,32 @@ public struct ProtobufWriter: Sendable {
         writeVarint(UInt64(field) << 3 | UInt64(type.rawValue))
     }
 
+    /// Writes a tag and the number behind it, and looks for room only once.
+    @inlinable
+    mutating func writeTag(_ field: Int, _ type: ProtobufReader.WireType, then value: UInt64) {
+        #if compiler(<6.3)
+        writeTag(field, type)
+        writeVarint(value)
+        #else
+        bytes.append(addingCapacity: 15) { room in
+            var rest = UInt64(field) << 3 | UInt64(type.rawValue)
+            for _ in 0..<2 {
+                while rest >= 0x80 {
+                    room.append(UInt8(truncatingIfNeeded: rest) | 0x80)
+                    rest >>= 7
+                }
+                room.append(UInt8(truncatingIfNeeded: rest))
+                rest = value
+            }
+        }
+        #endif
+    }
+
     /// Writes a number, zero left out.
     @inlinable
     public mutating func write(_ field: Int, _ value: UInt64) {
         guard value != 0 else { return }
-        writeTag(field, .varint)
-        writeVarint(value)
+        writeTag(field, .varint, then: value)
     }
 
     /// Writes a signed number (int64, int32, enum), zero left out.
@@ -68,32 +95,28 @@ public struct ProtobufWriter: Sendable {
     @inlinable
     public mutating func write(_ field: Int, slice: ArraySlice<UInt8>) {
         guard !slice.isEmpty else { return }
-        writeTag(field, .counted)
-        writeVarint(UInt64(slice.count))
+        writeTag(field, .counted, then: UInt64(slice.count))
         bytes.append(contentsOf: slice)
     }
 
     /// Writes bytes; for the members of repeated fields and of oneofs.
     @inlinable
     public mutating func writeEvenIfEmpty(_ field: Int, _ run: Bytes) {
-        writeTag(field, .counted)
-        writeVarint(UInt64(run.count))
+        writeTag(field, .counted, then: UInt64(run.count))
         bytes.append(contentsOf: run)
     }
 
     /// Writes a text, an empty one left out.
     public mutating func write(_ field: Int, _ text: String) {
         guard !text.isEmpty else { return }
-        writeTag(field, .counted)
-        writeVarint(UInt64(text.utf8.count))
+        writeTag(field, .counted, then: UInt64(text.utf8.count))
         bytes.append(contentsOf: text.utf8)
     }
 
     /// Writes texts, empty ones too.
     public mutating func write(_ field: Int, _ texts: [String]) {
         for text in texts {
-            writeTag(field, .counted)
-            writeVarint(UInt64(text.utf8.count))
+            writeTag(field, .counted, then: UInt64(text.utf8.count))
             bytes.append(contentsOf: text.utf8)
         }
     }

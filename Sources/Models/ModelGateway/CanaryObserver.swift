@@ -12,7 +12,8 @@ final class CanaryObserver: RouteObserver {
 
     private(set) var codes: GatewayMetrics.Codes = [:]
     let payloads: PayloadLog = PayloadLog()
-    private weak var route: LiveRoute?
+    /// Nil after `detach`. A weak reference would send each retain of it through a side table.
+    private var route: LiveRoute?
     private var judge: CanaryAnalyzer<FinishedRequest>?
     private var tracks: [String: RevisionOutcomes] = [:]
     private var hasBegunChecks: Bool = false
@@ -20,6 +21,8 @@ final class CanaryObserver: RouteObserver {
     private var told: (isHolding: Bool, verdict: String?) = (false, nil)
 
     init(_ route: LiveRoute) { self.route = route }
+
+    func detach() { route = nil }
 
     func update(_ new: Route) -> [String] {
         payloads.update(new)
@@ -29,7 +32,7 @@ final class CanaryObserver: RouteObserver {
         tracks = tracks.filter { names.contains($0.key) }
         codes = codes.filter { names.contains($0.key) }
         route?.revisionFields = Dictionary(
-            uniqueKeysWithValues: names.map { ($0, HeaderField(Self.revisionHeader, $0)) })
+            uniqueKeysWithValues: names.map { ($0, [HeaderField(Self.revisionHeader, $0)]) })
         if let trial, judge?.trial.id == trial.id {
             if judge?.trial.checks != trial.checks { hasBegunChecks = false }
             judge?.trial = trial
@@ -75,7 +78,8 @@ final class CanaryObserver: RouteObserver {
     }
 
     func steering(for request: MessageHead) -> RouteBalancer.Steering {
-        guard let route, var steering = judge?.steering(route.balancer), let trial = judge?.trial
+        guard judge != nil, let route, var steering = judge?.steering(route.balancer),
+            let trial = judge?.trial
         else { return RouteBalancer.Steering() }
         // Nobody reaches a candidate before its checks have passed.
         guard trial.checks.isEmpty else { return steering }

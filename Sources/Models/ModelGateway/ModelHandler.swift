@@ -17,13 +17,16 @@ final class ModelHandler: RouteHandler {
     private(set) var model: String?
     var prefixes: PrefixRouter = PrefixRouter()
     private var usage: ModelUsage = ModelUsage()
-    private weak var route: LiveRoute?
+    /// Nil after `detach`. A weak reference would send each retain of it through a side table.
+    private var route: LiveRoute?
     private let ledger: APIKeyUsageTracker
     private let scraper: EngineScraper = EngineScraper()
 
     init(_ route: LiveRoute, ledger: APIKeyUsageTracker) {
         (self.route, self.ledger) = (route, ledger)
     }
+
+    func detach() { route = nil }
 
     func update(_ new: Route) {
         // A route that is being removed has lost its policy, and must not lose its keys.

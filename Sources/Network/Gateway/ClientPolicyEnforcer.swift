@@ -60,6 +60,9 @@ package struct RequestOrigin {
     /// The room of its body.
     package let body: BodyBudget.Share
 
+    /// False if there are no NetworkPolicies, which spares a request the copy of its route.
+    var hasPolicy: Bool { clients.policy != nil }
+
     /// The addresses of the replicas that the client may not reach.
     package func forbiddenReplicas(of route: Route, port: String) -> [String] {
         guard let policy = clients.policy(for: address) else { return [] }

@@ -19,7 +19,8 @@ package final class Exchange {
     private let filter: (any ExchangeFilter)?
     private var permit: Permit?
     private let port: String
-    private var request: MessageHead
+    /// A constant, since a variable would be copied for each call that reads it.
+    private let request: MessageHead
     private var client: (any MessageStream)?
     private var upstream: (any MessageStream)?
     private var choice: RouteBalancer.Choice?
@@ -53,20 +54,23 @@ package final class Exchange {
         arrival = .now()
         start = arrival
         self.filter = filter
-        self.request = request
         self.client = client
         self.route = route
         self.port = port
         counts = port != "metrics" && route.observer?.isLoad(request) != false
+        if counts, route.observer?.wantsResponses == true {
+            var narrowed: MessageHead = request
+            ResponseCopy.narrowEncodings(of: &narrowed)
+            self.request = narrowed
+            response = ResponseCopy()
+        } else {
+            self.request = request
+        }
         if let body { (kept, keptBytes, requestTrailers) = ([body], body.readableBytes, []) }
     }
 
     package func begin() {
         if counts { route.changeActive(by: 1, at: start) }
-        if route.observer?.wantsResponses == true, counts {
-            response = ResponseCopy()
-            ResponseCopy.narrowEncodings(of: &request)
-        }
         client?.onEvent = { self.fromClient($0) }
         if route.hasLine, counts { wait() } else { dispatch() }
     }
@@ -88,9 +92,10 @@ package final class Exchange {
             )
         }
         let denied: [String] =
-            request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
-        guard let next = route.balancer.choose(port: port, avoiding: avoided + denied, steering)
-        else {
+            request.origin?.hasPolicy != true
+            ? [] : request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
+        let excluded: [String] = denied.isEmpty ? avoided : avoided + denied
+        guard let next = route.balancer.choose(port: port, avoiding: excluded, steering) else {
             // A replica that it may reach can be busy.
             let settings: Route = route.balancer.route
             let mayWait: Bool =
@@ -189,9 +194,12 @@ package final class Exchange {
         if requestTrailers?.isEmpty == true, request.hasBody, !request.isGRPC,
             !request.hasLength
         {
-            request.fields.append(HeaderField("content-length", String(keptBytes)))
+            var measured: MessageHead = request
+            measured.fields.append(HeaderField("content-length", String(keptBytes)))
+            stream.send(head: measured)
+        } else {
+            stream.send(head: request)
         }
-        stream.send(head: request)
         for piece in kept ?? [] { stream.send(body: piece) }
         trimKept()
         if let requestTrailers { stream.finish(trailers: requestTrailers) }
@@ -264,8 +272,8 @@ package final class Exchange {
             response?.begin(with: head)
             if kept == nil { request.origin?.body.release() }
             outcome = FinishedRequest.Outcome(of: head)
-            if let choice, let field = route.revisionFields[choice.revision] {
-                head.fields.append(field)
+            if let choice, let fields = route.revisionFields[choice.revision] {
+                head.fields = head.fields.isEmpty ? fields : head.fields + fields
             }
             filter?.edit(response: &head)
             client.send(head: head)

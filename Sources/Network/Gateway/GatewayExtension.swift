@@ -26,6 +26,8 @@ package protocol RouteHandler: AnyObject {
     /// Responds, or begins an `Exchange`.
     func serve(_ request: MessageHead, on client: any MessageStream, port: String)
     var measures: CodableJSON? { get }
+    /// The route was removed, and the handler must let go of it.
+    func detach()
 }
 
 /// Takes part in one exchange.
@@ -61,6 +63,8 @@ package protocol RouteObserver: AnyObject {
     /// Called once for a request.
     func finished(_ request: FinishedRequest)
     var findings: CodableJSON? { get }
+    /// The route was removed, and the observer must let go of it.
+    func detach()
 }
 
 /// A request that a replica was chosen for.

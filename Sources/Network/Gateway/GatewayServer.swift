@@ -20,6 +20,11 @@ final class GatewayServer: @unchecked Sendable {
         var problem: String?
     }
 
+    /// The headers that were added to a connection's previous plain request, and its host.
+    private final class AddedFields {
+        var last: (host: String, fields: [HeaderField])?
+    }
+
     var onUrgentReport: () -> Void = {}
     /// The listening sockets of a predecessor, by place, until the next configuration is applied.
     var inherited: [String: Int32] = [:]
@@ -96,6 +101,10 @@ final class GatewayServer: @unchecked Sendable {
         peers.tick()
         clients.sweep(at: now)
         budget.sweep(at: now)
+        for live in leaving where live.balancer.inFlight.isEmpty {
+            live.observer?.detach()
+            live.handler?.detach()
+        }
         leaving.removeAll { $0.balancer.inFlight.isEmpty }
         for place in ports.keys { bind(place) }
     }
@@ -207,8 +216,9 @@ final class GatewayServer: @unchecked Sendable {
         let http: ProtocolDetector = ProtocolDetector { bytes, pipeline in
             guard var wire = ProtocolDetector.wire(of: bytes) else { return false }
             if wire == .other, case .ingress = target { wire = .http1 }
+            let fields = AddedFields()
             try self.speak(wire, on: pipeline, usesTLS: usesTLS) {
-                self.serve($1, on: $0, at: target, from: peer)
+                self.serve($1, on: $0, at: target, from: peer, fields)
             }
             return true
         }
@@ -256,7 +266,7 @@ final class GatewayServer: @unchecked Sendable {
 
     private func serve(
         _ head: MessageHead, on client: any MessageStream, at entry: GatewayListener.Target,
-        from peer: String
+        from peer: String, _ addedFields: AddedFields
     ) {
         var request: MessageHead = head
         do throws(Refusal) {
@@ -267,17 +277,28 @@ final class GatewayServer: @unchecked Sendable {
                 }
                 return client.respond(status: 200, type: "text/plain", "")
             }
-            request.fields.removeAll { $0.name == "x-real-ip" }
-            // Room for what the gateway adds, in one allocation.
-            request.fields.reserveCapacity(request.fields.count + 6)
-            var (target, ingressPort): (GatewayListener.Target, Int?) = (entry, nil)
+            var (target, ingressPort, host): (GatewayListener.Target, Int?, String) = (
+                entry, nil, ""
+            )
             if case .ingress(let usesTLS) = entry {
-                let host: String = request["host"] ?? ""
+                host = request["host"] ?? ""
                 (target, ingressPort) = (try ingressTarget(of: request, host), usesTLS ? 443 : 80)
-                request.setForwardedHeaders(client: peer, host: host, usesTLS: usesTLS)
             }
-            if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
-            request.fields.append(.via(request))
+            let isPlain: Bool = request.fields.isEmpty && request.lines?.mayDescribeClient == false
+            if isPlain, let last = addedFields.last, last.host == host {
+                request.fields = last.fields
+            } else {
+                request.fields.removeAll { $0.name == "x-real-ip" }
+                // Room for what the gateway adds, in one allocation.
+                request.fields.reserveCapacity(request.fields.count + 6)
+                if let ingressPort {
+                    request.setForwardedHeaders(
+                        client: peer, host: host, usesTLS: ingressPort == 443)
+                }
+                if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
+                request.fields.append(.via(request))
+                if isPlain { addedFields.last = (host, request.fields) }
+            }
             let origin: RequestOrigin = RequestOrigin(
                 address: peer, ingressPort: ingressPort, clients: clients,
                 body: BodyBudget.Share(of: budget))
@@ -320,7 +341,9 @@ final class GatewayServer: @unchecked Sendable {
                 throw Refusal(
                     status: 503, message: "the Service or its port does not exist")
             }
-            guard origin.mayUse(live.balancer.route, port: port) else { throw denial }
+            guard !origin.hasPolicy || origin.mayUse(live.balancer.route, port: port) else {
+                throw denial
+            }
             if origin.ingressPort == nil, added.intercept(request, on: client, at: live) { return }
             if let handler = live.handler { return handler.serve(request, on: client, port: port) }
             Exchange(request, from: client, to: live, port: port).begin()

@@ -1,6 +1,7 @@
 internal import Glibc
 internal import NIOCore
 internal import NIOHTTP1
+internal import Primitives
 
 /// An HTTP/1.1 connection from a client or to a replica. It carries one message at a time, so it
 /// is its own stream; pipelined requests wait in its input.
@@ -273,25 +274,48 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             output.writeStaticString("Content-Length: 0\r\n")
         }
         head.lines?.write(to: &output)
-        if parser.readsRequests, !head.hasDate { write(connections.date) }
-        write(head.fields)
+        write(
+            parser.readsRequests && !head.hasDate ? [connections.date] + head.fields : head.fields)
     }
 
+    /// Writes header lines and the empty line behind them.
+    // SAFETY: the room is that of all parts, and each copy is checked against what is left of it.
     private func write(_ fields: [HeaderField]) {
-        for field in fields { write(field) }
-        output.writeStaticString("\r\n")
-        markDirty()
-    }
-
-    private func write(_ field: HeaderField) {
-        if let spelling = field.spelling {
-            output.writeImmutableBuffer(spelling)
-        } else {
-            output.writeString(field.name)
+        var total: Int = 2
+        for index in fields.indices {
+            total +=
+                (fields[index].spelling?.readableBytes ?? fields[index].name.utf8.count)
+                + fields[index].value.readableBytes + 4
         }
-        output.writeStaticString(": ")
-        output.writeImmutableBuffer(field.value)
-        output.writeStaticString("\r\n")
+        unsafe output.writeWithUnsafeMutableBytes(minimumWritableBytes: total) { room in
+            var count: Int = 0
+            func copy(_ bytes: UnsafeRawBufferPointer) {
+                invariant(count + bytes.count <= room.count, "header lines exceed their room")
+                unsafe UnsafeMutableRawBufferPointer(rebasing: room[count..<count + bytes.count])
+                    .copyMemory(from: bytes)
+                count += bytes.count
+            }
+            func copy(_ first: UInt8, _ second: UInt8) {
+                invariant(count + 2 <= room.count, "header lines exceed their room")
+                unsafe room[count] = first
+                unsafe room[count + 1] = second
+                count += 2
+            }
+            for index in fields.indices {
+                if let spelling = fields[index].spelling {
+                    unsafe spelling.withUnsafeReadableBytes(copy)
+                } else {
+                    var name: String = fields[index].name
+                    name.withUTF8 { unsafe copy(UnsafeRawBufferPointer($0)) }
+                }
+                copy(UInt8(ascii: ":"), UInt8(ascii: " "))
+                unsafe fields[index].value.withUnsafeReadableBytes(copy)
+                copy(0x0D, 0x0A)
+            }
+            copy(0x0D, 0x0A)
+            return count
+        }
+        markDirty()
     }
 
     func send(body: ByteBuffer) {
@@ -353,11 +377,14 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
                 return
             }
         }
-        let bytes: ByteBuffer = output
-        output = ByteBuffer()
+        var bytes: ByteBuffer = exchange(&output, with: ByteBuffer())
         guard let context else { return }
         guard descriptor != nil else {
-            return context.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
+            context.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
+            guard output.capacity == 0, bytes.capacity <= 4_096 else { return }
+            bytes.clear()
+            output = bytes
+            return
         }
         queuedWrites += 1
         context.writeAndFlush(wrapOutboundOut(bytes)).assumeIsolated().whenComplete { _ in

@@ -8,7 +8,7 @@ package final class LiveRoute {
     package internal(set) var observer: (any RouteObserver)?
     package internal(set) var handler: (any RouteHandler)?
     /// What is added to the responses of each revision.
-    package var revisionFields: [String: HeaderField] = [:]
+    package var revisionFields: [String: [HeaderField]] = [:]
     package let pool: ReplicaPool
     package let peers: Peers
     package let loop: any EventLoop

@@ -20,30 +20,37 @@ extension MessageHead {
 /// SAFETY: the pointer is used within its closure. `PlainHead` has checked that each line is a name,
 /// a colon, a space, a value and CRLF.
 extension HeaderLines {
-    /// The lines with one of these names, each with its CRLF.
-    private func lines(named names: [String]) -> [Range<Int>] {
-        unsafe bytes.withUnsafeReadableBytes { all in
-            var (found, start): ([Range<Int>], Int) = ([], 0)
-            while start < all.count {
-                var end: Int = start
-                while unsafe end < all.count - 1 && all[end] != 0x3A { end += 1 }
-                let name: Range<Int> = start..<end
-                while unsafe end < all.count - 1 && all[end] != 0x0A { end += 1 }
-                let isWanted: Bool = names.contains { wanted in
-                    wanted.utf8.count == name.count
-                        && zip(wanted.utf8, name).allSatisfy { unsafe $0 == all[$1] | 0x20 }
+    /// The first line of that name from an offset on, with its CRLF.
+    private func line(named wanted: String, from offset: Int = 0) -> Range<Int>? {
+        var wanted: String = wanted
+        return wanted.withUTF8 { name in
+            unsafe bytes.withUnsafeReadableBytes { all in
+                var start: Int = offset
+                while start < all.count {
+                    var end: Int = start
+                    while unsafe end < all.count - 1 && all[end] != 0x3A { end += 1 }
+                    let isWanted: Bool =
+                        end - start == name.count
+                        && (0..<name.count).allSatisfy { unsafe name[$0] == all[start + $0] | 0x20 }
+                    while unsafe end < all.count - 1 && all[end] != 0x0A { end += 1 }
+                    if isWanted, start != gap.lowerBound || gap.isEmpty { return start..<end + 1 }
+                    start = end + 1
                 }
-                if isWanted, start != gap.lowerBound || gap.isEmpty {
-                    found.append(start..<end + 1)
-                }
-                start = end + 1
+                return nil
             }
-            return found
+        }
+    }
+
+    private func lines(named names: [String]) -> [Range<Int>] {
+        Set(names).flatMap { name in
+            line(named: name).map {
+                Array(sequence(first: $0) { line(named: name, from: $0.upperBound) })
+            } ?? []
         }
     }
 
     fileprivate func value(of name: String) -> String? {
-        guard let line = lines(named: [name]).first else { return nil }
+        guard let line = line(named: name) else { return nil }
         return unsafe bytes.withUnsafeReadableBytes { all in
             var (start, end): (Int, Int) = (
                 line.lowerBound + name.utf8.count + 2, line.upperBound - 2

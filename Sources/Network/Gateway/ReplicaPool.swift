@@ -13,6 +13,16 @@ package final class ReplicaPool {
         var port: Int
     }
 
+    /// The idle connections to one place. Each returns itself here without a lookup.
+    private final class IdleLinks {
+        let place: Place
+        var links: [HTTP1Link] = []
+
+        init(_ place: Place) {
+            self.place = place
+        }
+    }
+
     private static let connectTime: TimeAmount = .seconds(20)
     /// Where another replica could take the request. It allows for one lost SYN.
     private static let hurriedConnectTime: TimeAmount = .milliseconds(2_500)
@@ -25,7 +35,8 @@ package final class ReplicaPool {
     private var channels: [(address: String, channel: any Channel)] = []
 
     private let connections: ConnectionSet
-    private var idle: [Place: [HTTP1Link]] = [:]
+    private var idle: [Place: IdleLinks] = [:]
+    private var recent: IdleLinks?
     private var shared: [Place: HTTP2Link] = [:]
     private var waiting: [Place: [Opened]] = [:]
 
@@ -41,14 +52,22 @@ package final class ReplicaPool {
         let time: TimeAmount = isHurried ? Self.hurriedConnectTime : Self.connectTime
         let place: Place = Place(address: choice.address, port: choice.port)
         guard !usesHTTP2 else { return openStream(at: place, time, opened) }
-        while let link = idle[place]?.popLast() {
+        let pool: IdleLinks = idleLinks(at: place)
+        while let link = pool.links.popLast() {
             if link.canBeReused { return opened(.success(link)) }
         }
-        let link: HTTP1Link = HTTP1Link(
-            .client { [unowned self] in idle[place, default: []].append($0) }, in: connections)
+        let link = HTTP1Link(.client { [weak pool] in pool?.links.append($0) }, in: connections)
         connect(link, to: place, time) { error in
             opened(error.map { .failure($0) } ?? .success(link))
         }
+    }
+
+    private func idleLinks(at place: Place) -> IdleLinks {
+        if let recent, recent.place == place { return recent }
+        let found: IdleLinks = idle[place] ?? IdleLinks(place)
+        idle[place] = found
+        recent = found
+        return found
     }
 
     private func openStream(at place: Place, _ time: TimeAmount, _ opened: @escaping Opened) {
@@ -135,7 +154,13 @@ package final class ReplicaPool {
                 if $0.tcpi_retransmits >= Self.retransmissions.lost { channel.close(promise: nil) }
             }
         }
-        idle = idle.mapValues { $0.filter(\.canBeReused) }.filter { !$0.value.isEmpty }
+        for pool in idle.values { pool.links.removeAll { !$0.canBeReused } }
+        // A pool stays while a busy connection may still return to it.
+        let connected = Set(channels.lazy.map(\.address))
+        idle = idle.filter {
+            addresses.contains($0.key.address) || connected.contains($0.key.address)
+        }
+        recent = nil
         shared = shared.filter { $0.value.takesRequests }
     }
 }

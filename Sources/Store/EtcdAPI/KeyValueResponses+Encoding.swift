@@ -39,7 +39,14 @@ package struct WireHeader: Sendable, Equatable {
 extension KeyValue {
     /// Writes mvccpb.KeyValue as a field.
     package func encode(_ field: Int, into writer: inout ProtobufWriter) {
-        KeyValueSlice(self).encode(field, into: &writer)
+        writer.message(field, estimate: key.count + value.count + 24) { writer in
+            writer.write(1, key)
+            writer.write(2, createRevision.rawValue)
+            writer.write(3, modRevision.rawValue)
+            writer.write(4, version)
+            writer.write(5, value)
+            writer.write(6, lease.rawValue)
+        }
     }
 }
 
@@ -72,7 +79,11 @@ extension Event {
 extension RangeResponse {
     /// Writes the fields of etcdserverpb.RangeResponse behind the header.
     package func encode(into writer: inout ProtobufWriter) {
-        for position in keyValues.indices { keyValues.slice(at: position).encode(2, into: &writer) }
+        if let all = keyValues.separate {
+            for position in all.indices { all[position].encode(2, into: &writer) }
+        } else {
+            for position in keyValues.indices { keyValues.slice(at: position).encode(2, into: &writer) }
+        }
         writer.write(3, hasMore)
         writer.write(4, count)
     }

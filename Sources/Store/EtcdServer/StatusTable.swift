@@ -11,6 +11,8 @@ package import Wire
 package enum EtcdError {
     /// Nobody leads.
     package static let noLeader = GRPCStatus(.unavailable, "etcdserver: no leader")
+    /// The member has had no leader since its start. etcd accepts no connection until it has.
+    package static let starting = GRPCStatus(.unavailable, "etcdserver: server is starting")
     /// The server is stopping.
     package static let stopped = GRPCStatus(.unavailable, "etcdserver: server stopped")
     /// The leader was lost while the request was under way.

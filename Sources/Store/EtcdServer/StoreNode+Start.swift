@@ -177,6 +177,7 @@ extension StoreNode {
             configuration: configuration, disk: disk, backends: backends, now: HostClock.instant)
         member = MemberService(member: opened, delegate: self)
         member.measured = { [unowned self] in metrics.step(hasApplied: $0, nanoseconds: $1) }
+        member.respond = { [unowned self] in respond(to: $0, with: $1) }
         links = try PeerLinks(
             loop: loop, tls: peerFiles, checksAddresses: !settings.peerTLS.skipsAddressCheck,
             owner: self, log: log, now: HostClock.instant)
@@ -186,6 +187,7 @@ extension StoreNode {
             http: pages, messageBytesMax: settings.requestBytesMax + (512 << 10))
         router.measuresLatency = settings.measuresLatency
         router.dropped = { [unowned self] ticket in
+            self.relayedCalls[CounterKey(ticket)] = nil
             self.member.forget(RequestID(ticket))
         }
         registerServices()

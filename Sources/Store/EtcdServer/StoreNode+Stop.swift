@@ -59,6 +59,7 @@ extension StoreNode {
         links?.close()
         conditions = []
         abortRanges()
+        for call in exchange(&relayedCalls, with: [:]).values { call.finish(EtcdError.stopped) }
         member?.close()
         member = nil
     }

@@ -29,7 +29,7 @@ extension StoreNode {
         // A tick that came late is not made up for: the next is a whole interval away, and the
         // clock that goes with it is the real one.
         nextTick = max(nextTick + interval, NIODeadline.now())
-        loop.assumeIsolated().scheduleTask(deadline: nextTick) { [weak self] in self?.tick() }
+        loop.assumeIsolated().scheduleTask(deadline: nextTick) { self.tick() }
     }
 
     private func tick() {
@@ -81,8 +81,7 @@ extension StoreNode {
         publication = .waiting
         // What it knows of itself may be as old as its last stop: to tell that again would take
         // back the peer URLs that it was given meanwhile (`etcdctl member update`).
-        ask(.readBarrier) { [weak self] result in
-            guard let self else { return }
+        ask(.readBarrier) { [unowned self] result in
             switch result {
             case .success: self.publishAttributes()
             case .failure: self.publishLater()
@@ -107,8 +106,7 @@ extension StoreNode {
             announce()
             return
         }
-        ask(.command(.setMember(member.id, wanted))) { [weak self] result in
-            guard let self else { return }
+        ask(.command(.setMember(member.id, wanted))) { [unowned self] result in
             switch result {
             case .success: self.announce()
             case .failure: self.publishLater()

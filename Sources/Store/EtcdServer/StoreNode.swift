@@ -66,6 +66,8 @@ package final class StoreNode: @unchecked Sendable {
     var backupTap = BackupTap()
     /// Streams of clients that are open, by their call.
     var streams: [ObjectIdentifier: StreamHandler] = [:]
+    /// Calls of the KV service that wait for the member, by their request.
+    var relayedCalls: [CounterKey: GRPCCall] = [:]
     /// Places of clients that wait for a lock or an election, by their call.
     var lines: [ObjectIdentifier: WaitingLine] = [:]
     /// Whom watch deliveries go to.

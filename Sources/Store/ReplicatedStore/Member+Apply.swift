@@ -30,14 +30,14 @@ extension Member {
             record(entry, nil, nil)
             if entry.term == raft.term, raft.isLeader { becomePrimary() }
         case .command(let bytes):
-            apply(decode(bytes, entry), entry)
+            apply(bytes, entry)
         case .membership(let membership, let context):
             store.membershipRecord = membership.encoded()
             if context.isEmpty {
                 store.skip(to: entry.index, term: entry.term)
                 record(entry, nil, nil)
             } else {
-                apply(decode(context, entry), entry)
+                apply(context, entry)
             }
         }
     }
@@ -51,25 +51,36 @@ extension Member {
         }
     }
 
-    private mutating func apply(_ proposal: Proposal, _ entry: Entry) {
+    private mutating func apply(_ bytes: Bytes, _ entry: Entry) {
+        var request: PendingRequest?
+        // What has no address is reported by `decode`.
+        if pending.count > 0, let address = try? Proposal.address(of: bytes), address.origin == id,
+            address.requestNumber != 0
+        {
+            request = pending.take(address.requestNumber)
+        }
+        let command: Command
+        if let put = request?.put, put.proposal == bytes {
+            command = put.command
+        } else {
+            command = decode(bytes, entry).command
+        }
         store.recordsPreviousVersions = hub.wantsPreviousVersions
         store.defersRanges = configuration.defersRanges
         #if SIMULATION
             store.permissionMutation = configuration.permissionMutation
         #endif
         let leaseCount: Int = store.leaseCount
-        let outcome = store.apply(proposal.command, at: entry.index, term: entry.term)
+        let outcome = store.apply(command, at: entry.index, term: entry.term)
         let deferred: [DeferredRange] = store.takeDeferredRanges()
-        record(entry, proposal.command, outcome)
+        record(entry, command, outcome)
         if !outcome.events.isEmpty {
             hub.publish(outcome.events, revision: outcome.revision, into: &output.deliveries)
         }
-        count(outcome, of: proposal.command, leaseCount: leaseCount)
-        follow(proposal.command, outcome)
-        if store.usesAuth { followAuth(proposal.command, outcome) }
-        guard proposal.origin == id, proposal.requestNumber != 0,
-            let request = pending.take(proposal.requestNumber)
-        else { return }
+        count(outcome, of: command, leaseCount: leaseCount)
+        follow(command, outcome)
+        if store.usesAuth { followAuth(command, outcome) }
+        guard let request else { return }
         if !deferred.isEmpty, case .success(let response) = outcome.result {
             return respond(request.requestID, .command(response), deferred)
         }

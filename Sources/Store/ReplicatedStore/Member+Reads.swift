@@ -82,12 +82,12 @@ extension Member {
     mutating func serveConfirmedReads() {
         guard !snapshots.isInstalling else { return }
         let ignoresApplied = configuration.mutation.isActive(.readsBeforeApplied)
-        while let first = reads.confirmed.first,
-            first.index <= store.appliedIndex || ignoresApplied
-        {
-            reads.confirmed.removeFirst()
-            for read in first.reads {
-                serve(read)
+        while !reads.confirmed.isEmpty, reads.confirmed[0].index <= store.appliedIndex || ignoresApplied {
+            var served: [PendingRead] = reads.confirmed.removeFirst().reads
+            for position in served.indices { serve(served[position]) }
+            if reads.waiting.isEmpty, served.capacity <= 1_024 {
+                served.removeAll(keepingCapacity: true)
+                reads.waiting = served
             }
         }
     }

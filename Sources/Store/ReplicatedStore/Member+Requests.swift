@@ -85,10 +85,10 @@ extension Member {
             respond(id, .failure(.tooManyRequests))
             return
         }
-        pending.insert(
-            PendingRequest(
-                requestID: id, kind: .command, deadlineTick: requestDeadline, bytes: bytes.count),
-            number: number)
+        var request = PendingRequest(
+            requestID: id, kind: .command, deadlineTick: requestDeadline, bytes: bytes.count)
+        if bytes.count <= 16 << 10, case .put = command.bare { request.put = (bytes, command) }
+        pending.insert(request, number: number)
         proposals.append(bytes)
     }
 
@@ -104,10 +104,12 @@ extension Member {
     mutating func proposeAll() {
         proposeWaitingChanges()
         guard !proposals.isEmpty else { return }
-        let batch = proposals
-        proposals.removeAll(keepingCapacity: true)
+        var batch: [Bytes] = exchange(&proposals, with: [])
         if !raft.isLeader, raft.leader != .zero { noteForwarded(batch) }
         absorb(raft.step(.propose(batch)))
+        guard proposals.isEmpty else { return }
+        batch.removeAll(keepingCapacity: true)
+        proposals = batch
     }
 
     /// A leader is there: what waited for one is proposed.
@@ -199,8 +201,10 @@ extension Member {
 
     /// Queues an answer.
     mutating func respond(_ id: RequestID, _ result: Result<ClientResponse.Body, RequestError>) {
-        output.responses.append(
-            (id, result.map { ClientResponse(header: header, body: $0) }))
+        switch result {
+        case .success(let body): output.responses.append((id, .success(ClientResponse(header: header, body: body))))
+        case .failure(let error): output.responses.append((id, .failure(error)))
+        }
     }
 
     /// The header of an answer made now.

@@ -29,14 +29,21 @@ package final class MemberService {
     /// Answers one request.
     package typealias Completion = (Result<ClientResponse, RequestError>) -> Void
 
+    /// A list of responses up to this size is used again for the next turn.
+    private static let reusedCountMax: Int = 1_024
+
     /// Read through `MemberService+Facts.swift`, which copies nothing.
     var member: Member
-    private weak var delegate: (any MemberServiceDelegate)?
-    private var completions: [RequestID: Completion] = [:]
+    /// It owns the service. A weak reference would send each retain of it through a side table.
+    private unowned let delegate: any MemberServiceDelegate
+    private var completions: [CounterKey: Completion] = [:]
     private var lastRequestID: UInt64 = 0
     private var hasFailed = false
     /// Is told how long each step took that applied entries, or else swept a compaction's records.
     package var measured: (_ hasApplied: Bool, _ nanoseconds: Int64) -> Void = { _, _ in }
+
+    /// Gets the responses to the requests that have no completion.
+    package var respond: (RequestID, Result<ClientResponse, RequestError>) -> Void = { _, _ in }
 
     /// Wraps an opened member.
     package init(member: consuming Member, delegate: any MemberServiceDelegate) {
@@ -59,16 +66,22 @@ package final class MemberService {
     package func submit(
         _ request: ClientRequest, completion: @escaping Completion
     ) -> RequestID {
+        let id: RequestID = submit(request)
+        completions[CounterKey(id.rawValue)] = completion
+        return id
+    }
+
+    /// The same for a request whose response goes to `respond`, which spares it a closure.
+    package func submit(_ request: ClientRequest) -> RequestID {
         lastRequestID += 1
         let id = RequestID(lastRequestID)
-        completions[id] = completion
         member.receive(.request(id, request))
         return id
     }
 
     /// Nobody waits for this answer any more.
     package func forget(_ id: RequestID) {
-        completions[id] = nil
+        completions[CounterKey(id.rawValue)] = nil
         member.receive(.forget(id))
     }
 
@@ -101,7 +114,7 @@ package final class MemberService {
     package func turn() {
         var output = measuring { $0.finishTurn() }
         while true {
-            let needsSync = handOut(output)
+            let needsSync = handOut(&output)
             guard needsSync else { return }
             do {
                 let began: MonotonicInstant = HostClock.instant
@@ -125,13 +138,15 @@ package final class MemberService {
     }
 
     /// Passes a turn's output on; answers whether the log waits for a sync.
-    private func handOut(_ output: MemberOutput) -> Bool {
-        if !output.messages.isEmpty { delegate?.send(output.messages) }
-        if !output.events.isEmpty { delegate?.note(output.events) }
-        for (id, result) in output.responses {
-            completions.removeValue(forKey: id)?(result)
+    private func handOut(_ output: inout MemberOutput) -> Bool {
+        if !output.messages.isEmpty { delegate.send(output.messages) }
+        if !output.events.isEmpty { delegate.note(output.events) }
+        complete(output.responses)
+        if member.output.responses.isEmpty, (1...Self.reusedCountMax).contains(output.responses.capacity) {
+            output.responses.removeAll(keepingCapacity: true)
+            swap(&member.output.responses, &output.responses)
         }
-        if !output.deliveries.isEmpty { delegate?.deliver(output.deliveries) }
+        if !output.deliveries.isEmpty { delegate.deliver(output.deliveries) }
         var needsSync = false
         for job in output.jobs {
             if case .syncLog = job {
@@ -144,9 +159,20 @@ package final class MemberService {
         return needsSync && !hasFailed
     }
 
+    private func complete(_ responses: [(RequestID, Result<ClientResponse, RequestError>)]) {
+        for position in responses.indices {
+            let id: RequestID = responses[position].0
+            if !completions.isEmpty, let completion = completions.removeValue(forKey: CounterKey(id.rawValue)) {
+                completion(responses[position].1)
+            } else {
+                respond(id, responses[position].1)
+            }
+        }
+    }
+
     private func start(_ job: MemberJob) {
         let runner = member.runner(for: job)
-        delegate?.run(
+        delegate.run(
             {
                 do throws(MemberFailure) {
                     return .success(try runner.run())
@@ -154,8 +180,7 @@ package final class MemberService {
                     return .failure(error)
                 }
             },
-            completion: { [weak self] result in
-                guard let self else { return }
+            completion: { result in
                 switch result {
                 case .success(let result):
                     self.member.receive(.jobDone(result))
@@ -169,10 +194,7 @@ package final class MemberService {
         guard !hasFailed else { return }
         hasFailed = true
         member.fail(failure)
-        let output = member.finishTurn()
-        for (id, result) in output.responses {
-            completions.removeValue(forKey: id)?(result)
-        }
-        delegate?.failed(failure)
+        complete(member.finishTurn().responses)
+        delegate.failed(failure)
     }
 }

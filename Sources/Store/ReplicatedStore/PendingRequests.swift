@@ -13,6 +13,8 @@ struct PendingRequest {
     var bytes = 0
     /// The command as it was passed on to the leader of a term; nil before that.
     var forwarded: (proposal: Bytes, term: Term)?
+    /// A small put and its proposal, so that applying it here decodes nothing.
+    var put: (proposal: Bytes, command: Command)?
 
     /// What a waiting request is about.
     enum Kind {
@@ -30,7 +32,7 @@ struct PendingRequest {
 /// All have the same timeout, so that deadlines come in the order of the numbers and one queue
 /// serves them.
 struct PendingRequests {
-    private var byNumber: [UInt64: PendingRequest] = [:]
+    private var byNumber: [CounterKey: PendingRequest] = [:]
     private var deadlines: [(tick: UInt64, number: UInt64)] = []
     private var firstDeadline = 0
     /// The next numbers of requests that were given others.
@@ -43,47 +45,47 @@ struct PendingRequests {
 
     /// Remembers a request until it is taken or its time is over.
     mutating func insert(_ request: PendingRequest, number: UInt64) {
-        invariant(byNumber[number] == nil, "request number \(number) is used twice")
-        byNumber[number] = request
         bytes += request.bytes
         deadlines.append((request.deadlineTick, number))
+        let isNew: Bool = byNumber.updateValue(request, forKey: CounterKey(number)) == nil
+        invariant(isNew, "request number \(number) is used twice")
     }
 
     /// Removes and returns the request with this number, if it still waits.
     mutating func take(_ number: UInt64) -> PendingRequest? {
-        guard let request = byNumber.removeValue(forKey: number) else { return nil }
+        guard let request = byNumber.removeValue(forKey: CounterKey(number)) else { return nil }
         bytes -= request.bytes
         return request
     }
 
     /// Remembers that the command of a request, if it still waits, was passed on to the leader.
     mutating func noteForwarded(_ number: UInt64, _ proposal: Bytes, in term: Term) {
-        byNumber[number]?.forwarded = (proposal, term)
+        byNumber[CounterKey(number)]?.forwarded = (proposal, term)
     }
 
     /// The command of a request that still waits as it was passed on to the leader.
     func forwarded(_ number: UInt64) -> Bytes? {
-        byNumber[number]?.forwarded?.proposal
+        byNumber[CounterKey(number)]?.forwarded?.proposal
     }
 
     /// All commands that were passed on to the leader of a term and still wait, in their order.
     func forwarded(in term: Term) -> [Bytes] {
         let waiting = byNumber.filter { $0.value.forwarded?.term == term }
-        return waiting.sorted { $0.key < $1.key }.compactMap { $0.value.forwarded?.proposal }
+        return waiting.sorted { $0.key.value < $1.key.value }.compactMap { $0.value.forwarded?.proposal }
     }
 
     /// Gives a request another number under which nothing was passed on. Its deadline stays.
     mutating func renumber(_ number: UInt64, as next: UInt64) {
-        guard var request = byNumber.removeValue(forKey: number) else { return }
-        invariant(byNumber[next] == nil, "request number \(next) is used twice")
+        guard var request = byNumber.removeValue(forKey: CounterKey(number)) else { return }
+        invariant(byNumber[CounterKey(next)] == nil, "request number \(next) is used twice")
         request.forwarded = nil
-        byNumber[next] = request
+        byNumber[CounterKey(next)] = request
         renumbered[number] = next
     }
 
     /// Whether a request with this number waits.
     func contains(_ number: UInt64) -> Bool {
-        byNumber[number] != nil
+        byNumber[CounterKey(number)] != nil
     }
 
     /// Removes the requests whose time is over, oldest first.
@@ -107,13 +109,13 @@ struct PendingRequests {
     /// Forgets the requests of clients that went away.
     mutating func forget(_ requestIDs: Set<RequestID>) {
         for (number, request) in byNumber where requestIDs.contains(request.requestID) {
-            _ = take(number)
+            _ = take(number.value)
         }
     }
 
     /// Removes all, in the order in which they came.
     mutating func takeAll() -> [PendingRequest] {
-        let numbers = byNumber.keys.sorted()
+        let numbers = byNumber.keys.sorted { $0.value < $1.value }
         let all = numbers.compactMap { byNumber[$0] }
         self = PendingRequests()
         return all

@@ -32,6 +32,12 @@ public struct KeyValueList: Sendable {
         }
     }
 
+    /// The versions, unless they are packed.
+    @inline(__always)
+    public var separate: [KeyValue]? {
+        if case .separate(let all) = storage { all } else { nil }
+    }
+
     /// The version at a position, without a copy. It keeps the bytes of its neighbours alive.
     public func slice(at position: Int) -> KeyValueSlice {
         switch storage {

@@ -41,7 +41,6 @@ import Testing
 /// A connection with requests whose bodies are as long as they may be, and do not end.
 private final class SilentConnection: StreamCarrier {
     let peerCertificate: Bytes? = nil
-    let outgoing: OutgoingBytes? = nil
     /// The answers, by stream.
     private(set) var statuses: [Int32: Int] = [:]
 

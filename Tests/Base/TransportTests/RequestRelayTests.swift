@@ -11,7 +11,6 @@ import Testing
     /// The client's connection; nothing is said on it.
     private final class Client: StreamCarrier {
         var peerCertificate: Bytes? { nil }
-        var outgoing: OutgoingBytes? { nil }
 
         func hasRoom(for stream: HTTPStream) -> Bool { true }
         func remember(waiting stream: HTTPStream) {}

@@ -10,9 +10,9 @@ import Testing
     ]
 
     private func read(_ headers: [(String, String)]) -> RequestHead? {
-        var incoming = IncomingHead(id: 1)
+        var incoming = IncomingHead()
         for (name, value) in headers { incoming.take(IncomingHeader(name: name, value: value)) }
-        return incoming.finished
+        return incoming.isValid ? incoming.head : nil
     }
 
     @Test func `a head has its pseudo-headers and the others in order`() throws {

@@ -32,6 +32,7 @@ package final class TLSHandler: ChannelDuplexHandler {
     private static let stuckBytesMax = 128 << 10
     /// Bytes handed to the channel in one write.
     private static let writeBytesMax = 256 << 10
+    private static let spareBytesMax = 1 << 10
     /// Seconds that the other end has to take what was said, and to hang up as well.
     private static let farewellSeconds: Int64 = 5
 
@@ -50,6 +51,10 @@ package final class TLSHandler: ChannelDuplexHandler {
     private var problem: TLSError?
     /// Encrypted, on its way to the channel.
     private var leaving: [(bytes: ByteBuffer, promise: EventLoopPromise<Void>?)] = []
+    /// Small buffers of the last read and the last write, and the last list, for the next ones.
+    private var sparePlain: ByteBuffer?
+    private var spareRecords: ByteBuffer?
+    private var spareList: [(bytes: ByteBuffer, promise: EventLoopPromise<Void>?)] = []
     private var isHandingOver = false
     private var mustFlush = false
     /// Something was passed on since the channel last paused.
@@ -193,6 +198,15 @@ package final class TLSHandler: ChannelDuplexHandler {
         context.close(mode: .output, promise: nil)
     }
 
+    /// An empty buffer, in the memory of the spare one if nothing else refers to that any more.
+    private static func buffer(_ spare: inout ByteBuffer?, capacity: Int) -> ByteBuffer {
+        guard var buffer = spare.take(), buffer.capacity >= capacity else {
+            return ByteBufferAllocator().buffer(capacity: capacity)
+        }
+        buffer.clear()
+        return buffer
+    }
+
     private func forgetWrites() {
         plain = ByteBuffer()
         let promises = promises
@@ -214,7 +228,7 @@ extension TLSHandler {
             session.feed(&records)
             if phase == .greeting { shakeHands(context) }
             guard phase == .open else { continue }
-            if plain.capacity == 0 { plain = context.channel.allocator.buffer(capacity: count) }
+            if plain.capacity == 0 { plain = Self.buffer(&sparePlain, capacity: count) }
             do throws(TLSError) {
                 hasMore = try session.read(into: &plain)
             } catch {
@@ -225,6 +239,7 @@ extension TLSHandler {
         if plain.readableBytes > 0 {
             hasDelivered = true
             context.fireChannelRead(wrapInboundOut(plain))
+            if plain.capacity <= Self.spareBytesMax { sparePlain = plain }
         }
         guard phase == .open else { return }
         if let problem {
@@ -349,8 +364,8 @@ extension TLSHandler {
         // With room for what is still to be encrypted, and for what each record adds to it.
         let rest = plain.readableBytes
         let expected = rest == 0 ? count : count + rest + rest / 128 + 128
-        var bytes = context.channel.allocator.buffer(
-            capacity: max(count, min(expected, Self.writeBytesMax)))
+        var bytes = Self.buffer(
+            &spareRecords, capacity: max(count, min(expected, Self.writeBytesMax)))
         session.takeLeaving(into: &bytes)
         leaving.append((bytes, nil))
     }
@@ -386,11 +401,12 @@ extension TLSHandler {
         guard !isHandingOver else { return }
         isHandingOver = true
         while !leaving.isEmpty {
-            let parts = leaving
-            leaving = []
-            for part in parts {
+            swap(&leaving, &spareList)
+            for part in spareList {
                 context.write(wrapOutboundOut(part.bytes), promise: part.promise)
+                if part.bytes.capacity <= Self.spareBytesMax { spareRecords = part.bytes }
             }
+            spareList.removeAll(keepingCapacity: true)
         }
         isHandingOver = false
         guard mustFlush else { return }

@@ -119,8 +119,8 @@ extension StoreNode {
                 url, greeting, seconds: Self.hashSeconds, port: links.port, loop: loop)
         }
         EventLoopFuture.whenAllComplete(answers, on: loop).assumeIsolated().whenSuccess {
-            [weak self] results in
-            guard let self, !hasEnded else { return }
+            [self] results in
+            guard !hasEnded else { return }
             corruptionCheck.isRunning = false
             // Members that are down, of an earlier release, or compacted since are left out.
             var digests: [PeerID: HistoryDigest] = [member.id: own]

@@ -15,6 +15,7 @@ extension StoreNode {
         writeTimes(&page)
         writePeers(&page)
         writeCalls(&page)
+        writeRequestDurations(&page)
         writeProcess(&page)
         writeActivity(&page)
         metrics.scrapes += 1
@@ -155,6 +156,18 @@ extension StoreNode {
         for (labels, link) in peers { page.buckets(times, labels, link.roundTrips) }
     }
 
+    private func writeRequestDurations(_ page: inout MetricsPage) {
+        let name: String = "etcd_server_request_duration_seconds"
+        page.head(name, "histogram", "Time from a request's arrival to its response, by type.")
+        for route in router.routes {
+            for (isSuccess, isReadOnly) in [(true, false), (false, false), (true, true), (false, true)] {
+                let times: Histogram = route.durations(isSuccess: isSuccess, isReadOnly: isReadOnly)
+                guard times.count > 0, let type = route.requestType(isReadOnly: isReadOnly) else { continue }
+                page.buckets(name, "success=\"\(isSuccess)\",type=\"\(type)\"", times)
+            }
+        }
+    }
+
     private func writeCalls(_ page: inout MetricsPage) {
         page.counter(
             "etcd_network_client_grpc_received_bytes_total", "Bytes of gRPC request messages.",
@@ -191,16 +204,25 @@ extension StoreNode {
         guard router.measuresLatency else { return }
         page.head("grpc_server_handling_seconds", "histogram", "Latency of RPCs.")
         for route in routes where route.started > 0 {
-            page.buckets(
-                "grpc_server_handling_seconds", route.labels,
-                Histogram(
-                    bounds: GRPCRoute.bucketBounds, counts: route.buckets,
-                    sumSeconds: route.sumSeconds))
+            page.buckets("grpc_server_handling_seconds", route.labels, route.latencies)
         }
     }
 }
 
 extension GRPCRoute {
+    /// etcd's name for the requests of this method; nil for those that it does not time.
+    fileprivate func requestType(isReadOnly: Bool) -> String? {
+        switch name {
+        case "Txn": isReadOnly ? "ReadonlyTxn" : name
+        // A range that was refused before it was known to be one is left out, as in etcd.
+        case "Range": isReadOnly ? name : nil
+        case "Compact": "Compaction"
+        case "Put", "DeleteRange", "LeaseGrant", "LeaseRevoke", "Alarm": name
+        case _ where service == "etcdserverpb.Auth": name.hasPrefix("Auth") ? name : "Auth" + name
+        default: nil
+        }
+    }
+
     fileprivate var labels: String {
         let type: String =
             switch name {

@@ -73,9 +73,7 @@ extension StoreNode {
         // The loop looks at its sockets only when no task is due. So the timer is set behind the
         // flush of the last slice, and there is one timer for all ranges.
         loop.assumeIsolated().execute { [self] in
-            loop.assumeIsolated().scheduleTask(in: .microseconds(100)) { [weak self] in
-                self?.serveSlice()
-            }
+            loop.assumeIsolated().scheduleTask(in: .microseconds(100)) { self.serveSlice() }
         }
     }
 

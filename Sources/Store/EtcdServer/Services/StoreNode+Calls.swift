@@ -55,7 +55,8 @@ extension StoreNode {
             service, name,
             .streaming { [unowned self] call in
                 if let refusal = self.objection(to: call, servesLearner: servesLearner) {
-                    call.finish(refusal)
+                    // Clients give a watch up after "no leader", and repeat it after other errors.
+                    call.finish(refusal == EtcdError.noLeader && !self.isReady ? EtcdError.starting : refusal)
                     return NoMessages()
                 }
                 return open(self, call)
@@ -91,19 +92,41 @@ extension StoreNode {
         let isChecked: Bool = member.usesAuth
         let isUncheckedRead: Bool = !isChecked && request.isRead
         let done: MemberService.Completion = { [unowned self] result in
-            call.ticket = 0
-            switch result {
-            case .failure(let error): call.finish(self.status(of: error))
-            case .success where isUncheckedRead && self.member.usesAuth && self.isAuthEnabled:
-                // This member has only now caught up. Clients authenticate and try again.
-                call.finish(Self.status(of: AuthError.userEmpty))
-            case .success(let response): self.answer(call, response, encode)
-            }
+            finish(call, result, isUncheckedRead: isUncheckedRead, encode)
         }
         let id: RequestID =
             isChecked
             ? submit(request, for: .client(call), done) : member.submit(request, completion: done)
         call.ticket = id.rawValue
+    }
+
+    /// The same for a request of the KV service. Without authentication it needs no closure.
+    func relayKeyValue(_ call: GRPCCall, _ request: ClientRequest) {
+        guard !member.usesAuth else { return relay(call, request, Self.encodeKeyValue) }
+        let ticket: UInt64 = member.submit(request).rawValue
+        relayedCalls[CounterKey(ticket)] = call
+        call.ticket = ticket
+    }
+
+    /// Answers a call of `relayKeyValue`, unless its client has left.
+    func respond(to id: RequestID, with result: Result<ClientResponse, RequestError>) {
+        guard let call = relayedCalls.removeValue(forKey: CounterKey(id.rawValue)) else { return }
+        finish(call, result, isUncheckedRead: call.isReadOnly, Self.encodeKeyValue)
+    }
+
+    @inline(__always)
+    private func finish(
+        _ call: GRPCCall, _ result: Result<ClientResponse, RequestError>, isUncheckedRead: Bool,
+        _ encode: Encoder
+    ) {
+        call.ticket = 0
+        switch result {
+        case .failure(let error): call.finish(status(of: error))
+        case .success where isUncheckedRead && member.usesAuth && isAuthEnabled:
+            // This member has only now caught up. Clients authenticate and try again.
+            call.finish(Self.status(of: AuthError.userEmpty))
+        case .success(let response): answer(call, response, encode)
+        }
     }
 
     /// Answers with the response's header and what `encode` writes.
@@ -116,11 +139,14 @@ extension StoreNode {
                     header: WireHeader(response.header)))
         }
         var capacity = 64
-        if case .range(let range) = response.body { capacity = range.estimatedBytes }
-        var writer = GRPCCall.messageWriter(capacity: capacity)
+        if case .range(let range) = response.body {
+            capacity = range.estimatedBytes
+            metrics.rangeTimes.observe(nanoseconds: call.elapsedNanoseconds)
+        }
+        var writer = call.responseWriter(capacity: capacity)
         WireHeader(response.header).encode(into: &writer)
         encode(response, &writer)
-        call.answer(writer)
+        call.answer(consume writer)
     }
 
     /// Answers with a header made now and what `encode` writes. `revision` is that of the answer
@@ -134,7 +160,7 @@ extension StoreNode {
         var writer = GRPCCall.messageWriter()
         header.encode(into: &writer)
         encode(&writer)
-        call.answer(writer)
+        call.answer(consume writer)
     }
 }
 

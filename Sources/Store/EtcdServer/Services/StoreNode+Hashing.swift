@@ -67,8 +67,6 @@ extension StoreNode {
         // Only here calls leave the list: as long as there are any, one more part is due.
         guard !hashCalls.isEmpty else { return }
         // What is due at once would run before the loop looks at its connections again.
-        loop.assumeIsolated().scheduleTask(in: .milliseconds(1)) { [weak self] in
-            self?.hashNextPart()
-        }
+        loop.assumeIsolated().scheduleTask(in: .milliseconds(1)) { self.hashNextPart() }
     }
 }

@@ -28,6 +28,7 @@ extension StoreNode {
         guard !request.range.key.isEmpty else { throw StoreError.emptyKey }
         guard isSerializable || !isLearner else { throw EtcdError.notSupportedForLearner }
         metrics.ranges += 1
+        call.isReadOnly = true
         guard MemberRange.canServe(request) else {
             return rangeAtOnce(call, .range(request, isSerializable: isSerializable), isStream)
         }
@@ -48,13 +49,7 @@ extension StoreNode {
     }
 
     private func rangeAtOnce(_ call: GRPCCall, _ request: ClientRequest, _ isStream: Bool) {
-        guard isStream else {
-            let began: MonotonicInstant = HostClock.instant
-            return relay(call, request) { [unowned self] answer, writer in
-                metrics.rangeTimes.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
-                if case .range(let response) = answer.body { response.encode(into: &writer) }
-            }
-        }
+        guard isStream else { return relayKeyValue(call, request) }
         submit(request, for: .client(call)) { [unowned self] result in
             switch result {
             case .failure(let error): call.finish(self.status(of: error))
@@ -77,22 +72,13 @@ extension StoreNode {
     private func put(_ call: GRPCCall, _ message: ProtobufReader) throws {
         metrics.puts += 1
         try checkSize(message)
-        relay(call, .command(.put(try PutRequest.decode(message)))) { answer, writer in
-            if case .command(.put(let previous)) = answer.body {
-                WirePutResponse.encode(previous, into: &writer)
-            }
-        }
+        relayKeyValue(call, .command(.put(try PutRequest.decode(message))))
     }
 
     private func deleteRange(_ call: GRPCCall, _ message: ProtobufReader) throws {
         metrics.deletes += 1
         try checkSize(message)
-        let request = try DeleteRangeRequest.decode(message)
-        relay(call, .command(.deleteRange(request))) { answer, writer in
-            if case .command(.deleteRange(let response)) = answer.body {
-                response.encode(into: &writer)
-            }
-        }
+        relayKeyValue(call, .command(.deleteRange(try DeleteRangeRequest.decode(message))))
     }
 
     private func transaction(_ call: GRPCCall, _ message: ProtobufReader) throws {
@@ -103,21 +89,20 @@ extension StoreNode {
             // A read is answered without a trace in the log; what it asks for is checked alike.
             if let objection = member.objection(to: .transaction(request)) { throw objection }
             let isSerializable = try TransactionRequest.isSerializable(message)
-            relay(
-                call, .readTransaction(request, isSerializable: isSerializable),
-                encodeTransaction)
-            return
+            call.isReadOnly = true
+            return relayKeyValue(call, .readTransaction(request, isSerializable: isSerializable))
         }
-        relay(call, .command(.transaction(request)), encodeTransaction)
+        relayKeyValue(call, .command(.transaction(request)))
     }
 
-    private var encodeTransaction: Encoder {
-        { answer, writer in
-            switch answer.body {
-            case .transaction(let response), .command(.transaction(let response)):
-                response.encode(into: &writer, revision: answer.header.revision.rawValue)
-            default: break
-            }
+    static func encodeKeyValue(_ answer: ClientResponse, into writer: inout ProtobufWriter) {
+        switch answer.body {
+        case .range(let response): response.encode(into: &writer)
+        case .command(.put(let previous)): WirePutResponse.encode(previous, into: &writer)
+        case .command(.deleteRange(let response)): response.encode(into: &writer)
+        case .transaction(let response), .command(.transaction(let response)):
+            response.encode(into: &writer, revision: answer.header.revision.rawValue)
+        default: break
         }
     }
 

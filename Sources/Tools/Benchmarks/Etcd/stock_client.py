@@ -5,6 +5,7 @@ Every run has a new data directory. The figures are medians of the rounds.
 import argparse
 import os
 import re
+import shlex
 import socket
 import statistics
 import subprocess
@@ -14,12 +15,15 @@ import urllib.request
 
 PUT: str = "put --key-size 8 --sequential-keys --key-space-size 1000000"
 MANY: str = "--conns 10 --clients 100"
+USER: str = "--user=app:secret"
 # The name, the number of requests, and the generator's arguments.
 ROWS: list[tuple[str, int, str]] = [
     ("put, 1 client", 4000, f"{PUT} --val-size 256"),
     ("put, 100 clients", 40000, f"{PUT} --val-size 256 {MANY}"),
     ("get, 100 clients", 60000, f"range key {MANY}"),
     ("put of 8 kB, 100 clients", 15000, f"{PUT} --val-size 8192 {MANY}"),
+    ("put as a user, 100 clients", 40000, f"{PUT} --val-size 256 {MANY} {USER}"),
+    ("get as a user, 100 clients", 60000, f"range key {MANY} {USER}"),
 ]
 
 
@@ -47,16 +51,27 @@ def put_first_key(url: str) -> None:
     raise SystemExit(f"no store answers at {url}")
 
 
+def enable_authentication(url: str) -> None:
+    """Adds a user whose role may read and write all keys."""
+    for command in (
+        "user add root:secret", "user grant-role root root", "role add app", "user add app:secret",
+        "role grant-permission app readwrite --from-key ''", "user grant-role app app", "auth enable",
+    ):
+        subprocess.run(["etcdctl", f"--endpoints={url}", *shlex.split(command)], check=True, capture_output=True)
+
+
 def measure(store: list[str], generator: str, total: int, arguments: str) -> tuple[float, ...]:
     """Requests a second, p99 in ms, and CPU for each request in µs."""
     url: str = free_url()
     with tempfile.TemporaryDirectory() as directory:
         flags: list[str] = [
             f"--data-dir={directory}/data", f"--listen-client-urls={url}",
-            f"--advertise-client-urls={url}", f"--listen-peer-urls={free_url()}"]
+            f"--advertise-client-urls={url}", f"--listen-peer-urls={free_url()}", "--bcrypt-cost=4"]
         server = subprocess.Popen(store + flags, stderr=subprocess.DEVNULL)
         try:
             put_first_key(url)
+            if USER in arguments:
+                enable_authentication(url)
             spent: float = cpu_seconds(server.pid)
             report: str = subprocess.check_output(
                 [generator, f"--endpoints={url}", "--precise", f"--total={total}", *arguments.split()],

@@ -207,7 +207,6 @@ struct WatchLines {
 final class TestCarrier: StreamCarrier {
     private let client: TestStream
     let peerCertificate: Bytes?
-    let outgoing: OutgoingBytes? = nil
     var stream: HTTPStream?
     var isReading = true
     /// What is sent fails, and the stream ends with it.

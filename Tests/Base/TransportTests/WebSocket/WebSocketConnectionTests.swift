@@ -10,7 +10,6 @@ import Testing
     /// A connection that breaks with the first thing that is sent on it.
     private final class BrokenCarrier: StreamCarrier {
         let peerCertificate: Bytes? = nil
-        let outgoing: OutgoingBytes? = nil
 
         func start(_ stream: HTTPStream, status: Int, headers: [(name: String, value: String)]) {}
 
