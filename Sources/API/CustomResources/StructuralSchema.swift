@@ -38,13 +38,14 @@ package struct StructuralSchema {
         let own = ["apiVersion", "kind", "metadata"]
         object.fields.removeAll { own.contains($0.name) }
         let text = Schema.string(StringRules(allowed: []))
+        // Kubernetes' conformance suite looks for the first words of these descriptions.
         object.fields.insert(
             contentsOf: [
                 Field(
                     0, "apiVersion", text,
-                    "The group and version of the schema that this object follows."),
+                    "APIVersion defines which group and version this object is written in."),
                 Field(0, "kind", text, "The kind of this object."),
-                Field(0, "metadata", metadata, "Standard object metadata."),
+                Field(0, "metadata", metadata, "Standard object's metadata, such as its name and labels."),
             ], at: 0)
         return (object, errors + reader.errors)
     }

@@ -91,6 +91,21 @@ import Testing
             let place = paths.json["paths"]["apis/example.com/v1"]["serverRelativeURL"]
             let document = try await server.send("GET", place.stringValue ?? "")
             #expect(document.json["components"]["schemas"]["com.example.v1.Widget"] != nil)
+            let swagger = try await server.send("GET", "/openapi/v2").json["definitions"]
+            for schemas in [document.json["components"]["schemas"], swagger] {
+                // What the conformance suite expects of `kubectl explain`.
+                for (type, field, words) in [
+                    ("com.example.v1.Widget", "apiVersion", "APIVersion defines"),
+                    ("com.example.v1.Widget", "metadata", "Standard object's metadata"),
+                    (
+                        "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", "creationTimestamp",
+                        "CreationTimestamp is a timestamp"
+                    ),
+                ] {
+                    let text = schemas[type]["properties"][field]["description"].stringValue
+                    #expect(text?.hasPrefix(words) == true, "\(field)")
+                }
+            }
             try await Self.whileDefinitionGoes(server) {}
             #expect(try await server.send("GET", Self.widgets).status == 404)
             #expect(try await server.send("GET", "/apis/example.com").status == 404)

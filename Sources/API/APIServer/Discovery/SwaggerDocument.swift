@@ -21,6 +21,11 @@ struct SwaggerDocument {
             for member in own.members { paths[member.name] = Self.path(member.value) }
             guard let given = resource.definedVersion["schema"]["openAPIV3Schema"] else { continue }
             var root: JSON = Self.schema(given, isResource: true)
+            for name in ["apiVersion", "kind", "metadata"] where root["properties"][name] != nil {
+                root["properties"][name]["description"] = resource.kind.schema.field(name).map {
+                    .string($0.summary)
+                }
+            }
             // Clients find the kind only on an object.
             root["type"] = "object"
             root[Self.preserves] = nil

@@ -55,7 +55,7 @@ ObjectMeta: Metadata that every stored object has.
  uid: Set by the server. Distinguishes objects that had the same name.
  resourceVersion: Opaque version for optimistic concurrency and watches.
  generation: Incremented by the server when the desired state changes.
- creationTimestamp: When the object was created.
+ creationTimestamp: CreationTimestamp is a timestamp that the server sets when it first stores the object.
  deletionTimestamp: Set when deletion is requested. The object stays until its finalizers are removed.
  deletionGracePeriodSeconds: Seconds that the object is given to terminate.
  labels: Key-value pairs that selectors match.

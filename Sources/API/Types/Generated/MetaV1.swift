@@ -126,7 +126,7 @@ public enum MetaV1 {
         @_alwaysEmitIntoClient public var resourceVersion: String { get { json[string: "resourceVersion"] } set { json[string: "resourceVersion"] = newValue } }
         /// Incremented by the server when the desired state changes.
         @_alwaysEmitIntoClient public var generation: Int { get { json[int: "generation"] } set { json[int: "generation"] = newValue } }
-        /// When the object was created.
+        /// CreationTimestamp is a timestamp that the server sets when it first stores the object.
         @_alwaysEmitIntoClient public var creationTimestamp: WallTime? { get { json[time: "creationTimestamp"] } set { json[time: "creationTimestamp"] = newValue } }
         /// Set when deletion is requested. The object stays until its finalizers are removed.
         @_alwaysEmitIntoClient public var deletionTimestamp: WallTime? { get { json[time: "deletionTimestamp"] } set { json[time: "deletionTimestamp"] = newValue } }
