@@ -65,6 +65,27 @@ import Testing
         }
     }
 
+    @Test func `a claim's beta annotation names its class for quota and expansion`() async throws {
+        try await TestServer.run { server in
+            let claims = "/api/v1/namespaces/default/persistentvolumeclaims"
+            try await server.create(
+                "/apis/storage.k8s.io/v1/storageclasses", "gold",
+                ["provisioner": "disks.test", "allowVolumeExpansion": true])
+            let hard: JSON = ["gold.storageclass.storage.k8s.io/persistentvolumeclaims": "1"]
+            try await server.create(Self.quotas, "q", ["spec": ["hard": hard]])
+            func size(_ size: JSON) -> JSON {
+                ["spec": ["resources": ["requests": ["storage": size]]]]
+            }
+            var claim = size("1Gi")
+            claim["spec"]["accessModes"] = ["ReadWriteOnce"]
+            claim["metadata"]["annotations"] = ["volume.beta.kubernetes.io/storage-class": "gold"]
+            try await server.create(claims, "a", claim)
+            #expect(try await server.post(claims, "b", claim).status == 403)
+            _ = try await server.merge(claims + "/a/status", ["status": ["phase": "Bound"]])
+            #expect(try await server.merge(claims + "/a", size("2Gi")).status == 200)
+        }
+    }
+
     @Test func `a quota counts the running pods of its scope`() async throws {
         try await TestServer.run { server in
             try await server.create(

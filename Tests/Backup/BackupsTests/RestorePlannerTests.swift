@@ -1,5 +1,6 @@
 import Backups
 import ResourceModel
+import StoreModel
 import Testing
 
 @Suite struct RestorePlannerTests {
@@ -85,6 +86,17 @@ import Testing
         #expect(
             step.caveats == ["its class is not mapped, because its volume disk still exists here"])
         #expect(step.releasedVolume == (target == .api ? volumeName : nil))
+    }
+
+    @Test func `a class is mapped in a claim's beta annotation too`() throws {
+        func claim(_ name: JSON) -> JSON {
+            ["metadata": ["annotations": ["volume.beta.kubernetes.io/storage-class": name]]]
+        }
+        var filter = RestoreFilter()
+        filter.storageClasses = ["old": "new"]
+        let mapped = filter.mapped(ObjectList([.init(claimName, claim("old").encoded)]))
+        let entries = mapped.page(.init(key: [0], end: [0]), limit: 9, keysOnly: false)
+        #expect(try entries.map { try JSON(parsing: $0.value) } == [claim("new")])
     }
 
     @Test(arguments: [true, false])

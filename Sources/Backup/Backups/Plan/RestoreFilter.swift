@@ -65,10 +65,12 @@ package struct RestoreFilter: Sendable, Equatable {
         guard !storageClasses.isEmpty else { return source }
         var entries: [KeyValue] = []
         source.forEachObject(in: nil, includesClusterScoped: true) { name, entry in
-            guard name.namespace != nil, var object = try? JSON(parsing: entry.value),
-                let spec = object["spec"].map(renamed), spec != object["spec"]
-            else { return entries.append(entry) }
-            object["spec"] = spec
+            guard name.namespace != nil, let saved = try? JSON(parsing: entry.value) else {
+                return entries.append(entry)
+            }
+            var object: JSON = saved
+            for part in ["metadata", "spec"] { object[part] = saved[part].map(renamed) }
+            guard object != saved else { return entries.append(entry) }
             for group in ["volume.kubernetes.io", "volume.beta.kubernetes.io"] {
                 object["metadata"]["annotations"]?[group + "/storage-provisioner"] = nil
             }
