@@ -110,6 +110,12 @@ try_image_volumes() {
     must team apply -f - <<< "$(pod mounted a1 "volumes: [{name: v, $volume}]" 'volumeMounts: [{name: v, mountPath: /v}]')"
     eventually says 'Hello from a container' team exec mounted -- cat /v/www/index.html
     must fails_with 'Read-only' team exec mounted -- touch /v/www/new
+    must team apply -f - <<< "$(pod part a1 "volumes: [{name: v, $volume}]" 'volumeMounts: [{name: v, mountPath: /v, subPath: www}]')"
+    if says 'containerd://2\.1\.' field node/a1 .status.nodeInfo.containerRuntimeVersion > /dev/null; then
+        eventually says 'subPath .*needs containerd 2.2' team get pod part -o 'jsonpath={..waiting.message}'
+    else
+        eventually says 'Hello from a container' team exec part -- cat /v/index.html
+    fi
     waits 'failed to pull image' absent 'image: {reference: "localhost/absent:1"}'
 }
 

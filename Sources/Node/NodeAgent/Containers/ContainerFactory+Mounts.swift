@@ -139,13 +139,20 @@ extension ContainerFactory {
             Int($0)
         }
         guard status.problem == nil else { throw PodFailure.transient }
-        // An older one would skip the field that names the image.
+        let mounts: [CoreV1.VolumeMount] =
+            (podSpec.initContainers + podSpec.containers).flatMap(\.volumeMounts)
+        let hasSubPath: Bool = mounts.contains {
+            $0.name == name && !($0.subPath + $0.subPathExpr).isEmpty
+        }
+        // An older one would skip the field that names the image, or its directory.
+        let minor: Int = hasSubPath ? 2 : 1
         guard let store = runtime.images,
-            status.name != "containerd" || !version.lexicographicallyPrecedes([2, 1])
+            status.name != "containerd" || !version.lexicographicallyPrecedes([2, minor])
         else {
             throw ConfigurationFailure(
-                "the image volume \(name) needs containerd 2.1 or later; this node has "
-                    + "\(status.name) \(status.version ?? "")")
+                (hasSubPath ? "a subPath of " : "")
+                    + "the image volume \(name) needs containerd 2.\(minor) or later; "
+                    + "this node has \(status.name) \(status.version ?? "")")
         }
         let given: String = volume.image?.reference ?? ""
         guard let reference = ImageReference(given) else {
