@@ -325,7 +325,7 @@ let backup: [Module] = [
         .backup, "InstalledRecorder", .library, "ClusterAccess HealthPages HistoryAPI Recording Restoring VolumeData",
         release: "-Onone"),
     module(.backup, "HistoryAPI", .library, "APIServer", release: "-Osize"),
-    module(.backup, "EtcdSnapshots", .library, "EtcdAPI MVCC Storage"),
+    module(.backup, "EtcdSnapshots", .library, "EtcdClient EtcdServer"),
     module(.backup, "BackupArchive", .library, "CZstd MVCC ObjectStorage ResourceModel Storage"),
     module(.backup, "Backups", .library, "BackupArchive Encryption Kinds ObjectCoding ServiceModel Transport"),
     module(.backup, "Recording", .library, "APIClient BackupService EtcdClient EtcdSnapshots"),

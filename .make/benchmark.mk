@@ -15,6 +15,10 @@ benchmark-stock-client: $(if $(KEELSON),,keelson) ## The same under etcd's tools
 	/usr/bin/python3 $(BENCHMARKS)/Etcd/stock_client.py --keelson '$(PROGRAM)' \
 	    --etcd '$(or $(ETCD),etcd)' --generator '$(or $(GENERATOR),benchmark)' $(FLAGS)
 
+STORE_MB ?= 1000
+benchmark-migration: tools $(if $(KEELSON),,keelson) ## Measures the outage of a move from etcd, beside that with a snapshot; as root (STORE_MB=)
+	PATIENCE=600 bash Tests/Scenarios/Store/move.sh '$(PROGRAM)' $(BENCHMARKS)/Etcd/outage $(STORE_MB)
+
 PODS ?= 10000 100000
 # From etcd 3.5.13 on, kube-apiserver serves all lists from its cache.
 API_BENCHMARK := ETCD='$(or $(ETCD),$(TOOLS)/etcd/usr/bin/etcd)' $\

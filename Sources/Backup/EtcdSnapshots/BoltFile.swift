@@ -58,6 +58,8 @@ struct BoltFile {
     private struct Walk {
         var pages: Set<UInt64> = []
         var lastKey: Bytes?
+        /// Smaller keys are passed over, and pages that have only those are not read.
+        var firstKey: Bytes = []
     }
 
     let path: String
@@ -100,12 +102,14 @@ struct BoltFile {
     func hasBucket(_ name: String) -> Bool { buckets[Bytes(name.utf8)] != nil }
 
     /// Visits the entries of a bucket in key order; none if it is missing.
-    func visit(bucket name: String, _ body: (Entry) throws -> Void) throws {
+    func visit(bucket name: String, from firstKey: Bytes = [], _ body: (Entry) throws -> Void)
+        throws
+    {
         guard let bucket = buckets[Bytes(name.utf8)] else { return }
         guard bucket.value.count >= Bolt.headerBytes else {
             throw damage(bucket.offset, "bucket \(name) has no header")
         }
-        var walk: Walk = Walk()
+        var walk: Walk = Walk(firstKey: firstKey)
         let root: UInt64 = bucket.value.littleEndian(at: 0, 8)
         guard root == 0 else {
             return try visit(page: root, from: bucket.offset, depth: 0, &walk, body)
@@ -157,6 +161,17 @@ struct BoltFile {
         else { throw damage(offset + 8, "expected a branch or leaf page") }
         for place in (0..<count).map({ ($0 + 1) * Bolt.headerBytes }) {
             guard kind == Bolt.leafPage else {
+                let next: Int = place + Bolt.headerBytes
+                if !walk.firstKey.isEmpty, next <= count * Bolt.headerBytes {
+                    let start: Int = next + Int(page.littleEndian(at: next, 4))
+                    let end: Int = start + Int(page.littleEndian(at: next + 4, 4))
+                    guard end <= page.count else {
+                        throw damage(offset + next, "an entry leaves its page")
+                    }
+                    guard walk.firstKey.lexicographicallyPrecedes(page[start..<end]) else {
+                        continue
+                    }
+                }
                 try visit(
                     page: page.littleEndian(at: place + 8, 8), from: offset + place,
                     depth: depth + 1, &walk, body)
@@ -173,6 +188,7 @@ struct BoltFile {
                 throw damage(offset + start, "keys are out of order")
             }
             walk.lastKey = key
+            if key.lexicographicallyPrecedes(walk.firstKey) { continue }
             try body(
                 Entry(
                     key: key, value: Bytes(page[middle..<end]), offset: offset + start,

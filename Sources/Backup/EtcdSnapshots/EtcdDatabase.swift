@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdAPI
+internal import JSONModel
 internal import MVCC
 internal import Primitives
 internal import StoreModel
@@ -8,8 +9,11 @@ internal import Wire
 /// What the buckets of etcd 3.4 to 3.6 hold. Reading checks all of it.
 struct EtcdDatabase {
     private let bolt: BoltFile
+    private let firstRevision: Revision
     /// The last entry of etcd's log that the database includes.
     private(set) var consistentIndex: UInt64 = 0
+    /// Its term; etcd 3.4 does not store it.
+    private(set) var term: UInt64?
     private(set) var revision: Revision = Revision(1)
     private(set) var compactRevision: Revision = .zero
     private(set) var leases: [StoredLease] = []
@@ -18,20 +22,23 @@ struct EtcdDatabase {
     /// they are imported without a lease.
     private var orphans: [Bytes: Revision] = [:]
 
-    init(_ bolt: BoltFile) throws {
+    /// - Parameter known: a revision that the database has reached. The history up to it is not read.
+    init(_ bolt: BoltFile, after known: Revision? = nil) throws {
         self.bolt = bolt
+        firstRevision = known?.next ?? .zero
+        revision = max(revision, known ?? .zero)
         guard bolt.hasBucket("key"), bolt.hasBucket("meta") else {
             throw EtcdFileError("\(bolt.path) is a bbolt database, but not one of etcd")
         }
         try readMeta()
         leases = try readLeases()
         auth = try readAuth()
-        let known: Set<LeaseID> = Set(leases.map(\.id) + [.zero])
+        let granted: Set<LeaseID> = Set(leases.map(\.id) + [.zero])
         var newest: Revision = max(revision, compactRevision)
         var lost: [Bytes: Revision] = [:]
         try visitAll { keyValue, _ in
             newest = max(newest, keyValue.modRevision)
-            lost[keyValue.key] = known.contains(keyValue.lease) ? nil : keyValue.modRevision
+            lost[keyValue.key] = granted.contains(keyValue.lease) ? nil : keyValue.modRevision
         }
         (revision, orphans) = (newest, lost)
     }
@@ -49,7 +56,9 @@ struct EtcdDatabase {
     /// With the records without a key, by which `etcdutl --bump-revision` moves the revision.
     private func visitAll(_ body: (KeyValue, Int32) throws -> Void) throws {
         var last: RecordID?
-        try bolt.visit(bucket: "key") { entry in
+        var first = ByteWriter()
+        if firstRevision > .zero { first.writeBigEndian(firstRevision.rawValue) }
+        try bolt.visit(bucket: "key", from: first.bytes) { entry in
             let isDeletion: Bool = entry.key.count == 18 && entry.key[17] == UInt8(ascii: "t")
             let id: RecordID = try recordID(isDeletion ? entry.key.dropLast() : entry.key, entry)
             let fields: WireFields = try fields(entry)
@@ -96,9 +105,11 @@ struct EtcdDatabase {
 
     private mutating func readMeta() throws {
         var (index, compacted): (UInt64, Revision) = (0, .zero)
+        var storedTerm: UInt64?
         try bolt.visit(bucket: "meta") { entry in
             switch String(decoding: entry.key, as: UTF8.self) {
             case "consistent_index": index = try counter(entry)
+            case "term": storedTerm = try counter(entry)
             case "scheduledCompactRev", "finishedCompactRev":
                 compacted = max(compacted, try recordID(entry.value, entry).main)
             case "storageVersion":
@@ -111,7 +122,34 @@ struct EtcdDatabase {
             default: break
             }
         }
-        (consistentIndex, compactRevision) = (index, compacted)
+        (consistentIndex, term, compactRevision) = (index, storedTerm, compacted)
+    }
+
+    func hasAlarms() throws -> Bool {
+        var isRaised: Bool = false
+        try bolt.visit(bucket: "alarm") { _ in isRaised = true }
+        return isRaised
+    }
+
+    func members() throws -> [WireMember] {
+        var members: [WireMember] = []
+        try bolt.visit(bucket: "members") { entry in
+            // The key has the ID in hexadecimal. As a JSON number it may exceed what is read exactly.
+            guard let id = UInt64(String(decoding: entry.key, as: UTF8.self), radix: 16),
+                let member = try? JSON(parsing: entry.value)
+            else { throw bolt.damage(entry.offset, "expected a member") }
+            func urls(_ name: String) -> [String] {
+                (member[name].arrayValue ?? []).compactMap(\.stringValue)
+            }
+            let attributes = MemberAttributes(
+                name: member["name"].stringValue ?? "", peerURLs: urls("peerURLs"),
+                clientURLs: urls("clientURLs"))
+            members.append(
+                WireMember(
+                    id: id, attributes: attributes, isLearner: member["isLearner"].boolValue == true
+                ))
+        }
+        return members
     }
 
     private func readLeases() throws -> [StoredLease] {

@@ -73,7 +73,7 @@ package enum EtcdSnapshot {
         try file.size() % 512 == hashBytes
     }
 
-    private static func checkHash(_ file: any DiskFile, _ path: String) throws {
+    static func checkHash(_ file: any DiskFile, _ path: String) throws {
         let size: Int = try file.size()
         guard try hasHash(file) else {
             throw EtcdFileError(
@@ -95,6 +95,12 @@ package enum EtcdSnapshot {
         return digest.finalized()
     }
 
+    /// The last entries of the databases that a leader sent, and that etcd has not put in place yet.
+    static func receivedIndexes(in directory: String, _ disk: any Disk) throws -> [UInt64] {
+        try disk.list(directory + "/member/snap").filter { $0.hasSuffix(".snap.db") }
+            .compactMap { UInt64($0.prefix(16), radix: 16) }
+    }
+
     private static func checkLog(of directory: String, _ index: UInt64, _ disk: any Disk) throws {
         let advice: String = "Start etcd on it, run `etcdctl snapshot save FILE`, and use that file"
         guard disk.exists(directory + "/member/wal") else {
@@ -102,9 +108,7 @@ package enum EtcdSnapshot {
                 "\(directory) has no member/wal, so its database may lack the last changes. \(advice)"
             )
         }
-        // A database that a leader sent, and that etcd has not put in place yet.
-        let received: [UInt64] = try disk.list(directory + "/member/snap")
-            .filter { $0.hasSuffix(".snap.db") }.compactMap { UInt64($0.prefix(16), radix: 16) }
+        let received: [UInt64] = try receivedIndexes(in: directory, disk)
         let logged: UInt64? = try EtcdLog.lastChange(
             after: index, in: directory + "/member/wal", disk: disk)
         guard let last = (received + [logged ?? 0]).max(), last > index else { return }

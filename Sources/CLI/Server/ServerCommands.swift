@@ -5,6 +5,7 @@ internal import Glibc
 internal import HostSystem
 internal import ModelGateway
 internal import NameServer
+internal import Primitives
 internal import Runtimes
 internal import StoreCommands
 
@@ -17,6 +18,14 @@ package enum ServerCommands {
     package static var image: any ParsableCommand.Type { ImageCommand.self }
     package static var envtest: any ParsableCommand.Type { EnvtestCommand.self }
     package static var store: any ParsableCommand.Type { StoreCommand.self }
+
+    /// Under the name `etcd` the program is `keelson store`; then this does not return.
+    package static func runStoreIfCalledAsEtcd(_ arguments: [String]) {
+        guard arguments.first.flatMap({ BytePath($0).components.last }) == "etcd" else { return }
+        SystemdNotifier.claimSocket()
+        StoreCommand.run(Array(arguments.dropFirst()), isCalledAsEtcd: true)
+        exit(0)
+    }
 
     /// Becomes one of the processes that a node starts from its own binary, if the arguments ask
     /// for one; then it does not return.

@@ -7,6 +7,7 @@ internal import Glibc
 internal import HostSystem
 internal import Logging
 internal import Runtimes
+internal import Storage
 
 /// `keelson store`: a member of a replicated store with etcd's API and etcd's flags.
 struct StoreCommand: ParsableCommand {
@@ -17,22 +18,25 @@ struct StoreCommand: ParsableCommand {
     @Argument(parsing: .captureForPassthrough)
     var arguments: [String] = []
 
-    func run() throws {
-        switch parsed() {
+    func run() { Self.run(arguments, isCalledAsEtcd: false) }
+
+    static func run(_ arguments: [String], isCalledAsEtcd: Bool) {
+        switch parsed(arguments) {
         case .showHelp: print(StoreFlags.help)
         case .showVersion:
-            print("keelson Version: \(ServerVersion.keelson)")
-            print("etcd Version: \(ServerVersion.etcd)")
+            let versions: [String] = ["keelson Version: \(ServerVersion.keelson)", "etcd Version: \(ServerVersion.etcd)"]
+            // Installers read etcd's version from the first line.
+            for line in isCalledAsEtcd ? versions.reversed() : versions { print(line) }
             print("Git SHA: \(BuildInfo.commit)")
         case .run(var settings):
             // As in etcd, whose tools and tests expect it.
             settings.settleSeconds = 5
-            try serve(settings)
+            serve(settings)
         }
     }
 
     /// Wrong flags end the process as they do in etcd: a line, and exit code 2.
-    private func parsed() -> StoreFlags.Outcome {
+    private static func parsed(_ arguments: [String]) -> StoreFlags.Outcome {
         do throws(SettingsError) {
             return try StoreFlags.parse(
                 arguments, environment: ProcessInfo.processInfo.environment)
@@ -42,9 +46,12 @@ struct StoreCommand: ParsableCommand {
         }
     }
 
-    private func serve(_ settings: StoreSettings) throws {
+    private static func serve(_ settings: StoreSettings) {
         OpenFiles.allowMany()
         let log = LineLog.logger(outputs: settings.logOutputs, writesJSON: settings.logsJSON, level: settings.logLevel)
+        MigrationDirectory(settings.effectiveDataDirectory, disk: PosixDisk()).waitUntilFree {
+            log.info("waiting for keelson migrate, which ends when etcd has stopped")
+        }
         // Only `wait` below sees these, on whichever thread they arrive.
         let signals = TerminationSignals()
         let node = StoreNode.ofProcess(settings, log) { Glibc.exit($0) }

@@ -37,7 +37,7 @@ struct Keelson: ParsableCommand {
             CommandGroup(
                 name: "etcd",
                 subcommands: [
-                    ServerCommands.store, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
+                    ServerCommands.store, MigrateCommand.self, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
                     DefragCommand.self, CheckCommand.self,
                 ]),
             CommandGroup(
@@ -47,6 +47,7 @@ struct Keelson: ParsableCommand {
     /// Parses the arguments and runs what they ask for.
     static func main() {
         Distribution.prepareEnvironment()
+        ServerCommands.runStoreIfCalledAsEtcd(CommandLine.arguments)
         ServerCommands.runHelperIfAsked(CommandLine.arguments)
         SmokeTestServer.runIfAsked(CommandLine.arguments)
         KubectlHandover.runIfNeeded(Array(CommandLine.arguments.dropFirst()))

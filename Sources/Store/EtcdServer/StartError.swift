@@ -9,6 +9,10 @@ package enum StartError: Error, Equatable, Sendable, CustomStringConvertible {
     case sameURLs
     case noCluster(String)
     case notListed([String])
+    /// A member at this peer URL runs etcd.
+    case peerIsEtcd(ServerURL)
+    /// The hash of the history differs from that of these peers.
+    case corrupt(peers: [PeerID], revision: Revision)
     /// The member took part before, and its folder is gone.
     case hasServed(PeerID)
     case cannotListen(ServerURL, String)
@@ -40,6 +44,14 @@ package enum StartError: Error, Equatable, Sendable, CustomStringConvertible {
         case .sameURLs: "--initial-cluster gives two members the same URLs"
         case .noCluster(let problem):
             "cannot fetch cluster info from the peers in --initial-cluster: \(problem)"
+        case .peerIsEtcd(let url):
+            "the member at \(url) runs etcd. Keelson cannot join it, because the two replicate "
+                + "with different protocols and data formats. If this member was added to etcd, "
+                + "remove it again (etcdctl member remove), and move all members with `keelson migrate`"
+        case .corrupt(let peers, let revision):
+            "found data inconsistency with peers: at revision \(revision), this member's history "
+                + "differs from that of \(peers.map { MemberRecord.hex($0.rawValue) }.joined(separator: ", ")). "
+                + "Remove it from the cluster, move its data directory away, and join it again"
         case .notListed(let urls):
             "no member of the cluster has the peer URLs \(urls.joined(separator: ",")): add this "
                 + "member first (etcdctl member add)"

@@ -20,6 +20,7 @@ extension StoreNode {
         do {
             try settings.check()
             reserve.releaseForStart()
+            try MigrationDirectory(folder.root, disk: disk).claim()
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
             if disk.exists(folder.divergedPath), !settings.forcesNewCluster {
@@ -122,7 +123,27 @@ extension StoreNode {
             loop.flatSubmit { [loop] in PeerQuestion.ask(url, port: port.value, loop: loop) }
         }
         // Who does not answer knows nothing that could be heeded.
-        return questions.compactMap { try? $0.wait() }
+        let answers: [PeerQuestion.Answer?] = questions.map { try? $0.wait() }
+        try refuseEtcd(at: zip(others, answers).filter { $1 == nil }.map(\.0))
+        return answers.compactMap(\.self)
+    }
+
+    /// Throws if one of these peers is etcd, which alone serves its version on the peer port.
+    private func refuseEtcd(at urls: [ServerURL]) throws {
+        var files = ClientTLSFiles()
+        files.trustedAuthorities = peerFiles?.trustedAuthorities
+        files.certificate = peerFiles?.clientCertificate ?? peerFiles?.certificate
+        files.key = peerFiles?.clientKey ?? peerFiles?.key
+        files.skipsVerification = peerFiles?.skipsVerification ?? false
+        let pages: [EventLoopFuture<String>] = urls.map { url in
+            HTTPPage.request(
+                "/version", host: url.host, port: url.port, tls: url.isSecure ? files : nil,
+                timeout: .seconds(2), loop: loop, unixPath: url.socketPath)
+        }
+        // A peer that does not answer this either is down.
+        for (url, page) in zip(urls, pages.map { try? $0.wait() }) where page?.contains("\"etcdserver\"") == true {
+            throw StartError.peerIsEtcd(url)
+        }
     }
 
     /// Asks the other members of `--initial-cluster`, a few times.
@@ -145,6 +166,7 @@ extension StoreNode {
                     unlisting = answer
                 } catch {
                     problem = "\(error)"
+                    if round == 0 { try refuseEtcd(at: [url]) }
                 }
             }
             // A member that was just added may not be known everywhere yet.
@@ -240,6 +262,7 @@ extension StoreNode {
                 return links!.port.bind(host: url.bindHost, port: url.port, usesTLS: url.isSecure)
             })
         }
+        if settings.checksCorruptionAtStart { try loop.flatSubmit { self.checkCorruptionAtStart() }.wait() }
         let tls: TLSFiles? = try clientTLSFiles()
         clientPorts = try bindClients(settings.listenClientURLs, "clients", tls) {
             $0.servesHTTP = settings.listenClientHTTPURLs.isEmpty

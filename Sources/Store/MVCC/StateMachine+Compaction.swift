@@ -93,6 +93,7 @@ extension StateMachine {
     private mutating func compactKey(_ key: Bytes, _ budget: inout Int) -> Bool {
         let (place, isPresent) = index.find(key)
         guard isPresent, let anchor = anchor(of: index.item(at: place)) else { return true }
+        let firstKept: Int64 = compactRevision.rawValue + (compactsLastDeletions ? 1 : 0)
         switch anchor {
         case .newest:
             while index.item(at: place).older != 0 {
@@ -101,7 +102,7 @@ extension StateMachine {
                 index.removeOlder(after: nil, at: place)
             }
             let item = index.item(at: place)
-            guard !item.isLive, item.main < compactRevision.rawValue else { return true }
+            guard !item.isLive, item.main < firstKept else { return true }
             guard budget > 0 else { return false }
             historyHash &-= item.contribution
             records.drop(item.id)
@@ -114,7 +115,7 @@ extension StateMachine {
                 index.removeOlder(after: link, at: place)
             }
             let record = index.older[link]
-            guard record.isTombstone, record.main < compactRevision.rawValue else { return true }
+            guard record.isTombstone, record.main < firstKept else { return true }
             guard budget > 0 else { return false }
             drop(record, &budget)
             index.removeOlder(after: above, at: place)

@@ -21,6 +21,8 @@ package struct StateMachine {
     /// Whether transactions leave their ranges that may be large to `takeDeferredRanges`.
     package var defersRanges: Bool = false
     var deferredRanges: [DeferredRange] = []
+    /// Whether a compaction also removes the deletions of its own revision, as etcd did before 3.5.16.
+    package var compactsLastDeletions: Bool = false
     /// A deliberate bug; only simulator builds honour it.
     package var permissionMutation: PermissionMutation?
     /// Single values.

@@ -47,24 +47,29 @@ package struct StateImport {
         return (base.encoded, RecordBlock.encode(base: base, parts, of: records))
     }
 
-    /// The entries of the other tables, for a store without members that has applied one entry.
+    /// The entries of the other tables, by default for a store without members that has applied one entry.
     /// Records that `compactRevision` makes obsolete may be there: the store removes them.
     package static func batch(
-        revision: Revision, compactRevision: Revision, leases: [StoredLease], auth: AuthState
+        revision: Revision, compactRevision: Revision, leases: [StoredLease], auth: AuthState,
+        applied: (index: LogIndex, term: Term) = (LogIndex(1), Term(1)),
+        members: [(PeerID, MemberAttributes)] = [], membershipRecord: Bytes = []
     ) -> BackendBatch {
         var meta: Meta = Meta()
-        meta.appliedIndex = LogIndex(1)
-        meta.appliedTerm = Term(1)
+        (meta.appliedIndex, meta.appliedTerm) = applied
+        meta.membershipRecord = membershipRecord
         meta.revision = revision
         meta.compactRevision = compactRevision
         meta.auth = auth
         var table: LeaseTable = LeaseTable()
         for lease in leases {
-            table.grant(lease.id, ttlSeconds: lease.ttlSeconds, at: meta.appliedIndex)
+            table.grant(lease.id, ttlSeconds: lease.ttlSeconds, at: LogIndex(1))
             table.checkpoint(lease.id, remainingSeconds: lease.remainingSeconds)
         }
         var batch: BackendBatch = BackendBatch()
         table.take(into: &batch)
+        var roster = Roster()
+        for (id, attributes) in members { roster.set(id, attributes) }
+        roster.take(into: &batch)
         meta.write(into: &batch, saved: Meta())
         return batch
     }
@@ -72,9 +77,11 @@ package struct StateImport {
 
 extension StateMachine {
     /// Visits the records that compaction keeps, in order, until `body` returns false.
-    package func visitHistory(_ body: (KeyValue, _ sub: Int32) -> Bool) {
+    package func visitHistory(
+        from first: Revision = .zero, _ body: (KeyValue, _ sub: Int32) -> Bool
+    ) {
         records.visit(
-            from: RecordID(main: .zero, sub: 0),
+            from: RecordID(main: first, sub: 0),
             stored: { id, span in
                 guard isKept(id, span) else { return true }
                 // It was whole when the index was built.

@@ -1,7 +1,7 @@
 package import Environment
 internal import MVCC
 package import Primitives
-internal import Raft
+package import Raft
 package import Storage
 internal import WriteAheadLog
 
@@ -85,9 +85,10 @@ extension Member {
         }
     }
 
-    /// Makes a log that has nothing but its beginning, behind an entry that it does not have.
-    private static func beginLog(
-        behind entry: EntryID, _ configuration: MemberConfiguration, _ disk: any Disk
+    /// Makes a log that begins behind an entry that it does not have. By default it is empty.
+    package static func beginLog(
+        behind entry: EntryID, entries: [Entry] = [], hardState: HardState? = nil,
+        _ configuration: MemberConfiguration, _ disk: any Disk
     ) throws {
         var (log, _) = try SegmentedLog.open(
             disk: disk, directory: configuration.logDirectory,
@@ -99,5 +100,13 @@ extension Member {
         defer { log.close() }
         try log.reset(
             to: entry, hardState: HardState(term: entry.term, commitIndex: entry.index))
+        guard let hardState else { return }
+        let last: EntryID = entries.last.map { EntryID(index: $0.index, term: $0.term) } ?? entry
+        try log.append([
+            LogWrite(
+                hardState: hardState, entries: entries, mustSync: true,
+                mark: PersistenceMark(number: 1, lastEntry: last))
+        ])
+        try log.sync()
     }
 }

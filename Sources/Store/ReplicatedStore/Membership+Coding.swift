@@ -1,10 +1,10 @@
-internal import Primitives
-internal import Raft
+package import Primitives
+package import Raft
 
 extension Membership {
     /// The membership as the backend keeps it (docs/internals/formats/backend.md): a version byte and the
     /// four lists, each with a 32-bit count.
-    func encoded() -> Bytes {
+    package func encoded() -> Bytes {
         var writer = ByteWriter(capacity: 17 + 8 * everyone.count)
         writer.write(UInt8(1))
         for list in [voters, outgoingVoters, learners, nextLearners] {

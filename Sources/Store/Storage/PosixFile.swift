@@ -36,6 +36,12 @@ package final class PosixFile: DiskFile {
         close()
     }
 
+    /// Whether some process holds a write lock of `fcntl` on it, as etcd does on its log.
+    package var isWriteLocked: Bool {
+        var request = flock(l_type: Int16(F_RDLCK), l_whence: Int16(SEEK_SET), l_start: 0, l_len: 0, l_pid: 0)
+        return unsafe fcntl(descriptor, F_GETLK, &request) == 0 && request.l_type != F_UNLCK
+    }
+
     /// Its length in bytes.
     package func size() throws(DiskError) -> Int {
         var status = stat()

@@ -1,6 +1,6 @@
-"""`archive.py BINARY DIRECTORY` writes the relocatable archive and the OCI image.
+"""`archive.py BINARY DIRECTORY` writes the relocatable archive and the OCI images.
 
-Both are made of Debian unstable's packages for the binary's architecture (docs/reference/PACKAGE.md).
+All are made of Debian unstable's packages for the binary's architecture (docs/reference/PACKAGE.md).
 Without arguments it only downloads those for this machine.
 """
 
@@ -161,12 +161,13 @@ def pack(directory: Path, member: str, file: Path, *options: str) -> None:
     print(file)
 
 
-def write_image(prefix: Path, work: Path, version: str, system: Sysroot, file: Path) -> None:
-    """From a prefix that has only the programs for backups yet."""
+def write_layer(prefix: Path, work: Path, system: Sysroot) -> Path:
+    """The files of an image, from a prefix that has only the programs for backups yet."""
     root: Path = work / "image-root"
     local: Path = root / "usr/local"
     for part in ("bin", "lib/keelson"):
-        shutil.copytree(prefix / part, local / part, copy_function=os.link)
+        shutil.copytree(prefix / part, local / part, symlinks=True, copy_function=os.link)
+    (local / "bin/etcd").symlink_to("keelson")
     third_party: str = "share/doc/keelson/third-party"
     notices.add_debian(shutil.copytree(prefix / third_party, local / third_party), system, ["catatonit"])
     shutil.copy(system.path / "usr/bin/catatonit", local / "bin")
@@ -179,21 +180,27 @@ def write_image(prefix: Path, work: Path, version: str, system: Sysroot, file: P
     (root / "etc/group").write_text(f"keelson:x:{USER}:\n")
     layer: Path = work / "layer.tar"
     run("tar", "--sort=name", "--owner=0", "--group=0", "--mode=a+rX", "-C", root, "-cf", layer, ".")
-    image: str = f"{work}/image:localhost/keelson:{version}"
-    run("umoci", "init", "--layout", work / "image")
+    return layer
+
+
+def write_image(layer: Path, name: str, user: int, version: str, architecture: str, file: Path) -> None:
+    layout: Path = layer.parent / "image"
+    image: str = f"{layout}:{name}"
+    run("umoci", "init", "--layout", layout)
     run("umoci", "new", "--image", image)
     run("umoci", "raw", "add-layer", "--image", image, layer)
     entrypoint: list[str] = ["/usr/local/bin/catatonit", "--", "/usr/local/bin/keelson"]
     run(
-        *("umoci", "config", "--image", image, "--architecture", system.architecture, "--os", "linux"),
+        *("umoci", "config", "--image", image, "--architecture", architecture, "--os", "linux"),
         *(f"--config.entrypoint={word}" for word in entrypoint),
         *("--config.env=PATH=/usr/local/bin", "--config.env=HOME=/var/lib/keelson"),
-        *(f"--config.user={USER}:{USER}", "--config.workingdir=/var/lib/keelson"),
+        *(f"--config.user={user}:{user}", "--config.workingdir=/var/lib/keelson"),
         f"--config.label=org.opencontainers.image.version={version}",
     )
-    run("umoci", "gc", "--layout", work / "image")
-    add_docker_manifest(work / "image", f"localhost/keelson:{version}")
-    pack(work / "image", ".", file)
+    run("umoci", "gc", "--layout", layout)
+    add_docker_manifest(layout, name)
+    pack(layout, ".", file)
+    shutil.rmtree(layout)
 
 
 def add_docker_manifest(layout: Path, name: str) -> None:
@@ -232,7 +239,12 @@ def main(binary: Path, output: Path) -> None:
         make_relocatable(prefix / "bin/keelson", root.triple)
         run(*root.emulator(), prefix / "bin/keelson", "--version")
         add_programs(tree, own, BACKUP_PROGRAMS)
-        write_image(prefix, work, version, root, output / f"{name}.oci.tar")
+        layer: Path = write_layer(prefix, work, root)
+        write_image(layer, f"localhost/keelson:{version}", USER, version, root.architecture, output / f"{name}.oci.tar")
+        # kubeadm names the image `etcd`, compares its tag with etcd's versions, and gives its keys to root.
+        etcd_version: str = run(launcher, "store", "--version").split("etcd Version: ")[1].split()[0]
+        file: Path = output / f"kubeadm-etcd-{version}-linux-{root.architecture}.oci.tar"
+        write_image(layer, f"localhost/keelson/etcd:{etcd_version}-keelson.{version}", 0, version, root.architecture, file)
         add_node_programs(tree, own)
         shutil.copy(HERE / "install.sh", prefix)
         prefix.rename(work / name)

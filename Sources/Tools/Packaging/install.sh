@@ -100,7 +100,7 @@ copy() {
     # The binary comes last, after the libraries that it needs.
     find lib/keelson share bin -type d | while read -r directory; do
         mkdir -p "$prefix/$directory"
-        find "$directory" -maxdepth 1 -type f -exec sh -c 'mv -f "$@" "$0"' "$prefix/$directory" {} +
+        find "$directory" -maxdepth 1 ! -type d -exec sh -c 'mv -f "$@" "$0"' "$prefix/$directory" {} +
     done
     mv -f units/* $units
     cd /

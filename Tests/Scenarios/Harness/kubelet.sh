@@ -5,7 +5,7 @@ neighbour
 # The kubelet gets the containerd, the sandbox image and the pod network that this leaves behind.
 must k up --runtime containerd --pods-on-exit keep
 eventually says ' Ready' k get nodes
-must k image import --data-dir "$DATA" "$T"/dist/*.oci.tar
+must k image import --data-dir "$DATA" "$T"/dist/keelson-*.oci.tar
 creates k run first --image "localhost/keelson:$(k --version | awk 'NR == 1 { print $2 }')" --restart Never -- --version
 eventually says Succeeded field pod/first .status.phase
 must k delete pod first

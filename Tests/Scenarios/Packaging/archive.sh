@@ -66,7 +66,10 @@ eventually k exec image -c api -- keelson get namespace default --kubeconfig dat
 must says '^2$' pgrep --count --uid 65532 --exact catatonit
 must k delete pod image --timeout="${PATIENCE}s"
 
-step "it takes etcd's place in the pod that kubeadm writes, with the changes that the docs name"
+step "it takes etcd's place in the pod that kubeadm writes"
+must says '^etcd Version: 3' inside /opt/k/lib/keelson/bin/etcd --version
+tag=$(sed -n '1s/^etcd Version: //p' "$T/heard")-keelson.$version
+must k image import "/$(cd "$R" && echo tmp/kubeadm-etcd-*.oci.tar)"
 cat > "$R/tmp/kubeadm.yaml" <<END
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
@@ -76,21 +79,21 @@ nodeRegistration: {name: one, criSocket: "unix:///none"}
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: v1.34.0
+etcd: {local: {imageRepository: localhost/keelson, imageTag: $tag, dataDir: /var/lib/keelson-store}}
 END
 for phase in "certs etcd-"{ca,server,peer,healthcheck-client} "etcd local"; do
     # shellcheck disable=SC2086 # a phase is two words
     must "$ROOT/.build/tools/kubernetes/bin/kubeadm" init phase $phase --rootfs "$R" --config /tmp/kubeadm.yaml
 done
-sed -e "s|image: .*|image: localhost/keelson:$version|; s|- command:|- args:|; s|^    - etcd$|    - store|" \
-    -e 's|^  securityContext:|&\n    runAsUser: 0|' "$R/etc/kubernetes/manifests/etcd.yaml" > "$T/etcd.yaml"
-must k apply -f - < "$T/etcd.yaml"
+must k apply -f /etc/kubernetes/manifests/etcd.yaml
 must k wait --namespace kube-system --for condition=Ready pod/etcd --timeout="${PATIENCE}s"
 pki=$R/etc/kubernetes/pki/etcd
 must etcdctl --endpoints https://192.0.2.2:2379 --cacert "$pki/ca.crt" --cert "$pki/healthcheck-client.crt" \
     --key "$pki/healthcheck-client.key" put key value
-must test -d "$R/var/lib/etcd/member"
+must test -d "$R/var/lib/keelson-store/member"
+must says 'initial corruption check passed' k logs --namespace kube-system etcd
 must k delete --namespace kube-system pod etcd --timeout="${PATIENCE}s"
-rm -r "$R/etc/kubernetes" "$R/var/lib/etcd"
+rm -r "$R/etc/kubernetes" "$R/var/lib/keelson-store"
 
 step "it uses the machine's host names and CA certificates, at Red Hat's path"
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=files.test \

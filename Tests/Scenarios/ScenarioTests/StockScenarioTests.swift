@@ -6,7 +6,7 @@ import Testing
 private let hasKubernetes = FileManager.default.isExecutableFile(
     atPath: BuiltPrograms.tools + "/kubernetes/bin/kube-apiserver")
 
-/// Recording and restoring a stock Kubernetes.
+/// Recording, restoring and moving a stock Kubernetes.
 @Suite(
     .ownThreads,
     .enabled(
@@ -14,6 +14,14 @@ private let hasKubernetes = FileManager.default.isExecutableFile(
 struct StockScenarioTests {
     @Test func `the guide undoes a mistake`() throws {
         try Scenario.run("Backup/stock", "guide")
+    }
+
+    @Test func `three members move from etcd and back under kube-apiserver`() throws {
+        try Scenario.run("Store/move")
+    }
+
+    @Test func `a member of etcd moves with its users, leases and history`() throws {
+        try Scenario.run("Store/migrate")
     }
 }
 

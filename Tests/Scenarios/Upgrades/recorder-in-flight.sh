@@ -25,7 +25,7 @@ k volume backup data-app-0 -n files > "$T/backup.log" 2>&1 & backup=$!
 eventually inside 'test -e locked'
 old=$(recorder_pid)
 KEELSON=$new
-must k image import --data-dir "$DATA" "$T"/new/*.oci.tar
+must k image import --data-dir "$DATA" "$T"/new/keelson-*.oci.tar
 must k backup install --timeout 0
 eventually says Terminating k get pods -n keelson-recorder
 kill -9 "$old"

@@ -97,9 +97,8 @@ import Transport
             "--experimental-initial-corrupt-check=true",
             "--experimental-watch-progress-notify-interval=5s",
         ])
-        #expect(
-            settings.ignoredFlags
-                == ["snapshot-count", "logger", "pre-vote", "experimental-initial-corrupt-check"])
+        #expect(settings.ignoredFlags == ["snapshot-count", "logger", "pre-vote"])
+        #expect(settings.checksCorruptionAtStart)
         #expect(settings.watchProgressNanoseconds == 5_000_000_000)
     }
 

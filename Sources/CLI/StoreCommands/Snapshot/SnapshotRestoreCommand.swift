@@ -72,7 +72,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
         } catch {
             throw local.pack?.failure ?? error
         }
-        try RestoredOwner.adopt(in: report.folder)
+        try RestoredOwner.adopt(report.folder + "/member", in: report.folder)
         let content = report.content
         print(
             "restored \(file) to \(report.folder): \(content.keyCount) keys, "

@@ -8,6 +8,8 @@ package enum FolderError: Error, Equatable, Sendable, CustomStringConvertible {
     case foreign(path: String)
     /// A restore into it has begun and not ended.
     case unfinishedRestore(path: String)
+    /// A move from etcd into it has begun and not ended.
+    case unfinishedMigration(path: String)
     /// Files are there without an identity file.
     case incomplete(path: String)
 
@@ -21,9 +23,12 @@ package enum FolderError: Error, Equatable, Sendable, CustomStringConvertible {
         case .unfinishedRestore(let path):
             "a restore into \(path) has not finished: run `keelson snapshot restore` again, or"
                 + " remove \(path)/\(DataDirectory.restoringName) to begin with an empty store"
+        case .unfinishedMigration(let path):
+            "the move from etcd into \(path) has not finished: run `keelson migrate` again, and stop etcd"
         case .foreign(let path):
             "\(path) was made by etcd, which keeps its data in another format: convert it with "
-                + "`keelson snapshot restore \(path) --data-dir NEW`, and start with --data-dir NEW"
+                + "`keelson migrate \(path) --data-dir NEW` or `keelson snapshot restore \(path) --data-dir NEW`, "
+                + "and start with --data-dir NEW"
         case .incomplete(let path):
             "\(path) has store files but no identity file, so their member is unknown"
         }

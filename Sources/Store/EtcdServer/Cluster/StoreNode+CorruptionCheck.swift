@@ -33,12 +33,26 @@ struct CorruptionCheck {
         }
         return digests.filter { $0.value != common }.keys.sorted()
     }
+
+    /// The peers that keep a member from starting: those that differ from it, unless a majority
+    /// agrees with it. Hashes of other revisions say nothing.
+    static func objectors(
+        to own: HistoryDigest, among peers: [PeerID: HistoryDigest], memberCount: Int
+    ) -> [PeerID] {
+        guard 1 + peers.values.count(where: { $0 == own }) <= memberCount / 2 else { return [] }
+        return peers.filter {
+            $1.revision == own.revision && $1.compactRevision == own.compactRevision
+                && $1.hash != own.hash
+        }.keys.sorted()
+    }
 }
 
 /// The leader compares its hash of history with the other members', and raises CORRUPT.
 extension StoreNode {
     /// For a member to catch up and to read all of its history.
     private static let hashSeconds: Int64 = 120
+    /// A start does not wait so long. etcd's limit is the same.
+    private static let startHashSeconds: Int64 = 7
 
     /// To be called at every tick.
     func checkCorruptionIfDue(_ now: MonotonicInstant) {
@@ -65,6 +79,59 @@ extension StoreNode {
             }
             compare(own, greeting)
         }
+    }
+
+    /// Compares this member's history with that of the peers that are running, before it serves clients.
+    func checkCorruptionAtStart() -> EventLoopFuture<Void> {
+        var greeting: PeerGreeting = links.greeting(to: .zero)
+        // No peer waits to catch up. One that is behind answers for its own revision.
+        (greeting.purpose, greeting.revision, greeting.appliedIndex) = (
+            .hash, member.revision, .zero
+        )
+        let members: [MemberDescription] = member.memberList
+        let asked: [(peer: PeerID, url: ServerURL)] = members.filter { $0.id != member.id }
+            .compactMap { peer in
+                peer.attributes.peerURLs.lazy.compactMap { try? ServerURL($0) }.first.map {
+                    (peer.id, $0)
+                }
+            }
+        let answers: [EventLoopFuture<PeerAnswer>] = asked.map { peer, url in
+            greeting.to = peer
+            return PeerQuestion.ask(
+                url, greeting, seconds: Self.startHashSeconds, port: links.port, loop: loop)
+        }
+        let revision: Revision = greeting.revision
+        let done: EventLoopPromise<Void> = loop.makePromise()
+        EventLoopFuture.whenAllComplete(answers, on: loop).assumeIsolated().whenSuccess {
+            [self] results in
+            var peers: [PeerID: HistoryDigest] = [:]
+            for case (let link, .success(.hash(let digest))) in zip(asked, results)
+            where digest.revision == revision && digest.compactRevision == member.compactRevision {
+                peers[link.peer] = digest
+            }
+            func judge(_ own: HistoryDigest?) {
+                let objectors: [PeerID] =
+                    own.map {
+                        CorruptionCheck.objectors(to: $0, among: peers, memberCount: members.count)
+                    } ?? []
+                guard objectors.isEmpty else {
+                    return done.fail(StartError.corrupt(peers: objectors, revision: revision))
+                }
+                log.info(
+                    "initial corruption check passed",
+                    metadata: [
+                        "compared": "\(own == nil ? 0 : peers.count) of \(asked.count) peers",
+                        "revision": "\(revision)",
+                    ])
+                done.succeed()
+            }
+            if peers.isEmpty {
+                judge(nil)
+            } else {
+                digest(through: revision, isOver: { false }, judge)
+            }
+        }
+        return done.futureResult
     }
 
     func sendHash(for greeting: PeerGreeting, to connection: FrameConnection) {

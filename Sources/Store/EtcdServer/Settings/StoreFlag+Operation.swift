@@ -35,11 +35,24 @@ extension StoreFlag {
         {
             if $1 > 0 { $0.compactHashCheckNanoseconds = $1 }
         },
-        list("feature-gates", "only CompactHashCheck=true has an effect") { settings, gates in
+        switches("initial-corrupt-check", "compare hashes with the peers before serving") {
+            $0.checksCorruptionAtStart = $1
+        },
+        switches("enable-lease-checkpoint", "keep leases' remaining time (always on)") {
+            if !$1 { $0.ignoredFlags.append("enable-lease-checkpoint=false") }
+        },
+        switches("enable-lease-checkpoint-persist", "also across restarts (always on)") {
+            if !$1 { $0.ignoredFlags.append("enable-lease-checkpoint-persist=false") }
+        },
+        list("feature-gates", "CompactHashCheck, InitialCorruptCheck, LeaseCheckpoint") {
+            settings, gates in
             for gate in gates {
                 switch gate {
                 case "CompactHashCheck=true": settings.checksCompactHash = true
                 case "CompactHashCheck=false": settings.checksCompactHash = false
+                case "InitialCorruptCheck=true": settings.checksCorruptionAtStart = true
+                case "InitialCorruptCheck=false": settings.checksCorruptionAtStart = false
+                case "LeaseCheckpoint=true", "LeaseCheckpointPersist=true": break
                 default: settings.ignoredFlags.append("feature-gates=" + gate)
                 }
             }

@@ -27,8 +27,7 @@ package enum StoreFlags {
     ]
     private static let ignoredSwitches: Set<String> = [
         "pre-vote", "enable-pprof", "enable-v2", "initial-election-tick-advance",
-        "initial-corrupt-check", "enable-lease-checkpoint",
-        "enable-lease-checkpoint-persist", "stop-grpc-service-on-defrag", "socket-reuse-port",
+        "stop-grpc-service-on-defrag", "socket-reuse-port",
         "socket-reuse-address", "memory-mlock", "enable-distributed-tracing",
         "txn-mode-write-with-shared-buffer", "enable-log-rotation", "unsafe-no-fsync", "debug",
         "discovery-insecure-transport", "discovery-insecure-skip-tls-verify",

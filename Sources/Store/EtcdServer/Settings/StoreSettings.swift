@@ -95,6 +95,8 @@ package struct StoreSettings: Sendable, Equatable {
     package var settleSeconds: Int64 = 0
     /// Time between comparisons of the members' hashes; zero for none.
     package var corruptCheckNanoseconds: Int64 = 0
+    /// Whether a member compares its hash with its peers' before it serves clients.
+    package var checksCorruptionAtStart: Bool = false
     /// Whether they are also compared after each compaction, and how often that is looked for.
     package var checksCompactHash: Bool = false
     package var compactHashCheckNanoseconds: Int64 = 60_000_000_000

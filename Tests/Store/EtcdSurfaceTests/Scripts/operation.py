@@ -204,6 +204,16 @@ class Members(Case):
         start(members[:2])
         self.assert_third_diverged(members)
 
+    def test_the_initial_check_compares_hashes_before_a_member_serves(self):
+        members = self.members(3)
+        start(members)
+        members[0].must("put", "key", "one")
+        for member in members:
+            member.must("get", "key")
+        members[2].stop()
+        members[2].start("--feature-gates=InitialCorruptCheck=true")
+        self.assertRegex(members[2].log(), r"(?s)initial corruption check passed[^\n]*2 of 2 peers.*ready to serve")
+
     def test_the_periodic_check_stops_a_member_whose_file_is_damaged(self):
         members = self.members(3)
         start(members, "--corrupt-check-time=200ms")
@@ -272,6 +282,7 @@ class Maintenance(Case):
             until(f"etcd_{name} to be {value}", lambda name=name, value=value: metric(store, "etcd_" + name) == value)
         self.assertGreater(metric(store, "etcd_server_apply_duration_seconds_count"), 5)
         self.assertGreater(metric(store, "etcd_server_range_duration_seconds_count"), 0)
+        self.assertEqual(metric(store, 'etcd_server_request_duration_seconds_count{success="true",type="Put"}'), 3)
         served = set(re.findall(r"^# TYPE (\S+)", store.get("/metrics")[1], re.M))
         with open(DOCS + "reference/compatibility/etcd.md") as page:
             table = page.read().split("## Metrics")[1].split("\n## ")[0]
