@@ -159,6 +159,12 @@ import Testing
         }
         #expect(loop.run() != nil)
         #expect(images(loop) == ["log:1", "log:1", "log:1", "log:2"])
+        let node = ObjectReference(.node, "", active(loop).first { !$0.isReady }?.nodeName ?? "")
+        for taints: JSON in [[["key": "gpu", "effect": "NoSchedule"]], []] {
+            loop.cluster.edit(node) { $0["spec"]["taints"] = taints }
+            #expect(loop.run() != nil)
+            #expect(images(loop) == ["log:1", "log:1", "log:1", "log:2"])
+        }
         update(&loop, to: "log:3")
         #expect(loop.run() != nil)
         #expect(images(loop) == Array(repeating: "log:3", count: 4))

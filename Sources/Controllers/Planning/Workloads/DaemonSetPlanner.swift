@@ -196,7 +196,11 @@ extension DaemonStep {
     private mutating func replaceBeforehand() {
         let wanted = places.filter { $0.answer == .takes }
         let missing = wanted.count { place in !place.active.contains { isAvailable($0) } }
-        var spare = set.maxUnavailable(of: wanted.count) - missing
+        // A new pod that fails still counts after its node was tainted.
+        let failing: Int = places.count { place in
+            place.answer == .keeps && place.active.contains { isNew($0) && !isAvailable($0) }
+        }
+        var spare = set.maxUnavailable(of: wanted.count) - missing - failing
         for place in wanted {
             guard place.active.count == 1, let pod = place.active.first, !isNew(pod) else {
                 continue
