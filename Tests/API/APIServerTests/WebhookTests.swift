@@ -257,9 +257,28 @@ import Testing
                 published.json["data"]["requestheader-client-ca-file"].stringValue)
             let extra = try ExtensionServer(clientCA: clientCA)
             defer { extra.stop() }
+            // A namespace waits for an unavailable API only while that has a Service.
+            let namespaces = "/api/v1/namespaces"
+            for name in ["early", "team"] { try await server.create(namespaces, name, [:]) }
+            _ = try await server.send("DELETE", namespaces + "/early")
+            try await server.poll(namespaces + "/early") { $0["code"] == 404 }
             try await extra.expose(on: server)
+            _ = try await server.merge(service, ["spec": ["versionPriority": 2]])
+            try await server.poll(service) {
+                $0["status"]["conditions"][0]["reason"] != "ServiceNotFound"
+            }
+            _ = try await server.send("DELETE", namespaces + "/team")
+            try await server.poll(namespaces + "/team") {
+                $0["status"]["conditions"][0]["reason"] == "DiscoveryFailed"
+            }
             _ = try await server.merge(service, ["spec": ["caBundle": extra.caBundle]])
             try await server.poll(service) { $0["status"]["conditions"][0]["status"] == "True" }
+            try await server.poll(namespaces + "/team") { $0["code"] == 404 }
+            for (name, count) in [("team", 0), ("default", 1)] {
+                let parts = "/apis/extra.example.com/v1/namespaces/\(name)/parts"
+                #expect(
+                    try await server.send("GET", parts).json["items"].arrayValue?.count == count)
+            }
             let seen = try await server.send(
                 "GET", things + "?labelSelector=a%3Db", headers: [("x-remote-user", "other")]
             ).json

@@ -5,20 +5,26 @@ internal import ResourceModel
 struct DeletionConditions {
     /// Why a resource could not be emptied.
     var failure: String?
+    /// The aggregated APIs that cannot be asked for their objects.
+    var unavailable: [String] = []
     /// Objects by `RESOURCE.GROUP`.
     private var objectCounts: [String: Int] = [:]
     private var finalizerCounts: [String: Int] = [:]
 
-    var isEmpty: Bool { objectCounts.isEmpty && failure == nil }
+    var isEmpty: Bool { objectCounts.isEmpty && failure == nil && unavailable.isEmpty }
 
     mutating func add(_ objects: [VersionedObject], of kind: KindDefinition) {
         for object in objects {
-            objectCounts["\(kind.resource).\(kind.group)", default: 0] += 1
             let finalizers: JSON? = StoredObject(object.bytes)?.value(at: "metadata.finalizers")
-            for name in (finalizers.arrayValue ?? []).compactMap(\.stringValue) {
-                finalizerCounts[name, default: 0] += 1
-            }
+            add(
+                oneOf: "\(kind.resource).\(kind.group)",
+                finalizers: (finalizers.arrayValue ?? []).compactMap(\.stringValue))
         }
+    }
+
+    mutating func add(oneOf resource: String, finalizers: [String]) {
+        objectCounts[resource, default: 0] += 1
+        for name in finalizers { finalizerCounts[name, default: 0] += 1 }
     }
 
     /// The namespace with its conditions; equal to the given one if they are up to date.
@@ -28,9 +34,17 @@ struct DeletionConditions {
             conditions.set(
                 type, isTrue ? "True" : "False", reason, message, at: WallTime(seconds: nowSeconds))
         }
-        set(
-            "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
-            "All resources successfully discovered")
+        if unavailable.isEmpty {
+            set(
+                "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
+                "All resources successfully discovered")
+        } else {
+            set(
+                "NamespaceDeletionDiscoveryFailure", true, "DiscoveryFailed",
+                "Discovery failed for some groups, \(unavailable.count) failing: "
+                    + unavailable.sorted().joined(separator: ", ")
+                    + ". Repair their servers, or delete their APIServices")
+        }
         set(
             "NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions",
             "All legacy kube types successfully parsed")

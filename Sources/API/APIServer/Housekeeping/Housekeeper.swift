@@ -134,7 +134,10 @@ struct Housekeeper: Sendable {
         // Pods keep their NetworkPolicies, Secrets and accounts until they are gone (KEP-5080).
         let pods = resources.filter { $0.kind.group.isEmpty && $0.kind.resource == "pods" }
         var remains = await remains(afterEmptying: pods, in: name)
-        if remains.isEmpty { remains = await self.remains(afterEmptying: resources, in: name) }
+        let arePodsGone: Bool = remains.isEmpty
+        if arePodsGone { remains = await self.remains(afterEmptying: resources, in: name) }
+        // A finalizer of one of our objects may wait for an aggregated object, or the reverse.
+        if arePodsGone { await service.aggregation.empty(name, noting: &remains) }
         var next = remains.reported(in: namespace, nowSeconds: service.surroundings.now())
         if remains.isEmpty {
             let rest = finalizers.filter { $0 != "kubernetes" }

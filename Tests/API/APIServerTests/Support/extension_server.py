@@ -11,6 +11,7 @@ import sys
 import threading
 
 REVIEWS = []
+PARTS = {"/apis/extra.example.com/v1/namespaces/" + name for name in ("team/parts/a", "team/parts/b", "default/parts/c")}
 RELEASE = threading.Event()
 
 
@@ -66,7 +67,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
         REVIEWS.append(request)
         self.reply({**review, "response": {"uid": request["uid"], **respond(action, request)}})
 
+    def do_DELETE(self):
+        PARTS.remove(self.path)
+        self.reply({"status": "Success"})
+
     def do_GET(self):
+        if (collection := self.path.partition("?")[0]).endswith("/parts"):
+            return self.reply({"items": [{"metadata": {"name": part[-1]}} for part in PARTS if part.startswith(collection)]})
         if self.path == "/openapi/v2":
             return self.reply({"definitions": {"Thing": {"type": "object"}}})
         if self.headers["Upgrade"]:
@@ -77,7 +84,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return None
         if self.path == "/apis/extra.example.com/v1":
             things = {"name": "things", "kind": "Thing", "namespaced": False, "verbs": ["list"]}
-            return self.reply({"kind": "APIResourceList", "resources": [things]})
+            parts = {"name": "parts", "kind": "Part", "namespaced": True, "verbs": ["list", "delete"]}
+            return self.reply({"kind": "APIResourceList", "resources": [things, parts]})
         self.reply({
             "path": self.path, "users": self.headers.get_all("X-Remote-User"),
             "groups": self.headers.get_all("X-Remote-Group"),
