@@ -158,10 +158,12 @@ extension CronSchedule {
         return text.utf8.allSatisfy { (0x30...0x39).contains($0) } ? Int(text) : nil
     }
 
-    /// The length of `1h30m` or the like, in whole hours, minutes and seconds; nil if it is none.
+    /// The length of `1h30m` or the like, in whole seconds and at least one; nil if it is none.
     private static func seconds(_ text: Substring) -> Int64? {
-        let sum: Int64 = (DurationText.wholeMilliseconds(String(text), units: ["h", "m", "s"]) ?? 0) / 1_000
-        return sum > 0 ? sum : nil
+        let milliseconds: Int64? =
+            DurationText.nanoseconds(String(text)).map { $0 / 1_000_000 }
+            ?? DurationText.wholeMilliseconds(String(text), units: ["h", "m", "s"])
+        return milliseconds.flatMap { $0 > 0 ? max(1, $0 / 1_000) : nil }
     }
 }
 

@@ -88,6 +88,11 @@ struct ServiceFieldPlanner: Planner {
                 unserved.append(row.path + (value.stringValue.map { " " + $0 } ?? ""))
             }
         }
+        for name in ["topology-mode", "topology-aware-hints"].map({ "service.kubernetes.io/" + $0 })
+        where service.annotation(name)?.lowercased() == "auto" {
+            warnings.append(
+                ("FieldIgnored", "The annotation \(name) is ignored; use spec.trafficDistribution"))
+        }
         guard !unserved.isEmpty else { return warnings }
         let message: String =
             "Not served in loopback mode: \(unserved.joined(separator: ", ")). "

@@ -34,7 +34,9 @@ struct TokenSecretController: Sendable {
                 secrets.withLock { $0 = [:] }
             case .event(.added(let object)), .event(.modified(let object)):
                 changed = [Resource(object)]
-            case .event(.deleted(let object)): secrets.withLock { $0[Resource(object).key] = nil }
+            case .event(.deleted(let object)):
+                secrets.withLock { $0[Resource(object).key] = nil }
+                if mayWrite() { await removeReference(to: Resource(object)) }
             case .event(.bookmark): break
             }
             for secret in changed {
@@ -60,6 +62,27 @@ struct TokenSecretController: Sendable {
             log.warning(
                 "failed to fill a token Secret",
                 metadata: ["secret": "\(secret.key)", "reason": "\(error.message)"])
+        }
+    }
+
+    /// Takes a deleted Secret out of its account's `secrets`.
+    private func removeReference(to secret: Resource) async {
+        guard let name = secret.annotation(Self.annotation + "name") else { return }
+        let address = ObjectClient.Address(
+            CoreKinds.serviceAccount, namespace: secret.namespace, name: name)
+        for _ in 0..<5 {
+            do throws(APIFailure) {
+                var account = CoreV1.ServiceAccount(try await client.get(address))
+                guard account.uid == secret.annotation(Self.annotation + "uid"),
+                    account.secrets.contains(where: { $0.name == secret.name })
+                else { return }
+                account.secrets.removeAll { $0.name == secret.name }
+                _ = try await client.update(account.json, at: address)
+                return
+            } catch {
+                // A name that stays grants nothing, since the token has ended with its Secret.
+                guard error.reason == .conflict else { return }
+            }
         }
     }
 

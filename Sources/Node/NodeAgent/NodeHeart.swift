@@ -120,6 +120,9 @@ struct NodeHeart {
         if patch != .emptyObject { node = try await client.patch(address, patch) }
         if awaitsEngine, Node(node).isReady { return node }
         var status = status(of: node, runtime, await pressure?.signals ?? [])
+        if runtime.problem == nil, let images = await largestImages(), images.map(\.json) != NodeStatus(status).images.map(\.json) {
+            status[as: NodeStatus.self].images = images
+        }
         // An extended resource that an administrator has put into the capacity is allocatable in full.
         let devices: Set<String> = await deviceResources()
         for name in ["capacity", "allocatable"].flatMap({ status[$0].objectValue?.members ?? [] }).map(\.name)
@@ -131,6 +134,17 @@ struct NodeHeart {
         var statusAddress = address
         statusAddress.subresource = "status"
         return try await client.update(node, at: statusAddress)
+    }
+
+    /// With the kubelet's limits. Nil if the runtime is slow, which must not delay the heartbeat.
+    private func largestImages() async -> [CoreV1.ContainerImage]? {
+        let all: [ImageRecord]? = try? await runtime.images?.allImages(timeout: .seconds(2))
+        return all?.sorted { ($0.sizeBytes, $0.id) > ($1.sizeBytes, $1.id) }.prefix(50).map { image in
+            CoreV1.ContainerImage.with {
+                $0.names = Array((image.digests.sorted() + image.tags.sorted()).prefix(5))
+                $0.sizeBytes = Int(image.sizeBytes)
+            }
+        }
     }
 
     private func hasLease() async throws(APIFailure) -> Bool {

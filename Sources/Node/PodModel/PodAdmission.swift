@@ -20,12 +20,13 @@ package enum PodAdmission {
         hasHostPorts: Bool
     ) -> (reason: String, message: String)? {
         let staying: [JSON] = others.filter { !Pod($0).isTerminating }
-        for name in bypassesScheduler(pod) ? ["cpu", "memory"] : [] {
-            let request: Int64 = PodResources.request(name, of: pod)
-            let capacity: Int64 = PodResources.amount(allocatable, name)
-            let used: Int64 = staying.reduce(0) {
-                min($0 + PodResources.request(name, of: $1), 1 << 61)
+        for name in bypassesScheduler(pod) ? ["pods", "cpu", "memory"] : [] {
+            func amount(_ pod: JSON) -> Int64 {
+                name == "pods" ? 1 : PodResources.request(name, of: pod)
             }
+            let request: Int64 = amount(pod)
+            let capacity: Int64 = PodResources.amount(allocatable, name)
+            let used: Int64 = staying.reduce(0) { min($0 + amount($1), 1 << 61) }
             guard request > 0, request > capacity - used else { continue }
             return (
                 "OutOf" + name,

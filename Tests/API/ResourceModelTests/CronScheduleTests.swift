@@ -32,6 +32,8 @@ import Testing
         ("@monthly", "2027-02-01T00:00:00Z"),
         ("@yearly", "2028-01-01T00:00:00Z"),
         ("@every 1h30m5s", "2027-01-15T09:30:35Z"),
+        ("@every 1.5h", "2027-01-15T09:30:30Z"),
+        ("@every 90500ms", "2027-01-15T08:02:00Z"),
         ("0 0 29 feb *", "2028-02-29T00:00:00Z"),
         ("0 0 * * mon-tue", "2027-01-18T00:00:00Z"),
         // Either day will do if both are restricted; a star leaves it to the other.

@@ -75,6 +75,11 @@ import Testing
         let spec: JSON = ["type": "LoadBalancer", "loadBalancerIP": "192.0.2.9"]
         let text = plan(ServiceFieldPlanner(mode: .pod), service("a", spec), among: [])
         #expect(text.contains("spec.loadBalancerIP is ignored") && !text.contains("NeedsPod"))
+        var hinted = service("a", [:])
+        hinted["metadata"]["annotations"] = ["service.kubernetes.io/topology-mode": "Auto"]
+        #expect(
+            plan(ServiceFieldPlanner(mode: .pod), hinted, among: []).contains(
+                "use spec.trafficDistribution"))
     }
 
     @Test func `loopback mode warns of what it does not serve`() {

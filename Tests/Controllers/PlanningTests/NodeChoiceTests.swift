@@ -130,6 +130,50 @@ import Testing
             ]),
         ]
         #expect(plan(objects).description.contains(outcome))
+        let urgent = user("p", of: "data", on: nil).with(["spec": ["priority": 9]])
+        let others = objects.filter { Resource($0).name != "p" } + [Samples.pod("c", node: "n1")]
+        #expect(plan(others + [urgent]).deleted == (limit == 1 ? ["a", "b"] : []))
+    }
+
+    @Test(arguments: [(9, ["holder"]), (0, [])])
+    func `a pod of higher priority preempts the holder of its ReadWriteOncePod claim`(
+        priority: Int, victims: [String]
+    ) {
+        let mount: JSON = ["spec": ["volumes": [["persistentVolumeClaim": ["claimName": "data"]]]]]
+        let plan = plan(
+            nodes + [
+                pod("holder", on: "n2", cpu: "1").with(mount), pod("other", on: "n2", cpu: "1"),
+                pod("p", on: nil, cpu: "1", priority: priority).with(mount),
+                Scene.object(.persistentVolumeClaim, "data").with([
+                    "spec": ["volumeName": "disk", "accessModes": ["ReadWriteOncePod"]]
+                ]),
+                Scene.object(.persistentVolume, "disk", in: "").with([
+                    "spec": ["claimRef": ["uid": "data"]]
+                ]),
+            ])
+        #expect(plan.deleted == victims)
+        #expect(plan.description.contains("2 node has pod using"))
+    }
+
+    @Test(
+        arguments: [
+            ("nginx", 900, "n2"), ("docker.io/library/nginx:latest", 900, "n2"),
+            ("nginx", 40, "n1"), ("nginx:2", 900, "n1"),
+        ] as [(JSON, Int64, String)], [false, true])
+    func `a pod prefers the node that has its large image`(
+        _ row: (image: JSON, megabytes: Int64, node: String), hasPort: Bool
+    ) {
+        let image: JSON = [
+            "names": ["docker.io/library/nginx:latest"], "sizeBytes": .integer(row.megabytes << 20),
+        ]
+        let container: JSON = [
+            "name": "web", "image": row.image, "ports": hasPort ? [["hostPort": 80]] : [],
+        ]
+        let objects = [
+            nodes[0], nodes[1].with(["status": ["images": [image]]]),
+            Samples.pod("p", node: nil).with(["spec": ["containers": [container]]]),
+        ]
+        #expect(plan(objects).writes.map(\.description) == ["bind Pod a/p to \(row.node)"])
     }
 
     @Test func `a pod is drawn to the pods that require it`() {

@@ -24,8 +24,16 @@ import Testing
     ) {
         let rejection = PodAdmission.rejection(
             of: pod(cpu: cpu, isScheduled: isScheduled), beside: [pod(cpu: "1")],
-            allocatable: ["cpu": "2", "memory": "1Gi"], matchesNode: matchesNode, hasHostPorts: true
+            allocatable: ["cpu": "2", "memory": "1Gi", "pods": "2"], matchesNode: matchesNode,
+            hasHostPorts: true
         )
         #expect(rejection?.reason == reason)
+    }
+
+    @Test func `a full node takes no further pod`() {
+        let rejection = PodAdmission.rejection(
+            of: pod(cpu: "0"), beside: [pod(cpu: "0")], allocatable: ["pods": "1"],
+            matchesNode: true, hasHostPorts: true)
+        #expect(rejection?.reason == "OutOfpods")
     }
 }

@@ -21,6 +21,7 @@ done
 for node in stock a1; do
     eventually says '^Failed NodeAffinity' field "pod/elsewhere-$node" '.status.phase} {.status.reason'
     eventually says '^Failed OutOfcpu' field "pod/large-$node" '.status.phase} {.status.reason'
+    eventually says localhost/hello:1 field "node/$node" .status.images
     eventually says DNSConfigForming k get events --field-selector "involvedObject.name=names-$node"
 done
 must k delete pods --all

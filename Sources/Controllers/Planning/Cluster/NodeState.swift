@@ -45,6 +45,7 @@ final class SchedulingNode: Sendable {
     let taints: [Taint]
     let allocatable: Amounts
     let isCordoned: Bool
+    let imageSizes: [String: Int]
     /// Its number in a `ZoneIndex`.
     let zone: Int
 
@@ -56,6 +57,7 @@ final class SchedulingNode: Sendable {
         allocatable = Amounts(Node(node.json).allocatable)
         taints = Node(node.json).spec.taints
         isCordoned = Node(node.json).spec.unschedulable
+        imageSizes = ImageLocality.sizes(on: Node(node.json))
     }
 }
 

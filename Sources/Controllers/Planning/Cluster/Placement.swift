@@ -19,6 +19,7 @@ struct Placement {
     private let replicas: ReplicaIndex
     private let services: ServiceSelectorIndex
     private let zoneCount: Int
+    private let imageHolders: [String: Int]
     /// Of the groups that have had a pod added.
     private var spreads: [ReplicaGroup: DefaultSpread] = [:]
 
@@ -41,6 +42,8 @@ struct Placement {
     /// Of a score from 0 to 100. As in Kubernetes, each kind of preference counts twice as much as
     /// free resources, which give up to 200.
     private static let preferenceWeight: Int64 = 4
+    /// Images count as much as free resources.
+    private static let imageWeight: Int64 = 2
 
     init(_ observed: Observed) {
         let (pods, known): (SchedulingIndex, SchedulingIndex) = (
@@ -58,6 +61,7 @@ struct Placement {
         namespaces = observed[.coreNamespace]
         (replicas, zoneCount) = (pods.replicas, known.zones.count)
         services = observed[.service].selectors
+        imageHolders = known.imageHolders
     }
 
     /// - Parameter known: the pod's default spread, if it is at hand.
@@ -127,16 +131,18 @@ struct Placement {
         let (bases, isSpread): ([Int], Bool) = (spread?.tierBases ?? [], spread != nil)
         var bestOfTier = [Candidate](repeating: Candidate(), count: spread?.tierCount ?? 1)
         var feasibleCount: Int = 0
+        let images: ImageLocality? = ImageLocality(for: pod.pod, holders: imageHolders, nodeCount: nodes.count)
         for place in rooms.indices {
             let room: FreeResources = rooms[place]
             guard room.fits(cpu: cpu, memory: memory),
                 room.isOpen || nodes[place].problems(for: pod).isEmpty
             else { continue }
             feasibleCount += 1
-            let candidate = Candidate(
+            var candidate = Candidate(
                 place: place, reluctance: room.isOpen ? 0 : nodes[place].reluctance(for: pod),
                 score: room.freeShare(with: scored) + room.balance(cpu: cpu, memory: memory),
                 podCount: room.podCount)
+            if let images { candidate.score += Self.imageWeight * images.score(on: nodes[place].traits) }
             let tier: Int = isSpread ? bases[place] + room.zone : 0
             if candidate.beats(bestOfTier[tier]) { bestOfTier[tier] = candidate }
         }
@@ -169,6 +175,7 @@ struct Placement {
         // In proportion to the weights, so that a term of weight 1 stays a slight preference.
         let preferred: [Int64]? = scaled(if: !others.isEmpty, from: 0) { NodeChoice.weight(of: others, on: $0) }
         let affinity: [Int64]? = scaled(if: !topology.isEmpty, topology.affinityScore)
+        let images: ImageLocality? = ImageLocality(for: pod.pod, holders: imageHolders, nodeCount: nodes.count)
         var best = Candidate()
         for index in feasible.indices {
             let place: Int = feasible[index]
@@ -178,6 +185,7 @@ struct Placement {
             if let spreading { score += spreading[index] }
             if let locality { score += locality[index] }
             if let preferred { score += preferred[index] }
+            if let images { score += Self.imageWeight * images.score(on: nodes[place].traits) }
             if let affinity { score += affinity[index] }
             let candidate = Candidate(
                 place: place, reluctance: room.isOpen ? 0 : nodes[place].reluctance(for: pod),

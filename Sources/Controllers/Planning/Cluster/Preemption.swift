@@ -16,8 +16,8 @@ extension Placement {
         else { return nil }
         let nominated: String = pod.pod.status.nominatedNodeName
         var best: (place: Int, victims: [SchedulingPod], cost: [Int])?
-        for place in nodes.indices where claims.problem(on: nodes[place].node) == nil {
-            guard let found = victims(on: place, for: pod, budgets) else { continue }
+        for place in nodes.indices {
+            guard let found = victims(on: place, for: pod, &claims, budgets) else { continue }
             // Pods that are terminating already cost nothing: the pod waits for them.
             let victims: [SchedulingPod] = found.filter { !$0.pod.isTerminating }
             let highest: Int = victims.map(\.priority).max() ?? .min
@@ -40,12 +40,17 @@ extension Placement {
     /// Takes all pods of lower priority off a node, then puts back those that still fit, the most
     /// important first. Nil if the pod does not fit even without them.
     private func victims(
-        on place: Int, for pod: SchedulingPod, _ budgets: ObjectCache
+        on place: Int, for pod: SchedulingPod, _ claims: inout PodClaims, _ budgets: ObjectCache
     ) -> [SchedulingPod]? {
         let state: NodeState = nodes[place]
         let lower: [SchedulingPod] = state.residents.filter { $0.priority < pod.priority }
         func fits(_ trial: NodeState) -> Bool {
             guard trial.problems(for: pod).isEmpty else { return false }
+            if !claims.isEmpty {
+                let gone: Set<String> = Set(lower.map(\.pod.uid)).subtracting(
+                    trial.residents.map(\.pod.uid))
+                guard claims.problem(on: trial.node, without: gone) == nil else { return false }
+            }
             var all: [NodeState] = nodes
             all[place] = trial
             return PodTopology(for: pod, among: all, namespaces: namespaces).problem(on: trial.node)

@@ -12,6 +12,8 @@ struct SchedulingIndex: Sendable {
     /// The pods of `loads` that are not terminating.
     private(set) var replicas = ReplicaIndex()
     private(set) var zones = ZoneIndex()
+    /// The number of nodes that have each image.
+    private(set) var imageHolders: [String: Int] = [:]
 
     /// - Parameters:
     ///   - old: nil for an object that was added.
@@ -41,11 +43,20 @@ struct SchedulingIndex: Sendable {
     private mutating func setNode(_ node: Resource?, named name: String) {
         let place: Int = nodes.firstPlace { $0.name >= name }
         if place < nodes.count, nodes[place].name == name {
+            countImages(of: nodes[place], by: -1)
             zones.release(nodes.remove(at: place).zone)
         }
         guard let node, !node.isTerminating else { return }
         let zone: Int = zones.retain(node.labels[ZoneIndex.label].stringValue)
         nodes.insert(SchedulingNode(node, zone: zone), at: place)
+        countImages(of: nodes[place], by: 1)
+    }
+
+    private mutating func countImages(of node: SchedulingNode, by step: Int) {
+        for name in node.imageSizes.keys {
+            let count: Int = imageHolders[name, default: 0] + step
+            imageHolders[name] = count == 0 ? nil : count
+        }
     }
 
     private mutating func setPod(_ pod: Resource?, at key: ObjectKey, on node: String) {

@@ -8,7 +8,8 @@ package struct EndpointsPlanner: Planner {
     package static let reads: [GroupVersionKind] = [.service, .pod, .coreEndpoints, .endpointSlice]
     private static let managerLabel: String = "endpoints.kubernetes.io/managed-by"
     private static let mirrorName: JSON = "endpointslicemirroring-controller.k8s.io"
-    /// Of one subset, as in Kubernetes.
+    private static let capacityAnnotation: String = "endpoints.kubernetes.io/over-capacity"
+    /// Of a Service's Endpoints, and of one mirrored subset, as in Kubernetes.
     private static let addressesMax: Int = 1_000
 
     package init() {}
@@ -79,15 +80,30 @@ package struct EndpointsPlanner: Planner {
         return groups.sorted { $0.value[0].key < $1.value[0].key }.map { ports, pods in
             var subset: JSON = [:]
             for (field, isReady) in [("addresses", true), ("notReadyAddresses", false)] {
-                let chosen: [JSON] = pods.filter { ($0.isReady || publishesAll) == isReady }.prefix(
-                    addressesMax
-                )
-                .map { address(of: $0, service) }
+                let chosen: [JSON] = pods.filter { ($0.isReady || publishesAll) == isReady }
+                    .map { address(of: $0, service) }
                 if !chosen.isEmpty { subset[field] = .array(chosen) }
             }
             if !ports.isEmpty { subset["ports"] = .array(ports.map(json)) }
             return subset
         }
+    }
+
+    /// Ready addresses go first, and each subset gets a share of the room by its size.
+    private static func truncated(_ subsets: [JSON]) -> [JSON] {
+        var result: [JSON] = subsets
+        var room: Int = addressesMax
+        for field in ["addresses", "notReadyAddresses"] {
+            let lists: [[JSON]] = subsets.map { $0[field].arrayValue ?? [] }
+            var left: Int = lists.reduce(0) { $0 + $1.count }
+            for (index, list) in lists.enumerated() where !list.isEmpty {
+                let share: Int = min(list.count, (list.count * room + left - 1) / left)
+                result[index][field] = share == 0 ? nil : .array(Array(list.prefix(share)))
+                room -= share
+                left -= list.count
+            }
+        }
+        return result.filter { $0["addresses"] != nil || $0["notReadyAddresses"] != nil }
     }
 
     private static func json(of port: EndpointPorts.Port) -> JSON {
@@ -116,18 +132,24 @@ package struct EndpointsPlanner: Planner {
     }
 
     private func write(
-        _ subsets: [JSON], for service: Resource, over present: Resource?, _ plan: inout Plan
+        _ whole: [JSON], for service: Resource, over present: Resource?, _ plan: inout Plan
     ) {
+        let subsets: [JSON] = Self.truncated(whole)
+        let capacity: String? = subsets == whole ? nil : "truncated"
+        let annotations: JSON? =
+            capacity == present?.annotation(Self.capacityAnnotation)
+            ? nil : [Self.capacityAnnotation: capacity.map(JSON.string) ?? .null]
         var labels: JSON = service.labels ?? [:]
         labels[Self.managerLabel] = .string(Self.name)
         if CoreV1.Service(service.json).spec.clusterIP == "None" {
             labels["service.kubernetes.io/headless"] = ""
         }
         guard let present else {
-            let metadata: JSON = [
+            var metadata: JSON = [
                 "name": .string(service.name), "namespace": .string(service.namespace),
                 "labels": labels,
             ]
+            metadata["annotations"] = annotations
             return plan.append(
                 .create([
                     "apiVersion": "v1", "kind": "Endpoints", "metadata": metadata,
@@ -136,16 +158,17 @@ package struct EndpointsPlanner: Planner {
         }
         guard
             CoreV1.Endpoints(present.json).subsets.map(\.json) != subsets
-                || present.labels != labels
+                || present.labels != labels || annotations != nil
         else {
             return
         }
         for label in present.labels.objectValue?.members ?? [] where labels[label.name] == nil {
             labels[label.name] = JSON.null
         }
-        let metadata: JSON = [
+        var metadata: JSON = [
             "labels": labels, "resourceVersion": .string(present.resourceVersion),
         ]
+        metadata["annotations"] = annotations
         plan.append(.patch(present.reference, ["metadata": metadata, "subsets": .array(subsets)]))
     }
 

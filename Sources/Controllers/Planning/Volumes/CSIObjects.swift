@@ -72,14 +72,6 @@ extension Observed {
             && !drivers(on: node).contains { $0.name == driver }
     }
 
-    /// The names of a driver's volumes that the pods of a node use.
-    func volumes(of driver: String, on node: String) -> Set<String> {
-        let claims: [ObjectReference] = self[.pod].pods(on: node).filter { !$0.isFinished }
-            .flatMap(\.claims)
-        return Set(
-            claims.compactMap(volume(ofClaim:)).filter { $0.csi?.driver == driver }.map(\.name))
-    }
-
     /// Whether a driver that publishes its capacity has room for a claim where a node can reach it.
     func hasCapacity(for claim: VolumeClaim, on node: Resource) -> Bool {
         guard let storageClass = storageClass(of: claim),

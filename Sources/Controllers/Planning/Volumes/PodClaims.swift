@@ -11,6 +11,8 @@ struct PodClaims {
     private lazy var freeVolumes: [[PersistentVolume]] = waiting.map { claim in
         observed.freeVolumes(for: claim)
     }
+    /// The UIDs of the pods that have one of its ReadWriteOncePod claims.
+    private var holders: Set<String> = []
     private let observed: Observed
     /// Whether placing the pod may leave no room for the volumes of the next one.
     private(set) var isScarce: Bool = false
@@ -20,7 +22,8 @@ struct PodClaims {
         for reference in pod.claims where obstacle == nil {
             if let object = observed.object(reference) {
                 let claim = VolumeClaim(object.json)
-                obstacle = pod.objection(to: claim) ?? exclusion(from: claim)
+                obstacle = pod.objection(to: claim)
+                noteHolders(of: claim)
                 if obstacle == nil { add(claim) }
             } else if pod.ephemeralVolumes.contains(where: { pod.claimName(of: $0) == reference.name }) {
                 obstacle = "waiting for ephemeral volume controller to create the "
@@ -31,13 +34,10 @@ struct PodClaims {
         }
     }
 
-    private mutating func exclusion(from claim: VolumeClaim) -> String? {
-        guard claim.accessModes.contains("ReadWriteOncePod") else { return nil }
+    private mutating func noteHolders(of claim: VolumeClaim) {
+        guard claim.accessModes.contains("ReadWriteOncePod") else { return }
         isScarce = true
-        guard observed.pods(using: claim).contains(where: { $0.nodeName != nil && !$0.isFinished })
-        else { return nil }
-        return "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod "
-            + "access mode"
+        holders.formUnion(observed.pods(using: claim).filter { $0.nodeName != nil && !$0.isFinished }.map(\.uid))
     }
 
     private mutating func add(_ claim: VolumeClaim) {
@@ -65,7 +65,11 @@ struct PodClaims {
     var isEmpty: Bool { volumes.isEmpty && waiting.isEmpty }
 
     /// Why a node does not do; nil if it does.
-    mutating func problem(on node: Resource) -> String? {
+    /// - Parameter victims: the UIDs of pods that a preemption would remove.
+    mutating func problem(on node: Resource, without victims: Set<String> = []) -> String? {
+        if !holders.isSubset(of: victims) {
+            return "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode"
+        }
         if !volumes.allSatisfy({ $0.isReachable(from: node) }) {
             return "node(s) didn't match PersistentVolume's node affinity"
         }
@@ -81,19 +85,21 @@ struct PodClaims {
         if let missing = drivers.first(where: { observed.awaitsDriver($0, on: node.name) }) {
             return "\(missing) CSI driver is not installed on the node"
         }
-        return exceedsLimit(of: node) ? "node(s) exceed max volume count" : nil
+        return exceedsLimit(of: node, without: victims) ? "node(s) exceed max volume count" : nil
     }
 
-    private mutating func exceedsLimit(of node: Resource) -> Bool {
+    private mutating func exceedsLimit(of node: Resource, without victims: Set<String>) -> Bool {
         for (driver, limit) in observed.volumeLimits(of: node.name) {
             let own: Set<String> = Set(volumes.filter { $0.csi?.driver == driver }.map(\.name))
             let new: Int = waiting.count { observed.storageClass(of: $0)?.provisioner == driver }
             guard new + own.count > 0 else { continue }
             isScarce = true
-            let used: Set<String> = observed.volumes(of: driver, on: node.name)
+            let claims = Set<ObjectReference>(
+                observed[.pod].pods(on: node.name).filter { !$0.isFinished && !victims.contains($0.uid) }.flatMap(\.claims))
+            let used = Set<String>(claims.compactMap(observed.volume(ofClaim:)).filter { $0.csi?.driver == driver }.map(\.name))
             let added: Int = own.subtracting(used).count + new
             // The claims of the node's pods that have no volume yet will get one there.
-            let pending: Int = Set(observed[.pod].pods(on: node.name).filter { !$0.isFinished }.flatMap(\.claims))
+            let pending: Int = claims
                 .filter { observed.volume(ofClaim: $0) == nil }.compactMap { observed.object($0) }
                 .map { VolumeClaim($0.json) }
                 .count { !waiting.contains($0) && observed.storageClass(of: $0)?.provisioner == driver }

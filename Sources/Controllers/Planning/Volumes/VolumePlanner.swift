@@ -344,6 +344,12 @@ extension VolumePlanner {
         }
         if volume.json["status"]["phase"].stringValue != phase {
             plan.updateStatus(of: volume, to: ["phase": .string(phase), "lastPhaseTransitionTime": now.json])
+            if phase == "Released", let policy = volume.unservedReclaimPolicy {
+                plan.emit(
+                    .warning, "VolumeFailed" + policy,
+                    "The volume keeps its data despite the reclaim policy \(policy). Erase it yourself, then delete the volume or remove its spec.claimRef",
+                    about: volume, by: Self.name)
+            }
         }
         let isHeld = volume.finalizers.contains(PersistentVolume.protection)
         if volume.isTerminating, isHeld, phase != "Bound", plan.isSettled {
@@ -362,6 +368,13 @@ extension VolumePlanner {
 }
 
 extension PersistentVolume {
+    /// Its reclaim policy, if that asks for an erasure that no provisioner performs.
+    fileprivate var unservedReclaimPolicy: String? {
+        if spec.persistentVolumeReclaimPolicy == "Recycle" { return "Recycle" }
+        let hasProvisioner: Bool = folder != nil || csi != nil || annotation("pv.kubernetes.io/provisioned-by") != nil
+        return goesWithClaim && !hasProvisioner ? "Delete" : nil
+    }
+
     /// Frees a volume whose claim has taken another one. A user's reservation by name stays. It is
     /// nil for a volume that is to be deleted by its provisioner, or that is a node's directory.
     fileprivate var unbinding: Action? {

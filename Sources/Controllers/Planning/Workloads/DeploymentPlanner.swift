@@ -36,6 +36,11 @@ package struct DeploymentPlanner: Planner {
         var rollout = Rollout(
             of: deployment, sets: claim.owned.filter { !$0.isTerminating }, plan: claim.plan,
             at: now)
+        if deployment.annotation(Rollout.rollbackAnnotation) != nil {
+            rollout.plan.emit(
+                .warning, "FieldIgnored", "The annotation \(Rollout.rollbackAnnotation) is ignored; use kubectl rollout undo",
+                about: deployment, by: Self.name)
+        }
         if !deployment.isTerminating {
             if !deployment.isPaused || rollout.new != nil, rollout.claimRevision() { return rollout.plan }
             if rollout.scaleInProportion() { return rollout.plan }
@@ -107,6 +112,7 @@ struct Rollout {
 extension Rollout {
     /// The revisions that a ReplicaSet had before rollbacks returned to it.
     private static let historyAnnotation: String = "deployment.kubernetes.io/revision-history"
+    fileprivate static let rollbackAnnotation: String = "deprecated.deployment.rollback.to"
     private static let historyBytesMax: Int = 2_000
     private static let createError: String = "ReplicaSetCreateError"
 
@@ -114,7 +120,7 @@ extension Rollout {
     private static let ownAnnotations: Set<String> = [
         "kubectl.kubernetes.io/last-applied-configuration", Deployment.revisionAnnotation,
         historyAnnotation, Deployment.desiredAnnotation,
-        Deployment.maxAnnotation, "deprecated.deployment.rollback.to",
+        Deployment.maxAnnotation, rollbackAnnotation,
     ]
 
     /// Revisions count up: a template that comes back gets a new one. Annotations can say anything,

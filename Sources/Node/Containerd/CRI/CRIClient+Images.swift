@@ -10,8 +10,9 @@ extension CRIClient {
         return response.has(\.image) ? Self.record(response.image) : nil
     }
 
-    package func allImages() async throws(RuntimeFailure) -> [ImageRecord] {
-        try await call(CRI.ListImagesRequest.self).images.map(Self.record)
+    package func allImages(timeout: Duration? = nil) async throws(RuntimeFailure) -> [ImageRecord] {
+        try await call(CRI.ListImagesRequest.self, timeout: timeout ?? Self.timeout).images.map(
+            Self.record)
     }
 
     /// Has no time limit: images may be huge. The image is not durable yet: see `ImageLibrary`.

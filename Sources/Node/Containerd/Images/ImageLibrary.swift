@@ -51,6 +51,12 @@ package actor ImageLibrary: ImageStore {
         return try await client.image(name)
     }
 
+    package nonisolated func allImages(timeout: Duration) async throws(RuntimeFailure)
+        -> [ImageRecord]
+    {
+        try await client.allImages(timeout: timeout)
+    }
+
     package nonisolated func pull(
         _ name: String, credential: RegistryCredential?
     ) async throws(RuntimeFailure) {

@@ -27,5 +27,6 @@ package struct ImageRecord: Sendable, Equatable {
 package protocol ImageStore: Sendable {
     /// The image of a name or ID; nil if it is not on the node.
     func image(_ name: String) async throws(RuntimeFailure) -> ImageRecord?
+    func allImages(timeout: Duration) async throws(RuntimeFailure) -> [ImageRecord]
     func pull(_ name: String, credential: RegistryCredential?) async throws(RuntimeFailure)
 }

@@ -89,7 +89,13 @@ def with_controllers(admin, _):
     until("a complete Job", lambda: admin.get(jobs + "/once")["status"].get("succeeded") == 1)
 
     secret = "/api/v1/namespaces/shop/secrets"
-    create(admin, "/api/v1/namespaces/shop/serviceaccounts", "ci")
+    accounts = "/api/v1/namespaces/shop/serviceaccounts"
+    create(admin, accounts, "ci", secrets=[{"name": "brief"}, {"name": "lasting"}])
+    create(admin, secret, "brief", type="kubernetes.io/service-account-token",
+           metadata={"annotations": {"kubernetes.io/service-account.name": "ci"}})
+    until("a token", lambda: admin.get(secret + "/brief").get("data"))
+    admin.request("DELETE", secret + "/brief")
+    until("the account to drop the Secret", lambda: admin.get(accounts + "/ci")["secrets"] == [{"name": "lasting"}])
     create(admin, secret, "lasting", type="kubernetes.io/service-account-token",
            metadata={"annotations": {"kubernetes.io/service-account.name": "ci"}})
     until("a token", lambda: admin.get(secret + "/lasting").get("data", {}).keys() == {"token", "ca.crt", "namespace"})
