@@ -77,19 +77,6 @@ let optimisedForTests: Set<String> = [
     "Transport", "Verification", "VolumeBackupsTests", "Watching", "Wire", "WriteAheadLog",
 ]
 
-/// With `KEELSON_TESTED=cluster`, for long runs of the cluster simulator, it optimises these too.
-let optimisedForCluster: Set<String> =
-    Context.environment["KEELSON_TESTED"] != "cluster"
-    ? []
-    : [
-        "APIClient", "APIServer", "AdmissionControl", "Authorization", "BackupPolicies",
-        "BackupService", "Certificates", "ChildProcesses", "ClusterHost", "ClusterRecords",
-        "ClusterSimulator", "Controllers", "Encryption", "EtcdAPI", "EtcdClient", "EtcdServer",
-        "HTTPClient", "HostSystem", "Joining", "Manifests", "MembershipAPI", "NodeAgent",
-        "NodeCache", "NodeMetrics", "Objects", "Patching", "Planning", "PodModel",
-        "Reconciliation", "ServiceModel", "VolumeData",
-    ]
-
 /// That build leaves out the compiler's checks of its own work.
 let withoutVerifiers: [String] = ["-disable-ast-verifier", "-disable-llvm-verify", "-sil-verify-none"]
     .flatMap { ["-Xfrontend", $0] }
@@ -99,6 +86,13 @@ let staticRuntime: [String] = [
     "-static-stdlib", "-l_FoundationCShims", "-l_FoundationCollections", "-l_FoundationICU",
     "-lCoreFoundation", "-lswiftSynchronization",
 ]
+
+/// The cluster simulator replaces functions of Swift's runtime, so it needs the shared libraries. The
+/// release's modules also name two libraries that exist only in the static runtime.
+let sharedRuntime: [LinkerSetting] =
+    Context.environment["KEELSON_SWIFT_RESOURCES"].map {
+        [.unsafeFlags(["-no-static-stdlib", "-L\($0)/linux", "-L\($0)_static/linux"])]
+    } ?? []
 
 /// Linked statically, since one more shared library would slow the start of every command. Releases
 /// that need Abseil, as Debian 13's does, are linked dynamically and bring that themselves.
@@ -406,7 +400,7 @@ let tools: [Module] = [
     module(.tools, "simulate", .executable, "ArgumentParser Simulator"),
     module(.tools, "Generate", .executable, "ClusterPlanning ModelKinds"),
     module(.tools, "CVirtualHost", .c),
-    module(.tools, "ClusterSimulator", .executable, "CVirtualHost Commands Server", release: "-Onone"),
+    module(.tools, "ClusterSimulator", .executable, "CVirtualHost Commands Server"),
     module(.tools, "Paxos", .pure, "Primitives"),
     module(.tools, "PaxosTests", .tests, "Paxos", exclude: ["Traces"]),
     module(
@@ -475,9 +469,8 @@ func module(
     // The cross-compiler has other warnings than the one that CI holds the sources to.
     settings.append(.treatAllWarnings(as: .warning))
     #endif
-    let isOptimised: Bool = optimisedForTests.union(optimisedForCluster).contains(name) || !(isTest || isTested)
-    let isRaised: Bool = optimisedForCluster.contains(name) && release == "-Onone"
-    let level: String? = isRaised ? "-O" : isOptimised ? release : "-Onone"
+    let isOptimised: Bool = optimisedForTests.contains(name) || !(isTest || isTested)
+    let level: String? = isOptimised ? release : "-Onone"
     // The build of `make test` keeps the check of exclusive access.
     if let level, !isTested || level.hasPrefix("-O") {
         // Without optimisation, a second job would check the module's types again.
@@ -505,6 +498,7 @@ func module(
                 packageAccess: packageAccess, swiftSettings: settings,
                 linkerSettings: isFuzzed
                     ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])]
+                    : name == "ClusterSimulator" ? sharedRuntime
                     : isTested && name == "keelson" ? [.unsafeFlags(staticRuntime + (covered == nil ? [] : ["-profile-generate"]))] : [])
         case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
         case .c, .testC:

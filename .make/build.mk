@@ -28,9 +28,8 @@ SIMULATE := $(if $(IS_BUILT),$(TESTED),.build-simulate/release)/simulate
 # Tests run without the package manager, which would let only one run at a time.
 TEST := $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
-# A second argument `cluster` chooses the build that is optimised for the cluster simulator.
-build_only = $(if $(IS_BUILT),true,KEELSON_COMMIT=$(COMMIT) KEELSON_TESTED=$(or $(2),yes) KEELSON_ONLY='$(strip $(1))' $\
-	$(BUILD) --configuration release --scratch-path .build-$(or $(2),test) --disable-xctest $(LOOP) --build-tests)
+build_only = $(if $(IS_BUILT),true,KEELSON_COMMIT=$(COMMIT) KEELSON_TESTED=yes KEELSON_ONLY='$(strip $(1))' $\
+	$(BUILD) --configuration release --scratch-path .build-test --disable-xctest $(LOOP) --build-tests)
 # What `keelson --version` names.
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 
@@ -63,7 +62,7 @@ keelson: .build/release/keelson ## Builds keelson alone for release
 	cd .build/$* && $(BUILD) $(RELEASE) --product keelson
 
 clean: ## Removes everything that was built
-	rm -rf .build .build-amd64 .build-arm64 .build-cluster .build-simulate .build-test
+	rm -rf .build .build-amd64 .build-arm64 .build-simulate .build-test
 
 ifeq ($(IS_BUILT),)
 # The package manager knows best whether anything must be built again.

@@ -28,15 +28,18 @@ determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
 mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
 	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
 
-CLUSTER_SIMULATOR := .build-cluster/release/ClusterSimulator
+# Long runs use the modules of the release build. Only the tests' build has planted bugs.
+CLUSTER_SIMULATOR := .build/release/ClusterSimulator
+SWIFT_RESOURCES = $(shell $(SWIFT) -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
+BUILD_CLUSTER_SIMULATOR = KEELSON_SWIFT_RESOURCES='$(SWIFT_RESOURCES)' KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product ClusterSimulator
 
 simulate-cluster: unit-deps ## Runs servers and agents under faults (SEEDS=count FIRST_SEED=n or SEED=n; FLAGS=)
-	@$(call build_only,ClusterSimulator,cluster)
+	@$(BUILD_CLUSTER_SIMULATOR)
 	@$(CLUSTER_SIMULATOR) $(if $(SEED),--seed $(SEED) --shrink,--seed $(FIRST_SEED) --seeds $(SEEDS)) $(FLAGS)
 
 cluster-mutants: unit-deps ## Searches generated seeds for each planted bug (ONLY=name)
-	@$(call build_only,ClusterSimulator,cluster)
-	$(CLUSTER_SIMULATOR) --seeds 2000 --expose $(or $(ONLY),all)
+	@$(call build_only,ClusterSimulator)
+	$(TESTED)/ClusterSimulator --seeds 2000 --expose $(or $(ONLY),all)
 
 cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the tests' build
 	@$(call build_only,ClusterSimulator)
@@ -49,7 +52,7 @@ cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the tes
 
 AGENTS ?= 100 300 1000
 cluster-census: unit-deps ## Counts handshakes, requests and bytes after a server's restart (AGENTS=counts)
-	@$(call build_only,ClusterSimulator,cluster)
+	@$(BUILD_CLUSTER_SIMULATOR)
 	@for count in $(AGENTS); do $(CLUSTER_SIMULATOR) --census $$count || exit; done
 
 TARGETS ?= yaml protobuf http1 dns

@@ -1,7 +1,7 @@
 package import Primitives
 internal import Synchronization
 
-/// Puts a simulated network in libcurl's place. Only builds with the flag `SIMULATION` can have one.
+/// Puts a simulated network in libcurl's place.
 package enum Dialer {
     package typealias Connect = @Sendable (HTTPIdentity) -> any VirtualConnection
 
@@ -14,13 +14,7 @@ package enum Dialer {
         connect.withLock { $0 = Stored(connect: new) }
     }
 
-    static var virtual: Connect? {
-        #if SIMULATION
-        connect.withLock { $0?.connect }
-        #else
-        nil
-        #endif
-    }
+    static var virtual: Connect? { connect.withLock { $0?.connect } }
 }
 
 /// What `HTTPConnection` does, on a simulated network.

@@ -2,8 +2,7 @@ package import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
-/// Where the parts of a cluster get their event loops. Only builds with the flag `SIMULATION` can
-/// have others than NIO's threads.
+/// Where the parts of a cluster get their event loops: NIO's threads, or the simulator's loops.
 package enum EventLoops {
     /// A bare closure in a Mutex gains two thunks with each read.
     private struct Factory { let make: @Sendable () -> any VirtualEventLoop }
@@ -23,13 +22,7 @@ package enum EventLoops {
         factory.withLock { $0 = Factory(make: make) }
     }
 
-    private static var virtual: (any VirtualEventLoop)? {
-        #if SIMULATION
-        factory.withLock { $0?.make }?()
-        #else
-        nil
-        #endif
-    }
+    private static var virtual: (any VirtualEventLoop)? { factory.withLock { $0?.make }?() }
 }
 
 /// A loop with a simulated network in place of sockets. An address is `HOST:PORT` or a path.

@@ -27,6 +27,11 @@ struct SimulateCluster: ParsableCommand {
     @Flag(help: .hidden) var child: Bool = false
 
     func validate() throws {
+        #if !SIMULATION
+        guard bug == nil, expose.isEmpty else {
+            throw ValidationError("a release build has no planted bugs; use make cluster-mutants")
+        }
+        #endif
         guard census ?? 2 >= 2 else { throw ValidationError("--census needs at least 2 agents") }
         guard seeds == nil ? !twice : seeds != 0 && !shrink && !logs else {
             throw ValidationError(

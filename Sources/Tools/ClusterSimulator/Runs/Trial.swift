@@ -45,7 +45,8 @@ struct Trial: Sendable {
         let (code, output): (Int32, String) = try env.run(
             [
                 "--ignore-environment", "--chdir", directory, "TMPDIR=" + Machine.root,
-                "HOME=" + Machine.root, "SWIFT_DETERMINISTIC_HASHING=1", program, "--child",
+                "HOME=" + Machine.root, "SWIFT_DETERMINISTIC_HASHING=1", "OPENSSL_CONF=/dev/null",
+                program, "--child",
             ] + arguments)
         return Outcome(hasPassed: code == 0, story: output)
     }
