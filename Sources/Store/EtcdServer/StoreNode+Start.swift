@@ -210,6 +210,7 @@ extension StoreNode {
         router.measuresLatency = settings.measuresLatency
         router.dropped = { [unowned self] ticket in
             self.relayedCalls[CounterKey(ticket)] = nil
+            self.authorizedReads[CounterKey(ticket)] = nil
             self.member.forget(RequestID(ticket))
         }
         registerServices()

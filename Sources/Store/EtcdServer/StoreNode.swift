@@ -68,6 +68,8 @@ package final class StoreNode: @unchecked Sendable {
     var streams: [ObjectIdentifier: StreamHandler] = [:]
     /// Calls of the KV service that wait for the member, by their request.
     var relayedCalls: [CounterKey: GRPCCall] = [:]
+    /// The reads among them that a user has made.
+    var authorizedReads: [CounterKey: (request: ClientRequest, caller: Caller)] = [:]
     /// Places of clients that wait for a lock or an election, by their call.
     var lines: [ObjectIdentifier: WaitingLine] = [:]
     /// Whom watch deliveries go to.

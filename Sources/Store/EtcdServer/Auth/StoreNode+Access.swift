@@ -82,12 +82,33 @@ extension StoreNode {
             return member.submit(.command(.onBehalf(caller, command)), completion: done)
         }
         guard request.isRead else { return member.submit(request, completion: done) }
-        // A read is answered from a later state than this one.
         return member.submit(request) { [unowned self] result in
-            if case .failure(.stopped) = result { return done(result) }
-            let error: AuthError? = refusal(request, for: .known(caller))
-            done(error.map { .failure(.store(.auth($0))) } ?? result)
+            done(rechecked(result, of: request, by: caller))
         }
+    }
+
+    /// Submits a request whose result goes to `respond(to:with:)`.
+    /// - Returns: nil if the client is anonymous or may be refused, which `submit` then decides.
+    func submitAsUser(_ request: ClientRequest, of call: GRPCCall) -> RequestID? {
+        guard let caller = try? credentials.caller(of: call, member), caller != .anonymous,
+            refusal(request, for: .known(caller)) == nil
+        else { return nil }
+        if case .command(let command) = request {
+            return member.submit(.command(.onBehalf(caller, command)))
+        }
+        let id: RequestID = member.submit(request)
+        authorizedReads[CounterKey(id.rawValue)] = (request, caller)
+        return id
+    }
+
+    /// A read is answered from a later state than the one that allowed it.
+    func rechecked(
+        _ result: Result<ClientResponse, RequestError>, of request: ClientRequest, by caller: Caller
+    )
+        -> Result<ClientResponse, RequestError>
+    {
+        if case .failure(.stopped) = result { return result }
+        return refusal(request, for: .known(caller)).map { .failure(.store(.auth($0))) } ?? result
     }
 
     /// Tells `done` why a call lacks `access`, or nil; at once if it has it.

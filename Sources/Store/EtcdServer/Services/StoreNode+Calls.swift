@@ -100,10 +100,12 @@ extension StoreNode {
         call.ticket = id.rawValue
     }
 
-    /// The same for a request of the KV service. Without authentication it needs no closure.
+    /// The same for a request of the KV service. Unless it may be refused, it needs no closure.
     func relayKeyValue(_ call: GRPCCall, _ request: ClientRequest) {
-        guard !member.usesAuth else { return relay(call, request, Self.encodeKeyValue) }
-        let ticket: UInt64 = member.submit(request).rawValue
+        guard let id = member.usesAuth ? submitAsUser(request, of: call) : member.submit(request) else {
+            return relay(call, request, Self.encodeKeyValue)
+        }
+        let ticket: UInt64 = id.rawValue
         relayedCalls[CounterKey(ticket)] = call
         call.ticket = ticket
     }
@@ -111,7 +113,10 @@ extension StoreNode {
     /// Answers a call of `relayKeyValue`, unless its client has left.
     func respond(to id: RequestID, with result: Result<ClientResponse, RequestError>) {
         guard let call = relayedCalls.removeValue(forKey: CounterKey(id.rawValue)) else { return }
-        finish(call, result, isUncheckedRead: call.isReadOnly, Self.encodeKeyValue)
+        guard !authorizedReads.isEmpty, let read = authorizedReads.removeValue(forKey: CounterKey(id.rawValue)) else {
+            return finish(call, result, isUncheckedRead: call.isReadOnly, Self.encodeKeyValue)
+        }
+        finish(call, rechecked(result, of: read.request, by: read.caller), isUncheckedRead: false, Self.encodeKeyValue)
     }
 
     @inline(__always)
