@@ -15,7 +15,8 @@ package struct MigrateCommand: ParsableCommand {
             Run it on each member while etcd serves. It copies the member, compares all keys with \
             etcd's, and follows etcd's log. When all members are ready, stop etcd and start keelson \
             store with etcd's flags and the new --data-dir. The command ends when the store serves. \
-            It only reads etcd's directory, and can be interrupted and repeated.
+            It only reads etcd's directory, and can be interrupted and repeated. If etcd has \
+            authentication, it needs a user or certificate with the role root.
 
             keelson migrate /var/lib/etcd --data-dir /var/lib/keelson-store
             """)

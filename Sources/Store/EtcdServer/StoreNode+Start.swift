@@ -20,7 +20,7 @@ extension StoreNode {
         do {
             try settings.check()
             reserve.releaseForStart()
-            try MigrationDirectory(folder.root, disk: disk).claim()
+            try MigrationDirectory(folder.root, disk: disk).claim(walDirectory: settings.walDirectory)
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
             if disk.exists(folder.divergedPath), !settings.forcesNewCluster {

@@ -85,6 +85,7 @@ end $store
 mv store first
 migrate > migrate.log 2>&1 & migration=$!
 eventually grep 'Waiting for a store' migrate.log
+must fails_with "holds etcd's log" bin/etcd --data-dir store --wal-dir etcd/member/wal
 bin/etcd --data-dir store > store.log 2>&1 & store=$!
 must wait $migration
 contents > after
@@ -99,8 +100,17 @@ for damage in '\0377\0377' '\0\0\0\0\0\0\0\0'; do
     must fails_with 'length is damaged' k migrate damaged --data-dir never
 done
 
-step "it never replaces a member that has served"
+step "an etcd that starts again is not taken for the store, and neither loses its data"
+migrate > migrate.log 2>&1 & migration=$!
+eventually grep 'has moved already' migrate.log
 start_etcd etcd
 eventually ctl put /app/first 5
 must fails_with 'has a member that does not continue' migrate
+wait $migration && fail "the command has succeeded without a store"
+must grep 'the copy is out of date' migrate.log
+end $etcd
+must fails_with "etcd has run on .* to keep etcd's data" bin/etcd --data-dir store
+rm store/member/migration.json
+bin/etcd --data-dir store > store.log 2>&1 & store=$!
+eventually says '^4$' ctl get /app/first
 passed

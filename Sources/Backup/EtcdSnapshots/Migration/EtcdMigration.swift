@@ -57,9 +57,15 @@ package final class EtcdMigration {
                     "\(targetPath) has a member that does not continue from \(source.path): move it away first"
                 )
             }
+            source.release()
+            report(
+                "The member has moved already. Waiting for the store on \(targetPath) to answer.")
             return try await awaitStore(record, from: Revision(record.comparedRevision))
         }
-        if try !source.holdIfStopped(), try target.record() == nil { _ = try await checkEndpoint() }
+        if try !source.holdIfStopped(), try target.record() == nil {
+            report("Connecting to etcd.")
+            _ = try await checkEndpoint()
+        }
         try target.open()
         while true {
             let wasStopped: Bool = try source.holdIfStopped()
@@ -242,11 +248,22 @@ package final class EtcdMigration {
         return true
     }
 
+    /// etcd would answer at the store's address and with its IDs, but changes its database first.
+    private func refuseRestartedEtcd(_ record: MigrationRecord) throws {
+        let fingerprint: UInt32 = try MigrationRecord.fingerprint(
+            of: source.databasePath, disk: disk)
+        guard fingerprint != record.fingerprint else { return }
+        throw EtcdFileError(
+            "etcd has started again after the store, so the copy is out of date: move \(targetPath) away, and run this command again"
+        )
+    }
+
     /// Waits until the store serves a linearizable read, which shows that it has a quorum and the leader's history.
     private func awaitStore(_ record: MigrationRecord, from revision: Revision) async throws {
         var answered: ContinuousClock.Instant = .now
         var hasReported: Bool = false
         while true {
+            try refuseRestartedEtcd(record)
             guard !target.hasDiverged else {
                 throw EtcdFileError(
                     "the store has other data than the majority of the members, and has stopped")
@@ -267,6 +284,7 @@ package final class EtcdMigration {
                         Self.probe, isSerializable: status.body.isLearner
                     ).revision
                 {
+                    try refuseRestartedEtcd(record)
                     guard served >= revision else {
                         throw EtcdFileError(
                             "the store serves revision \(served), although etcd had reached \(revision)"

@@ -24,7 +24,7 @@ package enum FolderError: Error, Equatable, Sendable, CustomStringConvertible {
             "a restore into \(path) has not finished: run `keelson snapshot restore` again, or"
                 + " remove \(path)/\(DataDirectory.restoringName) to begin with an empty store"
         case .unfinishedMigration(let path):
-            "the move from etcd into \(path) has not finished: run `keelson migrate` again, and stop etcd"
+            "the move from etcd into \(path) has not finished: run `keelson migrate` again, and follow what it says"
         case .foreign(let path):
             "\(path) was made by etcd, which keeps its data in another format: convert it with "
                 + "`keelson migrate \(path) --data-dir NEW` or `keelson snapshot restore \(path) --data-dir NEW`, "

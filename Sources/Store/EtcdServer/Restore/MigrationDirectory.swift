@@ -187,24 +187,38 @@ package final class MigrationDirectory {
         releaseLock()
     }
 
-    /// Ends the migration at the store's first start, and refuses a member that etcd has left behind.
-    func claim() throws {
-        guard disk.exists(workPath) else { return }
+    /// Ends the migration at the store's first start. At every start it refuses a member whose etcd
+    /// has run again, since that may have acknowledged writes.
+    func claim(walDirectory: String) throws {
+        guard disk.exists(workPath) else {
+            return try refuseStaleCopy(
+                remedy: "to keep etcd's data, move \(root) away and run `keelson migrate` again; "
+                    + "to keep the store's, delete \(published.memberPath)/migration.json")
+        }
         defer { releaseLock() }
         guard disk.exists(published.memberPath), try takeLock(), disk.exists(published.memberPath)
         else {
             throw FolderError.unfinishedMigration(path: root)
         }
-        // A store in a container, or of another user, cannot see etcd's directory.
-        if let record = try record(), let database = record.database,
-            let fingerprint = try? MigrationRecord.fingerprint(of: database, disk: disk),
-            fingerprint != record.fingerprint
+        try refuseStaleCopy(remedy: "run `keelson migrate` again")
+        if !walDirectory.isEmpty, disk.exists(walDirectory),
+            try disk.list(walDirectory).contains(where: { $0.hasSuffix(".wal") })
         {
             throw FolderError.damaged(
-                "etcd has run on \(database) since \(root) was copied from it: run `keelson migrate` again"
+                "\(walDirectory) holds etcd's log, which stays for the way back: name another --wal-dir, or none"
             )
         }
         try disk.removeDirectory(workPath)
         try disk.syncDirectory(root)
+    }
+
+    private func refuseStaleCopy(remedy: String) throws {
+        // etcd's directory may be deleted, or hidden from a store in a container or of another user.
+        guard let record = try record(), let database = record.database,
+            let fingerprint = try? MigrationRecord.fingerprint(of: database, disk: disk),
+            fingerprint != record.fingerprint
+        else { return }
+        throw FolderError.damaged(
+            "etcd has run on \(database) since \(root) was copied from it: \(remedy)")
     }
 }
