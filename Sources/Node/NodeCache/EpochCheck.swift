@@ -8,7 +8,8 @@ struct EpochCheck {
     static let validSeconds: Int64 = 5
 
     var response: (epochs: KeelsonV1.EpochList?, second: Int64)?
-    var isUnderWay: Bool = false
+    /// The selections that wait for the response; nil unless a request is under way.
+    var waiters: [AsyncStream<Void>.Continuation]?
     /// Counts the watches that have ended. A response from before an end says nothing of the time after it.
     var breaks: Int = 0
 }
@@ -22,16 +23,20 @@ extension NodeCache {
     /// - Returns: nil if they are not known, as with a server of an earlier release.
     /// - Throws: if no server responds.
     func epochs(mayAsk: Bool) async throws(APIFailure) -> KeelsonV1.EpochList? {
-        while mayAsk, epochCheck?.isUnderWay == true, !Task.isCancelled {
-            await clockwork.pause(milliseconds: 50)
+        while mayAsk, epochCheck?.waiters != nil, !Task.isCancelled {
+            let (ends, end) = AsyncStream<Void>.makeStream()
+            epochCheck?.waiters?.append(end)
+            for await _ in ends {}
         }
         guard let check = epochCheck, !Task.isCancelled else { return nil }
         if let known = check.response, now - known.second < EpochCheck.validSeconds {
             return known.epochs
         }
         guard mayAsk else { return nil }
-        epochCheck?.isUnderWay = true
-        defer { epochCheck?.isUnderWay = false }
+        epochCheck?.waiters = []
+        defer {
+            for waiter in epochCheck?.waiters.take() ?? [] { waiter.finish() }
+        }
         var epochs: KeelsonV1.EpochList?
         do throws(APIFailure) {
             epochs = KeelsonV1.EpochList(
