@@ -29,7 +29,7 @@ diagnose() {
     for name in "${!BOOTS[@]}"; do echo "== $name"; inside "$name" journalctl --unit "$(unit "$name")" --unit "$(unit "$name")-upgrade" --lines 25 --no-pager --output cat; done
 }
 
-step "three releases: the first, the next, and one that does not start"
+step "the releases: the first, the next, and three that do not start"
 if [ "$FORMAT" = package ]; then
     COMPRESSION=1 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/first"
     first=$(echo "$T"/first/*.deb) BINARY=usr/bin/keelson
@@ -45,6 +45,7 @@ OLD=$(md5sum < "$T/tree/$BINARY")
 echo next >> "$T/tree/$BINARY"; pack next
 NEW=$(md5sum < "$T/tree/$BINARY")
 printf '#!/bin/sh\n[ "$1" = --version ] && echo keelson 99.0.0\n' > "$T/tree/$BINARY"; pack broken
+sed -i '$s/$/ || exec sleep 3600/' "$T/tree/$BINARY"; pack hanging
 printf 'no program' > "$T/tree/$BINARY"; pack foreign
 runs() { [ "$(inside "$1" sh -c "md5sum < /proc/\$(systemctl show --property MainPID --value $(unit "$1"))/exe")" = "$2" ]; }
 all_run() { local name; for name in $MACHINES; do must runs "$name" "$1"; done; }
@@ -102,7 +103,11 @@ must fails_with NotFound k get clusterupgrade default
 all_run "$OLD"
 
 step "a release that does not start is reverted by its machine, and the upgrade stops"
-must fails_with 'the upgrade has stopped: s. .the new release did not come back within 30 s' k upgrade "$T/broken" --timeout 30s
+must fails_with 'the upgrade has stopped: s. .the new release exits when it starts' k upgrade "$T/broken"
+all_run "$OLD"
+must says 'rolled back' k upgrade --roll-back
+eventually says 'All is well' k status
+must fails_with 'the upgrade has stopped: s. .the new release did not come back within 30 s' k upgrade "$T/hanging" --timeout 30s
 all_run "$OLD"
 eventually fails_with 'the upgrade has stopped' k status
 must says 'rolled back' k upgrade --roll-back

@@ -80,6 +80,10 @@ enum UpgradeScript {
         }
         start() { systemctl reset-failed "$unit" || true; systemctl start --no-block "$unit"; }
         give_up() { put message "$*"; put state Reverting; }
+        # A release that keeps exiting is reverted before its node turns unready and loses its pods.
+        keeps_exiting() {
+            systemctl --quiet is-failed "$unit" || [ "$(systemctl show --property NRestarts --value "$unit")" -ge 4 ]
+        }
 
         # The service is stopped while the state changes, so that only the right release can report it.
         watch() {
@@ -92,8 +96,10 @@ enum UpgradeScript {
                     Trial)
                         start
                         left=$timeout
-                        while [ ! -e healthy ] && [ "$left" -gt 0 ]; do sleep 1; left=$((left - 1)); done
-                        if [ -e healthy ]; then put state Installed; else
+                        while [ ! -e healthy ] && [ "$left" -gt 0 ] && ! keeps_exiting; do sleep 1; left=$((left - 1)); done
+                        if [ -e healthy ]; then put state Installed; elif [ "$left" -gt 0 ]; then
+                            give_up "the new release exits when it starts, and was reverted; see journalctl -u $unit"
+                        else
                             give_up "the new release did not come back within $timeout s, and was reverted; see journalctl -u $unit"
                         fi ;;
                     Reverting)

@@ -4,6 +4,7 @@ internal import ClusterPlanning
 /// Stands in for the script that replaces a machine's release, with the same states. It ends with the power.
 final class UpgradeGuard {
     static let timeoutSeconds: Int = 60
+    private static let exitsMax: Int = 4
 
     let process: SimulatedProcess
     private let machine: Machine
@@ -11,6 +12,8 @@ final class UpgradeGuard {
     private let installation: SimulatedInstallation
     private var stopping: SimulatedHost?
     private var waited: Int = 0
+    /// The processes of the new release that have exited.
+    private var exited: [SimulatedHost] = []
 
     init(on machine: Machine, _ cluster: Cluster) {
         self.machine = machine
@@ -35,7 +38,10 @@ final class UpgradeGuard {
             case .trial where directory.isHealthy: try directory.set(.installed)
             case .trial:
                 waited += 1
-                if waited > Self.timeoutSeconds {
+                if let host = machine.host, host.process.state == .dead, host !== exited.last {
+                    exited.append(host)
+                }
+                if waited > Self.timeoutSeconds || exited.count >= Self.exitsMax {
                     try directory.set(.reverting, message: "it did not come back")
                 }
             case .reverting:
