@@ -117,6 +117,9 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         parse()
     }
 
+    /// No handler follows this one.
+    func channelReadComplete(context: ChannelHandlerContext) {}
+
     func read(context: ChannelHandlerContext) {
         hasDeferredRead = !wantsInput
         if wantsInput { context.read() }

@@ -73,7 +73,8 @@ struct Refusal: Error {
 }
 
 package enum StreamEvent {
-    case head(MessageHead)
+    /// Boxed, so that copying an event takes one retain.
+    indirect case head(MessageHead)
     case body(ByteBuffer)
     case end(trailers: [HeaderField])
     /// `isWritable` has become true again.
