@@ -26,6 +26,15 @@ private func policy(_ app: String, _ rules: String) -> String {
     "NetworkPolicy/p: {spec: {podSelector: {matchLabels: {app: \(app)}}, policyTypes: [Ingress], ingress: [\(rules)]}}"
 }
 
+private func waitingForVolume(on host: String) -> [String] {
+    [
+        unschedulable, "Pod/web: {spec: {volumes: [{persistentVolumeClaim: {claimName: d}}]}}",
+        "PersistentVolumeClaim/d: {spec: {volumeName: v}, status: {phase: Bound}}",
+        "Node/n: {metadata: {labels: {kubernetes.io/hostname: n.test}}}",
+        "PersistentVolume/v: {spec: {nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [\(host)]}]}]}}}}",
+    ]
+}
+
 private let noPod = "{Pod/web: null, EndpointSlice/web: null, Deployment/web: {status: null}}"
 private let creating = unready(
     "web", "state: {waiting: {reason: ContainerCreating}}", phase: "Pending")
@@ -108,6 +117,8 @@ private let breakages: [(String, [String])] = [
             "PersistentVolumeClaim/d: {spec: {storageClassName: fast}}",
         ]
     ),
+    ("its volume is on node gone, which does not exist", waitingForVolume(on: "gone")),
+    ("no node can run", waitingForVolume(on: "n.test")),
     ("has lost its", ["PersistentVolumeClaim/d: {status: {phase: Lost}}"]),
     ("it has no pods", [noPod]),
     ("resourcequota/small", [noPod, refused("exceeded quota: small, requested: pods=1")]),

@@ -69,7 +69,7 @@ struct Site {
         let all: [Resource] = (objects.objectValue?.members ?? []).map { member in
             let words = member.name.split(separator: "/").map(String.init)
             let isGlobal =
-                words[0] == "Node" || words[0].hasSuffix("Class")
+                ["Node", "PersistentVolume"].contains(words[0]) || words[0].hasSuffix("Class")
                 || words[0].hasSuffix("Configuration")
             let metadata: JSON = [
                 "name": .string(words[1]), "namespace": isGlobal ? "" : "shop",

@@ -24,6 +24,34 @@ extension Analyzer {
         }
     }
 
+    /// Reports a claim whose volume is tied to a node that the cluster no longer has.
+    func checkNode(ofClaim id: ObjectID) {
+        guard let nodes = snapshot.lists["Node"],
+            let claim = object(id).map({ PersistentVolumeClaim($0.json) }),
+            claim.status.phase == "Bound",
+            let volume = object(ObjectID("PersistentVolume", "", claim.spec.volumeName)),
+            let terms = PersistentVolume(volume.json).spec.nodeAffinity?.required?
+                .nodeSelectorTerms,
+            terms.count == 1,
+            let host = terms[0].matchExpressions.first(where: {
+                $0.key == "kubernetes.io/hostname" && $0.operator == "In" && $0.values.count == 1
+            }),
+            !nodes.contains(where: { $0.labels[host.key].stringValue == host.values[0] })
+        else { return }
+        var finding = Finding(
+            id, "NodeMissing", "its volume is on node \(host.values[0]), which does not exist")
+        if !snapshot.isStockKubernetes,
+            PersistentVolume(volume.json).spec.local?.path
+                == LocalStorage.path(ofVolume: volume.name)
+        {
+            finding.message +=
+                ". Restart Keelson on that machine and check its log, or restore the volume's "
+                + "last backup elsewhere: keelson volume move \(claim.name)\(id.namespaceFlag)"
+        }
+        finding.suspects = [Suspect(ObjectID("Node", "", host.values[0]), [])]
+        report(finding)
+    }
+
     private func checkPending(_ claim: PersistentVolumeClaim) {
         let id = ObjectID(claim)
         let users: [ObjectID] = graph.impact(of: id).affected

@@ -116,6 +116,7 @@ extension Analyzer {
                 ])
         ]
         finding.explainedBy = concernsClaim ? pod.claimIDs : []
+        for claim in finding.explainedBy { checkNode(ofClaim: claim) }
         let nodes: [Node] = snapshot.all(Node.self)
         if message.contains("Insufficient") {
             finding.evidence.append(

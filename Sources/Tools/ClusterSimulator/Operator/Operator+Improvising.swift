@@ -69,6 +69,7 @@ extension Operator {
         }
         if intent.cordoned == machine.node { intent.cordoned = nil }
         try desk.request("DELETE", "\(Workloads.nodes)/\(machine.node)", unless: 404)
+        intent.deletedNodes.insert(machine.node)
         // No server hears of it again if its certificate is void.
         if hasVoidedCredentials { monitor.strangers.insert(machine.node) }
         block(for: .seconds(Scheduler.shared.random.below(90)))

@@ -151,6 +151,7 @@ extension Operator {
                 }
             } else if calls(for: "certificate of agent \(node) ", node)
                 || isOverdue && calls(for: "node/\(node): not ready", node)
+                || isOverdue && calls(for: "on node \(node), which does not exist", node)
             {
                 try join(machine)
                 guard machine.lastError.contains("keelson node remove") else { continue }

@@ -11,6 +11,8 @@ struct Intent {
     var model: Int = 1
     var jobs: Set<String> = []
     var nodes: Set<String> = []
+    /// The nodes whose Node was deleted at some time, and may not have registered again yet.
+    var deletedNodes: Set<String> = []
     var cordoned: String?
     var hasRetiredCA: Bool = false
 }
@@ -191,6 +193,10 @@ final class Operator {
     func fork(to earlier: Intent) {
         let nodes: Set<String> = intent.nodes
         monitor.strangers.formUnion(nodes.subtracting(earlier.nodes))
+        // A machine without a Node that cannot reach the servers looks like one that was retired.
+        if hasVoidedCredentials {
+            monitor.strangers.formUnion(earlier.deletedNodes.intersection(earlier.nodes))
+        }
         (intent, mayRepair, backup) = (earlier, true, nil)
         intent.nodes.formUnion(nodes)
         forks += 1
