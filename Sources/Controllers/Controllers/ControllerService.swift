@@ -19,6 +19,8 @@ package struct ControllerService: Sendable {
     package var addedPlanners: [any Planner] = []
     /// Their kinds, which the garbage collector watches too.
     package var addedKinds: [KindDefinition] = []
+    /// The planner of nodes, which a subject above this one may configure.
+    package var nodeLifecycle = NodeLifecyclePlanner()
     /// Runs beside the planners while this process leads.
     package var addedWork: @Sendable (_ mayWrite: @escaping @Sendable () -> Bool) async -> Void = { _ in }
     /// Which controllers run, by name.
@@ -93,22 +95,22 @@ package struct ControllerService: Sendable {
     }
 
     private func allPlanners(_ release: KubernetesRelease) -> [any Planner] {
-        Self.planners(of: release) + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? [])
+        Self.planners(of: release, nodeLifecycle) + addedPlanners + [GarbageCollector()] + (cluster?.planners ?? [])
     }
 
-    static func planners(of release: KubernetesRelease = .newest) -> [any Planner] {
+    static func planners(of release: KubernetesRelease = .newest, _ nodes: NodeLifecyclePlanner = .init()) -> [any Planner] {
         let first: [any Planner] = [DeploymentPlanner(), ReplicaSetPlanner(countsTerminating: release.minor >= 35)]
-        return first + common + (release.minor >= 37 ? [ClaimUsagePlanner()] : [])
+        return first + common(nodes) + (release.minor >= 37 ? [ClaimUsagePlanner()] : [])
     }
 
-    private static let common: [any Planner] = [
+    private static func common(_ nodes: NodeLifecyclePlanner) -> [any Planner] { [
         StatefulSetPlanner(), DaemonSetPlanner(),
         JobPlanner(), CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }), SchedulerPlanner(),
         EndpointSlicePlanner(), EndpointsPlanner(), ReplicationControllerPlanner(),
         DisruptionPlanner(), RuntimeClassPlanner(), PodCollector(),
         AttachmentPlanner(), EphemeralVolumePlanner(),
-        ServiceAddressPlanner(), NodeLifecyclePlanner(), VolumePlanner(), ClusterRolePlanner(),
-    ]
+        ServiceAddressPlanner(), nodes, VolumePlanner(), ClusterRolePlanner(),
+    ] }
 
     /// ReplicaSets and ModelDeployments have conditions of their own for a refused write.
     private static let kindsWithConditions: Set<GroupVersionKind> = Set(

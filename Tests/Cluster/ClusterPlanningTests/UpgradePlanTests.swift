@@ -144,6 +144,40 @@ private struct Fleet {
             ])
     }
 
+    @Test func `each machine is sent the file of its own architecture`() {
+        var fleet = Fleet()
+        var file = fleet.upgrade.spec.files[0]
+        file.architecture = "arm64"
+        file.sha256 = String(repeating: "b", count: 64)
+        fleet.upgrade.spec.files.append(file)
+        fleet["a2"].release?.architecture = "arm64"
+        let orders = fleet.machines.compactMap { fleet.upgrade.order("Stage", for: $0.release!) }
+        #expect(orders.map { $0.sha256.prefix(1) }.joined() == "aaaaba")
+        fleet.run()
+        #expect(fleet.upgrade.phase == .upgraded && fleet.restarts.joined().contains("a2"))
+    }
+
+    @Test func `evictions are delayed only for machines that may be restarting`() {
+        var fleet = Fleet()
+        fleet.upgrade.spec.timeout = "10m"
+        fleet["a3"].isUp = false
+        fleet.run(rounds: 1)
+        #expect(fleet.upgrade.evictionDelays.isEmpty)
+        fleet.run(rounds: 4)
+        #expect(fleet.upgrade.evictionDelays == ["a1": 780, "a2": 780])
+        fleet["a1"].release?.state = MachineState.staged.rawValue
+        fleet["a1"].isUp = false
+        fleet.run()
+        #expect(fleet.upgrade.evictionDelays == ["a1": 780])
+    }
+
+    @Test func `a stopped upgrade delays no eviction`() {
+        var fleet = Fleet()
+        fleet.broken = ["s3"]
+        fleet.run()
+        #expect(fleet.upgrade.phase == .failed && fleet.upgrade.evictionDelays.isEmpty)
+    }
+
     @Test func `the format rises only when all servers read it and there is no way back`() {
         var fleet = Fleet()
         fleet.run()

@@ -6,9 +6,12 @@ import Testing
 
 @Suite struct EvictionRateLimiterTests {
     /// The nodes that get a NoExecute taint within so many seconds.
-    private func tainted(_ zones: [(ready: Int, silent: Int)], within seconds: Int64) throws -> Int
-    {
-        var loop = ControlLoop([NodeLifecyclePlanner()])
+    private func tainted(
+        _ zones: [(ready: Int, silent: Int)], within seconds: Int64, delays: [String: Int64] = [:]
+    ) throws -> Int {
+        var planner = NodeLifecyclePlanner()
+        planner.evictionDelays = { _ in delays }
+        var loop = ControlLoop([planner])
         for (zone, counts) in zones.enumerated() {
             for index in 0..<counts.ready + counts.silent {
                 var node = Samples.node("n\(zone)-\(index)")
@@ -17,6 +20,7 @@ import Testing
                     [
                         "type": "Ready", "status": index < counts.ready ? "True" : "Unknown",
                         "lastHeartbeatTime": "2999-01-01T00:00:00Z",
+                        "lastTransitionTime": loop.cluster.now.json,
                     ]
                 ]
                 try loop.cluster.create(node)
@@ -35,6 +39,11 @@ import Testing
     @Test func `one node in ten seconds loses its pods`() throws {
         #expect(try tainted([(10, 5)], within: 30) == 3)
         #expect(try tainted([(1, 2)], within: 30) == 2)
+    }
+
+    @Test func `a node that is expected to be away is tainted only after its delay`() throws {
+        #expect(try tainted([(3, 2)], within: 150, delays: ["n0-3": 200]) == 1)
+        #expect(try tainted([(3, 2)], within: 220, delays: ["n0-3": 200]) == 2)
     }
 
     @Test func `none does in a small cluster of which most are silent`() throws {

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import ClusterPlanning
 internal import Controllers
 internal import HostSystem
 internal import Logging
@@ -7,6 +8,7 @@ internal import ModelGateway
 internal import ModelKinds
 internal import ModelPlanning
 internal import NetworkAgent
+internal import Planning
 internal import Primitives
 internal import Reconciliation
 internal import ResourceModel
@@ -38,7 +40,12 @@ final class ControllerComponent: ComponentWork {
             runsImages: network.network.mode == .pod, pinsSources: true)
         serving.pythonModules = PythonServer.modules
         controllers.addedPlanners = [ModelDeploymentPlanner(serving), ModelPlanner(serving)]
-        controllers.addedKinds = ModelAPI.kinds
+        controllers.addedKinds = ModelAPI.kinds + [.clusterUpgrade]
+        controllers.nodeLifecycle.evictionDelays = { observed in
+            observed[ClusterUpgrade.groupVersionKind].all.first.map {
+                ClusterUpgrade($0.json).evictionDelays
+            } ?? [:]
+        }
         controllers.onLoop = { new in
             self.loop.withLock { $0 = new }
             if new == nil { Quarantine.release(nil) }

@@ -94,8 +94,28 @@ extension ClusterV1alpha1.ClusterUpgrade {
         guard let file = file(for: release) else { return nil }
         return KeelsonV1.UpgradeOrder(
             run: uid, attempt: status.attempt, action: action, sha256: file.sha256,
-            sizeBytes: file.sizeBytes,
-            timeoutSeconds: Int((PolicyDuration.milliseconds(spec.timeout) ?? 300_000) / 1_000))
+            sizeBytes: file.sizeBytes, timeoutSeconds: Int(timeoutSeconds))
+    }
+
+    /// How long a machine needs to stop a release that hangs, and to start the previous one.
+    private static let revertSeconds: Int64 = 180
+
+    private var timeoutSeconds: Int64 {
+        (PolicyDuration.milliseconds(spec.timeout) ?? 300_000) / 1_000
+    }
+
+    /// By node, the seconds by which the eviction of its pods is delayed. They keep running under a
+    /// release that hangs, until the machine reverts it.
+    package var evictionDelays: [String: Int64] {
+        let restarting: [ClusterV1alpha1.MachineStatus] = status.machines.filter {
+            UpgradeAction(rawValue: $0.action) == .install
+                || UpgradeAction(rawValue: $0.action) == .revert
+                || MachineState(rawValue: $0.state)?.isChanging == true
+                // An agent may restart before its report of that has arrived.
+                || MachineState(rawValue: $0.state) == .staged
+                    && ![.checking, .failed].contains(phase)
+        }
+        return Dictionary(restarting.map { ($0.name, timeoutSeconds + Self.revertSeconds) }) { $1 }
     }
 
     /// Why a machine that has not opted out cannot take part.

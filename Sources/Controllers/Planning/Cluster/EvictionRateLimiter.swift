@@ -26,8 +26,11 @@ struct EvictionRateLimiter {
     }
 
     private var zones: [String: Zone] = [:]
+    private let delays: [String: Int64]
 
-    init(_ nodes: [Resource]) {
+    /// - Parameter delays: by node, the seconds for which it may be unready before it is tainted.
+    init(_ nodes: [Resource], delays: [String: Int64]) {
+        self.delays = delays
         for node in nodes where !node.name.isEmpty {
             let labels: JSON? = node.labels
             let name: String = ["region", "zone"].map {
@@ -66,12 +69,16 @@ struct EvictionRateLimiter {
         of zone: Zone, every interval: Int64, at now: WallTime, _ plan: inout Plan
     ) {
         // Its NoSchedule taint comes first.
-        let next: Resource? = zone.failed.first { node in
+        let untainted: [Resource] = zone.failed.filter { node in
             let key: String? = NodeLifecyclePlanner.taintKey(of: node)
             return Self.taints(of: node).contains { Taint($0).key == key }
                 && !Self.taints(of: node).contains(where: Self.evicts)
         }
-        guard let node = next else { return }
+        guard let node = untainted.first(where: { !isDelayed($0, at: now) }) else {
+            // A delay can end early, without any change to its node.
+            if !untainted.isEmpty { plan.append(.requeue(afterSeconds: 10)) }
+            return
+        }
         let last: WallTime? = zone.failed.flatMap(Self.taints).filter(Self.evicts)
             .compactMap { Taint($0).timeAdded }.filter { $0 <= now }.max()
         let left: Int64 = last?.adding(seconds: interval).seconds(since: now) ?? 0
@@ -82,6 +89,15 @@ struct EvictionRateLimiter {
             $0.timeAdded = now
         }.json
         plan.setTaints(of: node, to: Self.taints(of: node) + [taint])
+    }
+
+    private func isDelayed(_ node: Resource, at now: WallTime) -> Bool {
+        let ready = MetaV1.Condition(Conditions(node)["Ready"] ?? .null)
+        guard let delay = delays[node.name], let since = ready.lastTransitionTime else {
+            return false
+        }
+        // The limit also holds if the clock has been set back.
+        return abs(now.seconds(since: since)) < delay
     }
 
     private static func taints(of node: Resource) -> [JSON] {

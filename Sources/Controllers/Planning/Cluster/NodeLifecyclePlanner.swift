@@ -19,6 +19,8 @@ package struct NodeLifecyclePlanner: Planner {
     private let gracePeriodSeconds: Int64
     /// How long a pod that does not say stays on a node that is not ready.
     private let tolerationSeconds: Int64
+    /// Gives the seconds by which evictions are delayed on each node that is expected to be away.
+    package var evictionDelays: @Sendable (Observed) -> [String: Int64] = { _ in [:] }
 
     /// Makes a planner.
     package init(gracePeriodSeconds: Int64 = 40, tolerationSeconds: Int64 = 300) {
@@ -54,7 +56,9 @@ package struct NodeLifecyclePlanner: Planner {
     package func plan(
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
-        if reference == EvictionRateLimiter.key { return EvictionRateLimiter(observed[.node].all).plan(at: now) }
+        if reference == EvictionRateLimiter.key {
+            return EvictionRateLimiter(observed[.node].all, delays: evictionDelays(observed)).plan(at: now)
+        }
         var plan = Plan()
         let pods = observed[.pod].pods(on: reference.name)
         guard let node = observed.object(reference) else {

@@ -79,9 +79,13 @@ final class Cluster: @unchecked Sendable {
         (machine.isOn, machine.host) = (true, host)
         host.process.whenEnded { self.ended(host, on: machine, failures) }
         machine.startGuard()
-        let isBroken: Bool = SimulatedInstallation(on: machine).version.hasPrefix("broken")
+        let version: String = SimulatedInstallation(on: machine).version
+        let hangs: Bool = version.hasPrefix("hanging\(machine.role == .agent ? "Agent" : "Server")")
         host.start {
-            guard !isBroken else { throw LifecycleError("this release does not start") }
+            if hangs { _ = try await host.nextSignal() }
+            guard !hangs, !version.hasPrefix("broken") else {
+                throw LifecycleError("this release does not start")
+            }
             if machine.role == .agent {
                 try await ClusterAgent.run(try AgentSettings(flags), in: host, log)
             } else if let settings = try ServerSettings(flags) {

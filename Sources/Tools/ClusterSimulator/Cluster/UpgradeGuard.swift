@@ -3,7 +3,8 @@ internal import ClusterPlanning
 
 /// Stands in for the script that replaces a machine's release, with the same states. It ends with the power.
 final class UpgradeGuard {
-    static let timeoutSeconds: Int = 60
+    /// It is longer than a model's replica stays on a silent node.
+    static let timeoutSeconds: Int = 100
     private static let exitsMax: Int = 4
 
     let process: SimulatedProcess

@@ -4,7 +4,8 @@ internal import HostSystem
 internal import Messages
 internal import Primitives
 
-/// A machine's release is a word in a file. One that begins with `broken` does not start.
+/// A machine's release is a word in a file. One that begins with `broken` exits at once, and one
+/// that begins with `hangingServer` or `hangingAgent` hangs on machines of that role.
 struct SimulatedInstallation: Installation {
     /// What a release's file begins with.
     static let magic: Bytes = [0x1F, 0x8B]

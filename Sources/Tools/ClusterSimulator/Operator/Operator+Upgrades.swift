@@ -9,7 +9,8 @@ extension Operator {
 
     func upgrade(_ step: Step, _ machine: Machine) throws {
         let variant: Int = step.milliseconds % 5
-        let version: String = (variant == 0 ? "broken" : "release") + "\(now)"
+        let fault: String = ["broken", "hangingServer", "hangingAgent"][step.milliseconds % 3]
+        let version: String = (variant == 0 ? fault : "release") + "\(now)"
         let file: String = Machine.root + "keelson-\(version)-linux-amd64.tar.gz"
         try HostFiles.write(SimulatedInstallation.magic + version.utf8, at: file, mode: 0o600)
         let before: [String] = versions(of: cluster.servers)
@@ -25,12 +26,17 @@ extension Operator {
         let phase: String = awaitUpgrade()
         let isSound: Bool =
             !mayRepair && cluster.machines.allSatisfy { cluster.works($0) && $0.skewSeconds == 0 }
-        if variant == 0 ? phase == "Upgraded" : isSound && phase != "Upgraded" {
+        // An upgrade ends without the agents that are away.
+        let mustFail: Bool =
+            fault != "hangingAgent"
+            || isSound
+                && cluster.machines.contains { $0.role == .agent && intent.nodes.contains($0.node) }
+        if variant == 0 ? mustFail && phase == "Upgraded" : isSound && phase != "Upgraded" {
             story.fail(
                 "upgrade",
                 "it is in the phase \(phase): " + (try current().string("status.message")))
         }
-        if phase == "Upgraded", variant != 2 {
+        if phase == "Upgraded", variant != 0, variant != 2 {
             if variant == 3 { try desk.keelson("upgrade --confirm --no-wait") }
             return
         }
