@@ -19,6 +19,8 @@ package final class FailoverTransport: APITransport {
         var watchCount: Int = 0
         var hasMetUnknownCA: Bool = false
         var outage: Outage?
+        /// The earliest time at which a 401 replaces the pool.
+        var nextRenewal: ContinuousClock.Instant = .now
     }
 
     /// While no server can be reached, a request tries now and then, and the others fail at once.
@@ -143,6 +145,7 @@ package final class FailoverTransport: APITransport {
                 let answer: HTTPAnswer =
                     try await Self.isMultiplexed(request) ? pool.stream(sent) : pool.send(sent)
                 state.withLock { $0.outage = nil }
+                if answer.status == 401 { renewConnections() }
                 if [503, 504].contains(answer.status) {
                     leave(server, "HTTP \(answer.status)")
                     if mayRepeat, attemptsLeft > 0 { continue }
@@ -175,6 +178,15 @@ package final class FailoverTransport: APITransport {
         request.body.count <= 32 << 10
             && (request.target.hasPrefix("/api")
                 || ["node", "time", "epochs"].contains { request.target == "/keelson/v1/" + $0 })
+    }
+
+    /// A server verifies a certificate once for each connection, and may have learnt of its CA since.
+    private func renewConnections() {
+        state.withLock { state in
+            guard state.nextRenewal <= .now else { return }
+            state.nextRenewal = .now + .seconds(5)
+            state.pool = HTTPConnectionPool(state.identity)
+        }
     }
 
     private func leave(_ failed: String, _ reason: String) {
