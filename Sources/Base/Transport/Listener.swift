@@ -27,6 +27,8 @@ package final class Listener: @unchecked Sendable {
     private var http2: [ObjectIdentifier: HTTP2Connection] = [:]
     private var http1: [ObjectIdentifier: HTTP1Connection] = [:]
     private var accepted: [ObjectIdentifier: any Channel] = [:]
+    /// By channel, the connections whose client has shown an optional certificate.
+    private var certified: [ObjectIdentifier: (tls: TLSHandler, connection: ObjectIdentifier)] = [:]
 
     /// Seconds that a client has for its TLS handshake and its first bytes
     /// (GHSA-6vch-q96h-7gc3: etcd once had no limit).
@@ -122,7 +124,17 @@ package final class Listener: @unchecked Sendable {
             guard let self, self.channel != nil else { return }
             let now = NIODeadline.now()
             for connection in self.http2.values { connection.checkLiveliness(now) }
+            self.drainOutdatedConnections()
             self.watchLiveliness()
+        }
+    }
+
+    /// A client must connect again once the CA of its certificate has gained or lost trust.
+    private func drainOutdatedConnections() {
+        guard !certified.isEmpty, let current = contexts?.current() else { return }
+        for (tls, connection) in certified.values where tls.hasOutdatedVerdict(under: current) {
+            http2[connection]?.shutDown()
+            http1[connection]?.shutDown()
         }
     }
 
@@ -162,7 +174,10 @@ package final class Listener: @unchecked Sendable {
         }
         let key = ObjectIdentifier(channel)
         accepted[key] = channel
-        channel.closeFuture.assumeIsolated().whenComplete { _ in self.accepted[key] = nil }
+        channel.closeFuture.assumeIsolated().whenComplete { _ in
+            self.accepted[key] = nil
+            self.certified[key] = nil
+        }
         let pipeline = channel.pipeline.syncOperations
         if let contexts {
             if plainRouter == nil { try pipeline.addHandler(HandshakeQueue.Gate(handshakes)) }
@@ -204,8 +219,8 @@ package final class Listener: @unchecked Sendable {
         if let tls { connected(tls.isResumed) }
         let isPresented = tls?.hasPeerCertificate ?? false
         let router: any StreamRouter = tls == nil ? plainRouter ?? router : router
+        var key: ObjectIdentifier?
         if isHTTP2 {
-            var key: ObjectIdentifier?
             let connection = HTTP2Connection(
                 router: router, turn: turn, limits: limits, peerCertificate: certificate,
                 onGreeting: hasBegun,
@@ -223,7 +238,6 @@ package final class Listener: @unchecked Sendable {
                 HTTPResponseEncoder(), ByteToMessageHandler(decoder),
                 HTTPServerPipelineHandler(), NIOHTTPResponseHeadersValidator(),
             ])
-            var key: ObjectIdentifier?
             let connection = HTTP1Connection(
                 router: router, turn: turn, peerCertificate: certificate,
                 onRequest: hasBegun,
@@ -232,6 +246,9 @@ package final class Listener: @unchecked Sendable {
             key = ObjectIdentifier(connection)
             http1[ObjectIdentifier(connection)] = connection
             try pipeline.addHandler(connection)
+        }
+        if let tls, let key, isPresented, contexts?.files.acceptsClientCertificate == true, context.channel.isActive {
+            certified[ObjectIdentifier(context.channel)] = (tls, key)
         }
     }
 

@@ -53,7 +53,17 @@ must fails_with 'no certificate of the new CA yet: a1' k certificate rotate ca -
 start a1 $JOIN
 eventually fails_with 'store members .* yet: s3\.' k certificate rotate ca --finish
 start s3 server
-eventually k certificate rotate ca --finish
+# Each of these keeps one connection, with a certificate of the first CA.
+pollers=
+for version in 1.1 2; do
+    curl --silent --http$version --rate 2/s --cacert "$T/first.crt" --cert "$T/admin.pem" --output /dev/null \
+        --write-out '%{stderr}%{http_code} %{num_connects}\n' 'https://10.9.0.1:6443/api?n=[1-2000]' 2> "$T/polls-$version" &
+    pollers+=" $!"
+    eventually grep -x '200 0' "$T/polls-$version"
+done
+eventually says 'kubeconfig is refused from now on' k certificate rotate ca --finish --kubeconfig "$T/first"
+for version in 1.1 2; do eventually grep '^401' "$T/polls-$version"; done
+kill $pollers
 has_only_new() { [ "$(grep -c BEGIN "$T/$1/pki/peer-ca.crt")" = 1 ] && cmp "$T"/{s1,$1}/pki/peer-ca.crt; }
 for node in s1 s2 s3; do
     eventually has_only_new $node

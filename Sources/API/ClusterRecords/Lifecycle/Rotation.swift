@@ -34,7 +34,8 @@ package struct Rotation: Sendable {
         if !dependents.agents.isEmpty {
             return "these agents have no certificate of the new CA yet: "
                 + "\(dependents.agents.prefix(20).joined(separator: ", ")). Wait until they have "
-                + "checked in, or use --force and join them again"
+                + "checked in, or use --force and join them again. For a machine that is retired, "
+                + "run: keelson node remove NAME"
         }
         if !dependents.servers.isEmpty {
             return "the store members of these servers have no certificate of the new CA yet: "

@@ -86,6 +86,10 @@ package final class TLSHandler: ChannelDuplexHandler {
     /// Whether the other end showed a certificate, valid or not.
     var hasPeerCertificate: Bool { session?.hasPeerCertificate ?? false }
 
+    func hasOutdatedVerdict(under current: TLSContext) -> Bool {
+        session?.hasOutdatedVerdict(under: current) ?? false
+    }
+
     /// Begins if the channel is connected already.
     package func handlerAdded(context: ChannelHandlerContext) {
         if context.channel.isActive { begin(context) }

@@ -21,6 +21,8 @@ final class TLSSession {
     private static let keyChangesMax = 1_000
 
     private let context: TLSContext
+    /// The last context under which the certificate was verified again.
+    private var verifier: TLSContext?
     private let host: String?
     /// Not private for tests, whose clients do what none of ours does.
     let ssl: OpaquePointer
@@ -203,6 +205,25 @@ extension TLSSession {
     var isResumed: Bool { unsafe SSL_session_reused(ssl) == 1 }
 
     var hasPeerCertificate: Bool { unsafe SSL_get0_peer_certificate(ssl) != nil }
+
+    /// Whether a server with this context would judge the client's certificate differently than the
+    /// handshake did. Only the first call with each context verifies it.
+    func hasOutdatedVerdict(under current: TLSContext) -> Bool {
+        guard current !== verifier ?? context,
+            let certificate = unsafe SSL_get0_peer_certificate(ssl),
+            let check = unsafe X509_STORE_CTX_new()
+        else { return false }
+        defer {
+            unsafe X509_STORE_CTX_free(check)
+            ERR_clear_error()
+        }
+        verifier = current
+        let isValid: Bool =
+            unsafe X509_STORE_CTX_init(
+                check, SSL_CTX_get_cert_store(current.pointer), certificate,
+                SSL_get_peer_cert_chain(ssl)) == 1 && X509_verify_cert(check) == 1
+        return unsafe isValid != (SSL_get_verify_result(ssl) == Int(X509_V_OK))
+    }
 
     /// The other end's certificate in DER; nil without one, or if it was not found good.
     var peerCertificate: Bytes? {

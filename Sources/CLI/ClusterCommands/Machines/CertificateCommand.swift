@@ -37,9 +37,10 @@ package struct CertificateCommand: ParsableCommand {
                     .server
             } catch {
                 let name: String = server.node ?? server.url ?? ""
+                let text: String = CommandFailure.text(error, place: server.url ?? name)
                 Standard.complain(
                     PlainText.line(
-                        "Warning: server \(name): \(session.text(error).trimmingPrefix("error: "))")
+                        "Warning: server \(name): \(text.trimmingPrefix("error: "))")
                 )
             }
         }
@@ -105,7 +106,8 @@ package struct CertificateCommand: ParsableCommand {
             // Servers look every ten seconds anyway, and this user's certificate may just have been retired.
             _ = try? items(session, cluster)
             guard !finish else {
-                return Standard.say("the previous \(credential) is no longer accepted")
+                Standard.say("the previous \(credential) is no longer accepted")
+                return warnIfRefused()
             }
             Standard.say("\(credential) rotated; the previous one is still accepted")
             let step: String =
@@ -113,6 +115,18 @@ package struct CertificateCommand: ParsableCommand {
                 ? "Copy a server's kubeconfig again, and issue new certificates to users. Then"
                 : "Pods renew their tokens within an hour. Then"
             Standard.complain("\(step) run: keelson certificate rotate \(credential) --finish")
+        }
+
+        /// It takes a new connection to have the user's certificate verified again.
+        private func warnIfRefused() {
+            do {
+                _ = try cluster.session(warns: false).client.call("GET", "/version")
+            } catch {
+                guard (error as? APIFailure)?.code == 401 else { return }
+                Standard.complain(
+                    "Warning: your kubeconfig is refused from now on. Copy a server's kubeconfig again"
+                )
+            }
         }
     }
 }
