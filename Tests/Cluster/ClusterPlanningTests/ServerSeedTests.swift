@@ -79,6 +79,15 @@ import Testing
     @Test(
         arguments: [
             (["network": ["clusterCIDR": "10.0.0.0"]], "spec.network.clusterCIDR"),
+            (
+                ["network": ["clusterCIDR": "10.8.0.0/16", "serviceCIDR": "10.8.0.0/20"]],
+                "spec.network"
+            ),
+            (["network": ["clusterCIDR": "10.8.0.0/16", "nodeCIDRMaskSize": 8]], "spec.network"),
+            (["network": ["serviceCIDR": "10.1.0.0/32"]], "spec.network"),
+            (["encryptionKeys": ["a", "a"]], "spec.encryptionKeys[1]"),
+            (["encryptionKeys": [""]], "spec.encryptionKeys[0]"),
+            (["registryMirrors": ["r": ["http://m:500000"]]], "spec.registryMirrors[r]"),
             (["authentication": ["jwts": []]], "spec.authentication"),
             (["authentication": ["signingAlgorithms": ["none"]]], "spec.authentication"),
             (["registryMirrors": ["../etc": ["https://m"]]], "spec.registryMirrors"),

@@ -1,4 +1,5 @@
 internal import ClusterHost
+internal import ClusterPlanning
 internal import Containerd
 internal import HostSystem
 internal import Runtimes
@@ -34,7 +35,7 @@ enum RuntimeFlags {
         }
         let mirrorForm: String = "REGISTRY=URL, as in docker.io=https://mirror.example"
         for (registry, url) in try pairs("registry-mirror", mirrorForm, from: &rest) {
-            guard url.wholeMatch(of: #/https?://[^/\s@]+(/\S*)?/#) != nil else {
+            guard RegistryMirrors.isURL(url) else {
                 throw InvalidFlagValue(flag: "registry-mirror", text: url, expected: mirrorForm)
             }
             settings.containerd.registries.mirrors[registry, default: []].append(url)

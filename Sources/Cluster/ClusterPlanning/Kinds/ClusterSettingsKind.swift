@@ -37,6 +37,12 @@ extension Findings {
                 "must be an IPv4 range, such as 10.244.0.0/16")
         }
         range("spec.network.nodeCIDRMaskSize", spec.network[raw: \.nodeCIDRMaskSize], 8...30)
+        networkRanges(spec.network)
+        for (index, name) in spec.encryptionKeys.enumerated() {
+            let path: String = "spec.encryptionKeys[\(index)]"
+            if name.isEmpty { required(path) }
+            if spec.encryptionKeys[..<index].contains(name) { duplicate(path, .string(name)) }
+        }
         do throws(ConfigurationProblem) {
             if let document = spec.authentication {
                 _ = try AuthenticationConfiguration(settings: document)
@@ -50,20 +56,39 @@ extension Findings {
             if registry.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9.:-]*/#) == nil {
                 invalid(
                     "spec.registryMirrors", .string(registry), "must be a registry's HOST[:PORT]")
-            } else if urls.contains(where: {
-                $0.wholeMatch(of: #/https?://[^/\s@]+(/\S*)?/#) == nil
-            }) {
+            } else if !urls.allSatisfy(RegistryMirrors.isURL) {
                 // The URL is not echoed, since it may hold a password.
                 forbidden(
                     "spec.registryMirrors[\(registry)]",
-                    "must be http or https URLs without credentials")
+                    "must be http or https URLs with valid ports and without credentials")
             }
+        }
+    }
+
+    /// Refuses the ranges with which a server would not start.
+    private mutating func networkRanges(_ ranges: ClusterV1alpha1.NetworkRanges) {
+        var request = NetworkRequest(mode: .pod)
+        request.pods = IPv4Range(cidr: ranges.clusterCIDR)
+        request.services = IPv4Range(cidr: ranges.serviceCIDR)
+        if ranges.nodeCIDRMaskSize != 0 { request.nodePrefixBits = ranges.nodeCIDRMaskSize }
+        do throws(NetworkConflict) {
+            _ = try request.resolve(stored: nil)
+        } catch {
+            forbidden("spec.network", "no server would start with it: \(error)")
         }
     }
 }
 
 /// Converts `spec.registryMirrors`: by registry, the URLs in the order in which they are tried.
 package enum RegistryMirrors {
+    package static func isURL(_ text: String) -> Bool {
+        guard
+            let match = text.wholeMatch(
+                of: #/https?://(?:[^/\s@:]+|\[[^/\s@]+\])(?::(\d+))?(?:/\S*)?/#)
+        else { return false }
+        return match.1.map { UInt16($0) != nil } ?? true
+    }
+
     package static func read(_ json: JSON?) -> [String: [String]] {
         Dictionary(
             (json.objectValue?.members ?? []).map {

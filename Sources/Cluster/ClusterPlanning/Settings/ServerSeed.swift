@@ -57,7 +57,8 @@ package struct ServerSeed: Sendable {
         if !missing.isEmpty {
             problems.append(
                 "it lacks the encryption key \(missing.joined(separator: ", ")) of ClusterSettings: restart it with "
-                    + "the --encryption-provider-config of the other servers")
+                    + "the --encryption-provider-config of the other servers, or correct spec.encryptionKeys"
+            )
         }
         let (wanted, own) = (spec.network, flags.network)
         let ranges: [(flag: String, wanted: String, own: String)] = [
