@@ -205,6 +205,18 @@ private let healthyStates: [[String]] = [
         #expect(report.findings(about: [ObjectID("Secret", "shop", "login")]).isEmpty)
     }
 
+    @Test func `a tenant is told the node of the volume that a pod waits for`() throws {
+        var site = try Site(
+            waitingForVolume(on: "gone") + [
+                "PersistentVolumeClaim/d: {metadata: {annotations: {volume.kubernetes.io/selected-node: gone}}}"
+            ])
+        site.unreadable = ["Node", "PersistentVolume"]
+        #expect(
+            site.diagnose().findings.flatMap(\.evidence) == [
+                "the volume of claim d was made for node gone"
+            ])
+    }
+
     @Test func `what cannot be read is not missing`() throws {
         var site = try Site(["Secret/login: null"])
         site.unreadable = ["Secret", "Service", "EndpointSlice", "Node"]

@@ -45,10 +45,12 @@ extension Analyzer {
                 == LocalStorage.path(ofVolume: volume.name)
         {
             finding.message +=
-                ". Restart Keelson on that machine and check its log, or restore the volume's "
-                + "last backup elsewhere: keelson volume move \(claim.name)\(id.namespaceFlag)"
+                ". Restart Keelson on that machine, with a new join token if it is refused. If the "
+                + "machine is lost, delete the claim and its pod to start empty, or restore the "
+                + "volume if it has a backup: keelson volume move \(claim.name)\(id.namespaceFlag)"
         }
-        finding.suspects = [Suspect(ObjectID("Node", "", host.values[0]), [])]
+        // Restoring the Node would not bring its machine back.
+        finding.suspects = []
         report(finding)
     }
 

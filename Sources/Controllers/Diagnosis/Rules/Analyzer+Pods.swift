@@ -116,7 +116,14 @@ extension Analyzer {
                 ])
         ]
         finding.explainedBy = concernsClaim ? pod.claimIDs : []
-        for claim in finding.explainedBy { checkNode(ofClaim: claim) }
+        for claim in finding.explainedBy {
+            checkNode(ofClaim: claim)
+            // A tenant can read neither the volume nor the nodes.
+            if let node = object(claim)?.annotation("volume.kubernetes.io/selected-node") {
+                finding.evidence.append(
+                    "the volume of claim \(claim.name) was made for node \(node)")
+            }
+        }
         let nodes: [Node] = snapshot.all(Node.self)
         if message.contains("Insufficient") {
             finding.evidence.append(
