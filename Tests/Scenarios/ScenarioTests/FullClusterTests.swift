@@ -24,6 +24,10 @@ struct FullClusterTests {
         try Scenario.run("Upgrades/rolling", format)
     }
 
+    @Test func `servers on an external store are upgraded`() throws {
+        try Scenario.run("Upgrades/rolling", "package", "etcd", "s1", "s2", "a1")
+    }
+
     @Test func `pods get certificates from a signer, and renew them`() throws {
         try Scenario.run("Node/certificates")
     }

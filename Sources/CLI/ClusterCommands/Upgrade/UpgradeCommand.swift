@@ -183,7 +183,9 @@ package struct UpgradeCommand: ClusterCommand {
             if !skipBackup { _ = try session.client.call("GET", "/keelson/v1/history/backups") }
         } catch let failure as APIFailure {
             obstacles.append(
-                "cannot take a backup (--skip-backup goes without): " + failure.message)
+                "cannot take a backup (--skip-backup goes without): "
+                    + (failure.code == 404
+                        ? "Keelson does not back up an external store" : failure.message))
         }
         guard !obstacles.isEmpty else { return }
         Standard.complain("error: the upgrade cannot start, and nothing was changed")
