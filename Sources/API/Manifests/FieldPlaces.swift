@@ -26,6 +26,11 @@ package struct FieldPlaces: Sendable, Equatable {
         nearest(path[...]).place
     }
 
+    /// The scalar at a path as it was written, such as `1.30` for a number.
+    package func text(of path: String) -> String? {
+        if case .text(let text) = nearest(path[...]).parts { text } else { nil }
+    }
+
     /// The same value somewhere else.
     func at(_ place: Place) -> FieldPlaces { FieldPlaces(place: place, parts: parts) }
 

@@ -18,6 +18,8 @@ import Testing
                 "node-label: [a=b, c=d]\nroles: [store, api]",
                 ["--node-label=a=b", "--node-label=c=d", "--roles=store,api"]
             ),
+            ("node-name: 010\ntoken: 1e3", ["--node-name=010", "--token=1e3"]),
+            (#"{"node-name": 1.10, "roles": [a, 2.0]}"#, ["--node-name=1.10", "--roles=a,2.0"]),
             ("migrate-network: true\nrehearsal: false", ["--migrate-network"]),
             (
                 "backup-continuous: false\nelection-timeout: 3000",
@@ -30,6 +32,7 @@ import Testing
 
     @Test(arguments: [
         ("name: a\n\nnode-nmae: b", "c.yaml:3: unknown key \"node-nmae\""),
+        ("node-label: {a: b}", "c.yaml:1: node-label must be a text or a list"),
         ("config: other", "c.yaml:1: unknown key"),
         ("token: [s3cret", "not valid YAML"),
         ("name: a\nname: b", "c.yaml:2: not valid YAML, or a key is given twice"),

@@ -57,6 +57,8 @@ must k down
 login() { echo "{\"auths\": {\"localhost:5001\": {\"auth\": \"$(printf 'AWS:%s' "$1" | base64)\"}}}" > "$T/logins.json"; }
 echo '{"credsStore": "pass", "auths": {"localhost:5001": {}}}' > "$T/logins.json"
 must fails_with 'credential helpers are not run' k up --runtime containerd --registry-auth-file "$T/logins.json"
+echo '{"auths": {"registry.test": {"auth": "user:password"}}}' > "$T/logins.json"
+must fails_with 'not USER:PASSWORD in base64' k up --runtime containerd --registry-auth-file "$T/logins.json"
 login expired; must k up --runtime containerd --registry-auth-file "$T/logins.json"
 run shared
 eventually says 'ErrImagePull|ImagePullBackOff' k get pod shared

@@ -96,8 +96,9 @@ import Transport
             "--snapshot-count=5000", "--logger", "zap", "--pre-vote",
             "--experimental-initial-corrupt-check=true",
             "--experimental-watch-progress-notify-interval=5s",
+            "--log-level=verbose",
         ])
-        #expect(settings.ignoredFlags == ["snapshot-count", "logger", "pre-vote"])
+        #expect(settings.ignoredFlags == ["snapshot-count", "logger", "pre-vote", "log-level=verbose"])
         #expect(settings.checksCorruptionAtStart)
         #expect(settings.watchProgressNanoseconds == 5_000_000_000)
     }

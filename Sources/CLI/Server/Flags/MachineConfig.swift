@@ -57,8 +57,13 @@ struct MachineConfig {
                 warnings.append("--\(name) on the command line overrides \(place)")
                 continue
             }
-            guard let words = Self.words(name, member.value, flag, store) else {
+            guard let words = Self.words(name, member.value, documents[0].places, flag, store)
+            else {
                 let isSwitch: Bool = store?.isBoolean ?? flag?.isSwitch == true
+                if flag?.isRepeatable == true {
+                    throw FlagError(
+                        "\(place): \(name) must be a text or a list of texts, as in [a=b, c=d]")
+                }
                 throw FlagError(
                     "\(place): \(name) must be "
                         + (isSwitch
@@ -71,13 +76,16 @@ struct MachineConfig {
 
     /// Nil for a value of the wrong type.
     private static func words(
-        _ name: String, _ value: JSON, _ flag: ServerFlag?, _ store: StoreFlag?
+        _ name: String, _ value: JSON, _ places: FieldPlaces?, _ flag: ServerFlag?,
+        _ store: StoreFlag?
     ) -> [String]? {
         if store?.isBoolean == true { return value.boolValue.map { ["--\(name)=\($0)"] } }
         if flag?.isSwitch == true { return value.boolValue.map { $0 ? ["--" + name] : [] } }
         let items: [JSON] = value.arrayValue ?? [value]
-        let texts: [String] = items.compactMap {
-            $0.stringValue ?? ($0.numberValue == nil ? nil : $0.encodedText)
+        let texts: [String] = items.enumerated().compactMap { index, item in
+            guard item.numberValue != nil else { return item.stringValue }
+            // YAML reads 010 as 8 and 1.30 as 1.3, but a flag takes them as they are written.
+            return places?.text(of: "\(name)[\(index)]") ?? item.encodedText
         }
         guard texts.count == items.count else { return nil }
         if flag?.isRepeatable == true { return texts.map { "--\(name)=\($0)" } }

@@ -4,6 +4,7 @@ internal import HostNetwork
 internal import HostSystem
 internal import Objects
 package import PodModel
+internal import Primitives
 package import ResourceModel
 internal import Runtimes
 
@@ -51,6 +52,12 @@ package actor CredentialProviders {
             throw ConfigurationFailure(
                 "\(path) is not a Docker config.json with a login in each entry of auths; credential helpers are not run"
             )
+        }
+        for entry in entries {
+            guard let auth = entry.value["auth"].stringValue, !auth.isEmpty,
+                Base64.decode(auth)?.contains(UInt8(ascii: ":")) != true
+            else { continue }
+            throw ConfigurationFailure("\(path) has an auth that is not USER:PASSWORD in base64")
         }
         return auths
     }

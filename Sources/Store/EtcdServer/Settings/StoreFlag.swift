@@ -114,7 +114,13 @@ package struct StoreFlag: Sendable {
         urls("listen-metrics-urls", "extra URLs for /metrics and /health") {
             $0.listenMetricsURLs = $1
         },
-        text("log-level", "debug, info, warn or error") { $0.logLevel = $1 },
+        text("log-level", "debug, info, warn or error") {
+            $0.logLevel = $1
+            // Released versions start with any level, so an unknown one is only a warning.
+            if !["debug", "info", "warn", "error", "dpanic", "panic", "fatal"].contains($1) {
+                $0.ignoredFlags.append("log-level=" + $1)
+            }
+        },
     ]
 
     private static let cluster: [StoreFlag] = [
