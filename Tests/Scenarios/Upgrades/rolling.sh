@@ -20,6 +20,8 @@ boot() {
     eventually inside "$1" systemctl list-jobs
 }
 cut_power() {
+    # All processes stop first, or one could react to the end of another and still write to the disk.
+    find /sys/fs/cgroup -path "*/$group-$1/*" -name cgroup.procs -exec cat {} + 2> /dev/null | sort -u | grep -vx 0 | xargs -r kill -STOP 2> /dev/null
     kill -9 "${BOOTS[$1]}"
     ip link delete "to-$1"; ip netns delete "$1"
     for _ in $(seq 100); do
