@@ -77,8 +77,9 @@ package enum PodPlan {
             // Sidecars end after the others, the last one first.
             let running = situation.containers.filter(\.isRunning).map(\.name)
             let sidecars = PodContainers.sidecars(of: pod).compactMap { $0["name"].stringValue }
-                .filter(running.contains)
-            let others = running.filter { !sidecars.contains($0) }
+                .filter { found[$0]?.isRunning == true }
+            let sidecarNames = Set(sidecars)
+            let others = running.filter { !sidecarNames.contains($0) }
             return (others.isEmpty ? Array(sidecars.suffix(1)) : others)
                 .map { .stop(container: $0, reason: .podEnds) }
         }
@@ -100,11 +101,12 @@ package enum PodPlan {
             }
             if !goesOn, container?.termination?.exitCode == 0, container?.isSuperseded == false { continue }
             actions += steps(name, container, RestartRules(spec, in: pod), situation)
+            guard goesOn else { return actions }
+            if container?.isStarted == true { continue }
             // A sidecar that has ended holds nothing up if the start has already got past it.
             let later: [String] = PodContainers.all(of: pod).map { Container($0).name }.drop { $0 != name }
                 .filter { $0 != name && !situation.inLostSandbox.contains($0) }
-            let isUp = container?.isStarted == true || later.contains { found[$0]?.isSuperseded == false }
-            guard goesOn, isUp else { return actions }
+            guard later.contains(where: { found[$0]?.isSuperseded == false }) else { return actions }
         }
         for spec in PodContainers.main(of: pod) {
             let name = spec["name"].stringValue ?? ""

@@ -144,12 +144,11 @@ package enum PodStatusReport {
     ) -> JSON {
         // The containers share 12 KiB for their termination messages, as with the kubelet.
         let bytesMax: Int = (12 << 10) / max(1, PodContainers.includingEphemeral(of: pod).count)
+        let found = Dictionary(containers.map { ($0.name, $0) }) { first, _ in first }
         return .array(
             specs.map { spec in
                 let name = spec["name"].stringValue ?? ""
-                let observed =
-                    containers.first { $0.name == name }
-                    ?? ContainerObservation(name: name, state: unseen(pod, facts))
+                let observed = found[name] ?? ContainerObservation(name: name, state: unseen(pod, facts))
                 return observed.status(of: Container(spec), messageBytesMax: bytesMax)
             })
     }

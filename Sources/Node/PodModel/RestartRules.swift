@@ -43,7 +43,7 @@ extension PodStateMachine {
     func supersede(_ observations: inout [ContainerObservation], in view: RuntimeView) {
         let epoch: Int = epoch(in: view)
         guard epoch > 0 else { return }
-        let names: [String] = PodContainers.all(of: pod).map { Container($0).name }
+        let names = Set(PodContainers.all(of: pod).map { Container($0).name })
         for index in observations.indices where names.contains(observations[index].name) {
             guard let run = view.latest(observations[index].name),
                 run.epoch < epoch || !run.isRunning && run.termination == nil
@@ -59,8 +59,11 @@ extension PodStateMachine {
         else {
             return 0
         }
+        let specs = Dictionary(grouping: PodContainers.includingEphemeral(of: pod)) {
+            Container($0).name
+        }
         return view.containers.map { run -> Int in
-            guard let code = run.termination?.exitCode, let spec = spec(of: run.name) else {
+            guard let code = run.termination?.exitCode, let spec = specs[run.name]?.first else {
                 return run.epoch
             }
             return run.epoch + (RestartRules(spec, in: pod).restartsAll(exitCode: code) ? 1 : 0)

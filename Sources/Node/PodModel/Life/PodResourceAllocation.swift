@@ -61,6 +61,7 @@ struct PodResourceAllocation: Sendable {
         let generation: Int? = Pod(pod)[optional: \.metadata.generation]
         var status: PodStatus = Pod(pod).status
         guard !status.containerStatuses.isEmpty else { return }
+        let runsByName = Dictionary(grouping: running, by: \.name)
         func reported(_ given: ContainerStatus) -> ContainerStatus {
             let name: String = given.name
             guard let own = allocated[name] else { return given }
@@ -68,7 +69,7 @@ struct PodResourceAllocation: Sendable {
             let requests: ResourceAmounts = ResourceRequirements(own).requests
             if !requests.isEmpty { item.allocatedResources = requests }
             item.resources = ResourceRequirements(
-                running.first { $0.name == name }.flatMap(outdated) ?? own)
+                runsByName[name]?.first.flatMap(outdated) ?? own)
             return item
         }
         let initial: [ContainerStatus] = status.initContainerStatuses

@@ -24,7 +24,7 @@ extension PodStateMachine {
             guard var run = ContainerRun(lastStartedIn: status, sandboxID: initialized ?? "") else {
                 return nil
             }
-            let known: [ContainerRun] = view.containers.filter { $0.name == status.name }
+            let known: [ContainerRun] = view.runs(of: status.name)
             guard let successor = known.first else { return run }
             // The lost container stays the `lastState` of the one that replaces it.
             guard known.count == 1, successor.attempt > 0 else { return nil }

@@ -37,7 +37,9 @@ extension PodStateMachine {
     mutating func tendProbers() {
         let running: [ContainerRun] = view.containers.filter(\.isRunning)
         for (name, life) in containers
-        where !running.contains(where: { $0.id == life.prober?.containerID }) {
+        where !view.runs(of: name).contains(where: {
+            $0.isRunning && $0.id == life.prober?.containerID
+        }) {
             self[name].prober = nil
         }
         for run in running where self[run.name].prober == nil {

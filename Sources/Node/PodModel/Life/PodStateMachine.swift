@@ -219,11 +219,10 @@ package struct PodStateMachine: Sendable {
                 .normal("SandboxChanged", "Pod sandbox changed, it will be killed and re-created."))
         }
         (view, sandbox.current, isStale) = (new, current, false)
-        for lost in lostContainers(in: new) {
-            view.containers.append(lost)
-            // It has not crashed: the repair of an image removes containers too.
-            if new.latest(lost.name) == nil { self[lost.name].backOff = nil }
-        }
+        let lost: [ContainerRun] = lostContainers(in: new)
+        if !lost.isEmpty { view.containers += lost }
+        // They have not crashed: the repair of an image removes containers too.
+        for run in lost where new.latest(run.name) == nil { self[run.name].backOff = nil }
         for case .podFailure(let reason, let message)? in new.containers.map(\.stopRecord)
         where rejection == nil {
             rejection = (reason, message)

@@ -13,12 +13,18 @@ package struct RuntimeView: Sendable {
 
     /// The oldest first.
     package var sandboxes: [Sandbox] = []
-    package var containers: [ContainerRun] = []
+    package var containers: [ContainerRun] = [] {
+        didSet { runsByName = Dictionary(grouping: containers, by: \.name) }
+    }
+    /// Every round looks up each container several times, and a pod has a round per init container.
+    private var runsByName: [String: [ContainerRun]] = [:]
 
     package init() {}
 
+    func runs(of name: String) -> [ContainerRun] { runsByName[name] ?? [] }
+
     func latest(_ name: String) -> ContainerRun? {
-        containers.filter { $0.name == name }.max { $0.attempt < $1.attempt }
+        runs(of: name).max { $0.attempt < $1.attempt }
     }
 }
 
@@ -71,7 +77,8 @@ extension ContainerObservation {
         isReady: (ContainerRun) -> Bool = { _ in true }
     ) -> [ContainerObservation] {
         var observations: [ContainerObservation] = []
-        for (name, attempts) in Dictionary(grouping: records, by: \.name) {
+        let runsByName = Dictionary(grouping: records, by: \.name)
+        for (name, attempts) in runsByName {
             let attempts = attempts.sorted { $0.attempt < $1.attempt }
             guard let latest = attempts.last else { continue }
             var observation = ContainerObservation(
@@ -90,7 +97,7 @@ extension ContainerObservation {
             }
             observations.append(observation)
         }
-        for (name, reason) in waiting where !observations.contains(where: { $0.name == name }) {
+        for (name, reason) in waiting where runsByName[name] == nil {
             observations.append(
                 ContainerObservation(
                     name: name, state: .waiting(reason: reason.reason, message: reason.message)))
