@@ -23,7 +23,7 @@ struct AgentCommand: ParsableCommand {
         let config: MachineConfig
         do {
             config = try MachineConfig(arguments, for: .agent)
-            options = try AgentSettings(config.arguments)
+            options = try config.parsed { try AgentSettings($0) }
         } catch {
             StandardStream.error.offer("error: \(error)\n")
             Glibc.exit(2)

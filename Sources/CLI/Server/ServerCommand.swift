@@ -40,7 +40,7 @@ struct ServerCommand: ParsableCommand {
     private func parsed() -> ServerSettings {
         do {
             let config = try MachineConfig(arguments, for: .server)
-            if var options = try ServerSettings(config.arguments) {
+            if var options = try config.parsed(by: { try ServerSettings($0) }) {
                 options.warnings += config.warnings
                 return options
             }

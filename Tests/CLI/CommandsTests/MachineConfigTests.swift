@@ -1,3 +1,4 @@
+import ClusterHost
 import Testing
 
 @testable import Server
@@ -45,6 +46,21 @@ import Testing
         #expect(
             error?.description.contains(message) == true
                 && error?.description.contains("s3cret") == false)
+    }
+
+    @Test(
+        arguments: [
+            ("name: a\nmax-pods: none", [], "expected 1 to 5000 (max-pods is set at c.yaml:2)"),
+            ("name: abc\nelection-timeout: abc", [], " (election-timeout is set at c.yaml:2)"),
+            ("roles: [store, cook]", [], " (roles is set at c.yaml:1)"),
+            ("\nlisten-client-urls: foo", [], " (listen-client-urls is set at c.yaml:2)"),
+            ("max-pods: 5", ["--max-pods=none"], "expected 1 to 5000"),
+        ] as [(String, [String], String)])
+    func `a value that its flag refuses is located`(text: String, flags: [String], end: String) {
+        let error = #expect(throws: FlagError.self) {
+            try read(text, flags: flags).parsed { try ServerSettings($0) }
+        }
+        #expect(error?.description.hasSuffix(end) == true)
     }
 
     @Test func `the command line wins with a warning, and adds to a list`() throws {

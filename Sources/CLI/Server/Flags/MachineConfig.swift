@@ -13,6 +13,8 @@ struct MachineConfig {
     private(set) var arguments: [String] = []
     /// One for each key that the command line overrides.
     private(set) var warnings: [String] = []
+    /// The keys that are in effect.
+    private var keys: [(name: String, value: JSON, place: String)] = []
 
     init(_ given: [String], for role: Role) throws {
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
@@ -70,8 +72,28 @@ struct MachineConfig {
                             ? "true or false" : "a text or a number; quote words such as no"))
             }
             arguments += words
+            keys.append((name, member.value, place))
         }
         arguments += flags
+    }
+
+    /// Parses the arguments. An error gains the lines of the keys whose flag or value it mentions.
+    func parsed<Settings>(by parse: ([String]) throws -> Settings) throws(FlagError) -> Settings {
+        do {
+            return try parse(arguments)
+        } catch {
+            let message: String = "\(error)"
+            let words: [Substring] = message.split { !$0.isLetter && !$0.isNumber && $0 != "-" }
+            let namesFlag: Bool = words.contains { $0.hasPrefix("--") }
+            let places: [String] = keys.filter { key in
+                if namesFlag { return words.contains("--\(key.name)") }
+                return (key.value.arrayValue ?? [key.value]).compactMap(\.stringValue)
+                    .flatMap { $0.split(separator: ",") }
+                    .contains { message.firstRange(of: "\"\($0)\"") != nil }
+            }.map { "\($0.name) is set at \($0.place)" }
+            throw FlagError(
+                places.isEmpty ? message : "\(message) (\(places.joined(separator: ", ")))")
+        }
     }
 
     /// Nil for a value of the wrong type.
