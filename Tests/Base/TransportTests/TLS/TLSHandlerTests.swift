@@ -114,6 +114,26 @@ import Testing
         #expect(done.suffix(2) == ["not late", "not too late"])
     }
 
+    @Test(arguments: ["ca", "other"], ["ca", "other"])
+    func `a verdict is outdated when the client's CA gains or loses trust`(
+        before: String, after: String
+    ) throws {
+        let papers = try Papers()
+        func context(trusting name: String) throws -> TLSContext {
+            try TLSContext(
+                server: papers["server"], clients: .optional, authorities: papers.path(name))
+        }
+        let handler = TLSHandler(server: try context(trusting: before))
+        let pair = try TLSPair(
+            client: TLSHandler(
+                client: TLSContext(client: papers["client"], authorities: papers.path("ca")),
+                host: "127.0.0.1"),
+            server: handler)
+        try pair.carry()
+        #expect((handler.peerCertificate != nil) == (before == "ca"))
+        #expect(try handler.hasOutdatedVerdict(under: context(trusting: after)) == (before != after))
+    }
+
     @Test func `a server knows who has shown a good certificate`() throws {
         let papers = try Papers()
         for name in ["client", nil] {
