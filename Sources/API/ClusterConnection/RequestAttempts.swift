@@ -42,11 +42,13 @@ package struct RequestAttempts {
         server = endpoint.server
         guard !endpoint.servers.isEmpty else { return }
         self.request.connectTimeout = min(request.connectTimeout, .seconds(3))
-        if let other = Self.substitutes.withLock({ $0[endpoint.server] }),
-            endpoint.servers.contains(other)
-        {
-            move(to: other)
-        }
+        if case let other = Self.currentServer(of: endpoint), other != server { move(to: other) }
+    }
+
+    /// The server that gets this process's next request.
+    package static func currentServer(of endpoint: ClusterEndpoint) -> String {
+        let substitute: String? = substitutes.withLock { $0[endpoint.server] }
+        return endpoint.servers.first { $0 == substitute } ?? endpoint.server
     }
 
     /// - Parameter credential: the current one of `endpoint.credentials`.

@@ -73,6 +73,7 @@ move s2 0 6
 advice='does not have the address 10.9.0.2.*--advertise-address'
 eventually grep -E "$advice" "$T/s2.log"
 eventually says "$advice" on s2 "$KEELSON" status --kubeconfig "$T/s2/kubeconfig"
+must grep '^Server https://10.9.0.5:6443,' "$T/heard"
 stop s2 -KILL; rm "$T/s2/node.json"
 refused "$advice" s2 server --runtime containerd
 renamed s2 server --runtime containerd --advertise-address 10.9.0.6

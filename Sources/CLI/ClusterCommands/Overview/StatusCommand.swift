@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupSource
 internal import ClusterAccess
+internal import ClusterConnection
 internal import CommandSupport
 internal import HostSystem
 internal import Printing
@@ -68,7 +69,8 @@ package struct StatusCommand: ClusterCommand {
 
     private func showTables(_ status: ClusterStatus, _ session: Session) {
         defer { Standard.say("") }
-        Standard.say("Server \(session.client.endpoint.server), \(status.version ?? "of unknown version")")
+        let server: String = RequestAttempts.currentServer(of: session.client.endpoint)
+        Standard.say("Server \(server), \(status.version ?? "of unknown version")")
         if let rehearsal = status.servers.rehearsal { Standard.say(Colour.yellow(rehearsal)) }
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], status.store.rows)
         show("Backups", BackupOverview.columns, status.backups.rows)

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import ClusterAccess
+internal import ClusterConnection
 internal import CommandSupport
 internal import HostSystem
 internal import Objects
@@ -51,7 +52,6 @@ package struct ClusterInfoCommand: ClusterCommand {
     package init() {}
 
     func run(_ session: Session) throws {
-        let server: String = session.client.endpoint.server
         let namespace: String = session.namespaceIsGiven ? session.namespace : "kube-system"
         var services: [JSON] = []
         do {
@@ -62,6 +62,7 @@ package struct ClusterInfoCommand: ClusterCommand {
         } catch let failure as APIFailure where failure.code == 403 {
             // The server has answered, and a tenant may not see its services.
         }
+        let server: String = RequestAttempts.currentServer(of: session.client.endpoint)
         Standard.say("Kubernetes control plane is running at \(server)")
         for service in services {
             let title: String =
