@@ -142,7 +142,8 @@ struct ImageCommand: ParsableCommand {
             }
             for image in result.changed {
                 // CRI learns of it a moment later.
-                for _ in 0..<200 where try await client.image(image) == nil {
+                for _ in 0..<200 {
+                    guard try await client.image(image) == nil else { break }
                     try await Task.sleep(for: .milliseconds(25))
                 }
                 print("imported \(image)")

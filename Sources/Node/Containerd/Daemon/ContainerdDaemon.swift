@@ -226,7 +226,8 @@ package actor ContainerdDaemon {
     package func stop() {
         guard let process = running() else { return }
         kill(process, SIGTERM)
-        for round in 0..<1_500 where running() == process {
+        for round in 0..<1_500 {
+            guard running() == process else { break }
             if round == 1_000 { kill(process, SIGKILL) }
             poll(nil, 0, 10)
         }
