@@ -11,8 +11,8 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 
 # What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
 test: unit-deps ## Before each commit: lint, unit tests, seeds, and each main job once; no root
-	@$(TALLY) --first lint test-build --with clients \
-	    --then test-reference test-live test-smoke --beside test-cores simulate determinism canary cluster-seeds
+	@$(TALLY) --first lint test-build --with $(DOWNLOADS) \
+	    --then test-reference test-live test-smoke cluster-seeds --beside test-cores simulate determinism canary
 
 test-integration: test-deps ## Scenarios and comparisons with peers, on the same build; as root
 	@$(TALLY) --first test-build --with tools --then test-peers test-e2e --and test-scenarios

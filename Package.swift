@@ -72,7 +72,8 @@ let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
 
 /// The modules that the tests' time goes to. That build optimises no others.
 let optimisedForTests: Set<String> = [
-    "Admission", "Environment", "JSONModel", "Kinds", "MVCC", "Primitives", "Raft", "ReplicatedStore",
+    "Admission", "Environment", "GatewayModel", "JSONModel", "Kinds", "MVCC", "Manifests", "PodModel",
+    "Primitives", "Raft", "ReplicatedStore",
     "ResourceModel", "SimulatedEnvironment", "Simulator", "Storage", "StoreModel", "TidyTests",
     "Transport", "Verification", "VolumeBackupsTests", "Watching", "Wire", "WriteAheadLog",
 ]

@@ -1,6 +1,8 @@
 # The parts of `make test`, `make test-integration` and `make test-full`.
 
 TALLY := KEELSON='$(or $(KEELSON),$(CURDIR)/$(TESTED)/keelson)' .ci/tally
+# What `make test` fetches while it builds.
+DOWNLOADS := clients
 # The test modules with real clocks, sockets or processes.
 LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Benchmark Certificates Cluster ClusterConnection Controllers EtcdServer $\
 	HTTPClient HostSystem ModelStorage NameServer NodeAgent NodeCache ObjectStorage Reconciliation $\

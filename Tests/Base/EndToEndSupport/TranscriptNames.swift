@@ -17,25 +17,37 @@ enum TranscriptNames {
             return "pod-\(number)"
         }
         let host = "127.0.0.1"
+        // A literal is parsed each time that it is evaluated, so none stands in the loop.
+        let identifier = #/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/#
+        let podSuffix = #/(-[b-z2-9]{8,10}-)([b-z2-9]{5})\b/#
+        let timestamp = #/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/#
+        let headerTime = #/\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [+]0000/#
+        let goTime = #/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [+]0000/#
+        let version = #/(resourceVersion"?: ?"?|Resource Version: *)\d+/#
+        let token = #/("continue": ?")[^"]+/#
+        let age = #/(^| )(\d\ds|\ds ?)(?= |$|\^M)/#
+        let deletion = #/ deleted from \S+ namespace/#
+        let duration = #/(over|back-off) (\d+[smh])+/#
+        let diffFile = #/(LIVE|MERGED)-\d+/#
         var lines = text.replacing(scratch, with: "SCRATCH").split(
             separator: "\n", omittingEmptySubsequences: false
         ).map { line in
             withoutAddresses(String(line))
                 // Behind its address: services have ports of the same range.
                 .replacing("\(host):\(port)", with: "\(host):PORT")
-                .replacing(#/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/#) { uid($0.0) }
-                .replacing(#/(-[b-z2-9]{8,10}-)([b-z2-9]{5})\b/#) { $0.1 + pod($0.0) }
-                .replacing(#/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/#, with: "TIME")
-                .replacing(#/\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [+]0000/#, with: "TIME")
-                .replacing(#/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [+]0000/#, with: "TIME")
-                .replacing(#/(resourceVersion"?: ?"?|Resource Version: *)\d+/#) { $0.1 + "N" }
-                .replacing(#/("continue": ?")[^"]+/#) { $0.1 + "TOKEN" }
-                .replacing(#/(^| )(\d\ds|\ds ?)(?= |$|\^M)/#) { $0.1 + "AGE" }
-                .replacing(#/ deleted from \S+ namespace/#, with: " deleted")
-                .replacing(#/(over|back-off) (\d+[smh])+/#) { $0.1 + " AGE" }
+                .replacing(identifier) { uid($0.0) }
+                .replacing(podSuffix) { $0.1 + pod($0.0) }
+                .replacing(timestamp, with: "TIME")
+                .replacing(headerTime, with: "TIME")
+                .replacing(goTime, with: "TIME")
+                .replacing(version) { $0.1 + "N" }
+                .replacing(token) { $0.1 + "TOKEN" }
+                .replacing(age) { $0.1 + "AGE" }
+                .replacing(deletion, with: " deleted")
+                .replacing(duration) { $0.1 + " AGE" }
                 // Older kubectls describe a projected ConfigMap in other words.
                 .replacing("ConfigMapOptional:       <nil>", with: "Optional:                false")
-                .replacing(#/(LIVE|MERGED)-\d+/#) { $0.1 + "-N" }
+                .replacing(diffFile) { $0.1 + "-N" }
         }
         while lines.last == "" { lines.removeLast() }
         return lines

@@ -33,9 +33,9 @@ final class TimedCluster {
     private(set) var commitDelays = (sum: 0, longest: 0, count: 0)
     private(set) var answered = 0
     private var machines: [PeerID: Machine] = [:]
-    private var events: [(at: Int, number: Int, what: Occurrence)] = []
+    /// In the order in which they happen.
+    private var events: [(at: Int, what: Occurrence)] = []
     private var now = 0
-    private var lastNumber = 0
     private var lastRequest: UInt64 = 0
     private var committedAt: [LogIndex: Int] = [:]
     private let delays: Delays
@@ -76,10 +76,7 @@ final class TimedCluster {
         let end = now + duration
         var nextTick = (now / 100_000 + 1) * 100_000
         while true {
-            let next = events.indices.min {
-                (events[$0].at, events[$0].number) < (events[$1].at, events[$1].number)
-            }
-            let at = next.map { events[$0].at } ?? .max
+            let at = events.first?.at ?? .max
             if min(at, nextTick) > end { break }
             if nextTick <= at {
                 now = nextTick
@@ -91,14 +88,15 @@ final class TimedCluster {
                 continue
             }
             now = at
-            try handle(events.remove(at: next!).what)
+            try handle(events.removeFirst().what)
         }
         now = end
     }
 
     private func add(_ what: Occurrence, at time: Int) {
-        lastNumber += 1
-        events.append((time, lastNumber, what))
+        var index = events.count
+        while index > 0, events[index - 1].at > time { index -= 1 }
+        events.insert((time, what), at: index)
     }
 
     private func handle(_ what: Occurrence) throws {
