@@ -9,6 +9,8 @@ start_etcd() { "$ETCD" --data-dir "$1" >> etcd.log 2>&1 & etcd=$!; disown; }
 end() { kill "${2:--TERM}" "$1"; eventually test ! -e "/proc/$1"; }
 ctl() { etcdctl --user root:secret "$@"; }
 migrate() { "$KEELSON" migrate etcd --data-dir store --user root:secret; }
+# A background job empties its log too late: the next command could still read the lines of the last run.
+start_migration() { : > migrate.log; migrate > migrate.log 2>&1 & migration=$!; }
 is_ready() { [ "$(grep -c '^Ready' migrate.log)" = "$1" ]; }
 # Everything that clients can see, without the headers of the answers.
 contents() {
@@ -48,7 +50,7 @@ must fails_with 'runs etcd.*keelson migrate' k store --data-dir added --name new
 end $other -KILL
 
 step "it follows each kind of change, and copies again after a change of users"
-migrate > migrate.log 2>&1 & migration=$!
+start_migration
 eventually is_ready 1
 must fails_with 'another migration' migrate
 must ctl user add late:password
@@ -83,7 +85,7 @@ must says '^etcd_server_request_duration_seconds_count.*type="Range"' $CURL http
 step "a stopped etcd is copied from its directory"
 end $store
 mv store first
-migrate > migrate.log 2>&1 & migration=$!
+start_migration
 eventually grep 'Waiting for a store' migrate.log
 must fails_with "holds etcd's log" bin/etcd --data-dir store --wal-dir etcd/member/wal
 bin/etcd --data-dir store > store.log 2>&1 & store=$!
@@ -101,7 +103,7 @@ for damage in '\0377\0377' '\0\0\0\0\0\0\0\0'; do
 done
 
 step "an etcd that starts again is not taken for the store, and neither loses its data"
-migrate > migrate.log 2>&1 & migration=$!
+start_migration
 eventually grep 'has moved already' migrate.log
 start_etcd etcd
 eventually ctl put /app/first 5
