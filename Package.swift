@@ -41,7 +41,7 @@ enum Subject: String {
 enum Kind {
     /// No I/O, clock, randomness or async; imports only pure and vocabulary modules.
     case pure
-    /// Types and protocols that pure modules share with the others.
+    /// KeelsonTypes and protocols that pure modules share with the others.
     case vocabulary
     case library
     case executable
@@ -179,10 +179,10 @@ let store: [Module] = [
 let api: [Module] = [
     module(.api, "APITestSupport", .testSupport, "EtcdServer MembershipAPI"),
     module(.api, "ResourceModel", .vocabulary, "JSONModel"),
-    module(.api, "ObjectModel", .pure, "ResourceModel", release: "-Osize"),
-    module(.api, "Types", .pure, "ObjectModel", release: "-Onone"),
-    module(.api, "Messages", .pure, "ObjectModel", release: "-Onone"),
-    module(.api, "Objects", .pure, "Types", release: "-Osize"),
+    module(.api, "KeelsonObjectModel", .pure, "ResourceModel", release: "-Osize"),
+    module(.api, "KeelsonTypes", .pure, "KeelsonObjectModel", release: "-Onone"),
+    module(.api, "Messages", .pure, "KeelsonObjectModel", release: "-Onone"),
+    module(.api, "Objects", .pure, "KeelsonTypes", release: "-Osize"),
     module(.api, "ObjectsTests", .tests, "Generate Messages", exclude: ["Recorded"]),
     module(.api, "ServiceModel", .vocabulary, "ResourceModel"),
     module(.api, "VolumeProtocol", .vocabulary, "ClusterRecords Kinds", release: "-Osize"),
@@ -254,12 +254,12 @@ let controllers: [Module] = [
         release: "-Osize"),
     module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
     module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests"),
-    module(.controllers, "Webhooks", .library, "APIClient Certificates HealthPages Transport", release: "-Onone"),
+    module(.controllers, "KeelsonWebhooks", .library, "APIClient Certificates HealthPages Transport", release: "-Onone"),
     module(.controllers, "Operators", .library, "Reconciliation"),
     module(
         .controllers, "KeelsonOperator", .library, "ArgumentParser ClusterConnection ControllerHost HealthPages Operators",
         release: "-Osize"),
-    module(.controllers, "KeelsonOperatorWebhooks", .library, "KeelsonOperator Webhooks"),
+    module(.controllers, "KeelsonOperatorWebhooks", .library, "KeelsonOperator KeelsonWebhooks"),
     module(.controllers, "KeelsonOperatorTesting", .library, "CustomResources Operators Patching"),
     module(.controllers, "PlanningSupport", .testSupport, "Admission ModelKinds Planning"),
     module(.controllers, "PlanningTests", .tests, "HostSystem ModelPlanning PlanningSupport"),
@@ -354,7 +354,7 @@ let models: [Module] = [
         .models, "StockServing", .pure, "Admission AdmissionControl Authorization ModelPlanning ModelSources",
         release: "-Onone"),
     module(
-        .models, "ModelContainers", .library, "ClusterConnection ModelControllers ModelGateway StockServing Webhooks",
+        .models, "ModelContainers", .library, "ClusterConnection ModelControllers ModelGateway StockServing KeelsonWebhooks",
         release: "-Onone"),
     module(.models, "ModelClient", .library, "Manifests ModelPlanning ModelStorage", release: "-Onone"),
     module(.models, "StockServingTests", .tests, "ModelContainers PlanningSupport"),

@@ -11,7 +11,7 @@ internal import Planning
 internal import Reconciliation
 internal import ResourceModel
 internal import StockServing
-internal import Webhooks
+internal import KeelsonWebhooks
 
 /// Each replica serves the webhooks, and the leader runs the planners.
 extension ModelContainer {

@@ -5,7 +5,7 @@ internal import ResourceModel
 /// it in the package's root.
 @main
 enum Generate {
-    private static let objects: String = "Sources/API/Types/Generated"
+    private static let objects: String = "Sources/API/KeelsonTypes/Generated"
     private static let models: String = "Sources/Models/ModelTypes/Generated"
     private static let cluster: String = "Sources/Cluster/ClusterPlanning/Generated"
     private static let messages: [MessageSchema] = [
@@ -29,7 +29,7 @@ enum Generate {
             // Only Kubernetes' own kinds are part of the public library.
             let isPublic: Bool = views.contains { $0.value.name.hasPrefix("io.k8s.") }
             let access: String = isPublic ? "public" : "package"
-            let base: String = isOfModels ? "Objects" : "ObjectModel"
+            let base: String = isOfModels ? "Objects" : "KeelsonObjectModel"
             let declarations: [String] = views.sorted { $0.key.type < $1.key.type }.map {
                 view($0.key, of: $0.value, apiVersion: catalog.apiVersions[$0.key], access: access)
             }

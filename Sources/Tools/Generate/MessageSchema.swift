@@ -7,7 +7,7 @@ struct MessageSchema {
     let namespace: String
     let directory: String
     /// Imports the views' protocols, and with `package` also types of fields.
-    var base: String = "internal import ObjectModel"
+    var base: String = "internal import KeelsonObjectModel"
     let text: String
 
     var path: String { "\(directory)/\(namespace).swift" }
@@ -69,7 +69,7 @@ private struct MessageField {
 
     private var identifier: Substring { name == "do" ? "`do`" : name }
 
-    /// The subscript of ObjectModel/JSON+Fields.swift that reads the type.
+    /// The subscript of KeelsonObjectModel/JSON+Fields.swift that reads the type.
     private var label: String {
         let suffix: String = isOptional ? "OrNil: " : ": "
         return switch type {

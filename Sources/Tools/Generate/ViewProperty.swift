@@ -2,7 +2,7 @@ internal import ResourceModel
 
 /// How a view reads and writes one field.
 struct ViewProperty {
-    /// The string fields whose values are enums, which Types/Enumerations.swift declares.
+    /// The string fields whose values are enums, which KeelsonTypes/Enumerations.swift declares.
     private static let enumerations: [String: String] = [
         "CoreV1.PodStatus.phase": "PodPhase", "CoreV1.PodStatus.qosClass": "QOSClass",
         "CoreV1.Taint.effect": "TaintEffect", "CoreV1.Toleration.effect": "TaintEffect",
@@ -38,7 +38,7 @@ struct ViewProperty {
         return Self.keywords.contains(name) ? "`\(name)`" : name
     }
 
-    /// Each type has a subscript of its own in ObjectModel/JSON+Fields.swift. A public property is
+    /// Each type has a subscript of its own in KeelsonObjectModel/JSON+Fields.swift. A public property is
     /// compiled only into the modules that use it, since optimising all of them takes a minute.
     func declaration(access: String) -> String {
         let (type, label) = typeAndLabel

@@ -1,7 +1,7 @@
 // Generated from Sources/Tools/Generate/Schemas by `make views`. Do not edit.
 // swift-format-ignore-file
 
-internal import ObjectModel
+internal import KeelsonObjectModel
 package import ResourceModel
 
 package enum ComponentV1 {

@@ -1,7 +1,7 @@
 // Generated from Sources/Tools/Generate/Schemas by `make views`. Do not edit.
 // swift-format-ignore-file
 
-package import ObjectModel
+package import KeelsonObjectModel
 package import ResourceModel
 
 package enum KeelsonV1 {

@@ -1,6 +1,6 @@
 internal import Authorization
 internal import Kinds
-internal import ObjectModel
+internal import KeelsonObjectModel
 internal import Objects
 package import ResourceModel
 internal import ServiceModel

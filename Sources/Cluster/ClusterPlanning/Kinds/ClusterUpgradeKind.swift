@@ -1,5 +1,5 @@
 internal import Kinds
-internal import ObjectModel
+internal import KeelsonObjectModel
 internal import Objects
 package import ResourceModel
 

@@ -1,5 +1,5 @@
 internal import Kinds
-internal import ObjectModel
+internal import KeelsonObjectModel
 internal import ResourceModel
 
 /// What one server's flags say of ClusterSettings. A flag is written to the object when it is new or has

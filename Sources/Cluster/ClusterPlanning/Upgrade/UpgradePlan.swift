@@ -1,5 +1,5 @@
 package import Messages
-internal import ObjectModel
+internal import KeelsonObjectModel
 internal import Objects
 internal import ResourceModel
 

@@ -1,6 +1,6 @@
 internal import Kinds
 package import Messages
-internal import ObjectModel
+internal import KeelsonObjectModel
 internal import Objects
 internal import ResourceModel
 

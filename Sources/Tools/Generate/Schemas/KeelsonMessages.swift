@@ -2,7 +2,7 @@ extension MessageSchema {
     /// The bodies of the routes under `/keelson/v1`. Other releases read them, so fields stay.
     static let keelson = MessageSchema(
         namespace: "KeelsonV1", directory: "Sources/API/Messages/Generated",
-        base: "package import ObjectModel",
+        base: "package import KeelsonObjectModel",
         text: """
             # Joining and agents
             KeyPair: A certificate and its key, in PEM.

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "ObjectModel", "Types", "Objects", "Planning",
+LIBRARY = ["Primitives", "JSONModel", "ResourceModel", "Environment", "KeelsonObjectModel", "KeelsonTypes", "Objects", "Planning",
            "APIClient", "Reconciliation", "ControllerHost", "ClusterConnection", "Operators", "KeelsonOperator",
            "KeelsonOperatorTesting", "KeelsonOperatorWebhooks"]
 
@@ -51,7 +51,7 @@ def library(modules, sources):
     aliases = dict(match.group(2, 1) for line in lines if (match := re.fullmatch(r"(\w+): typealias \1 = (\w+V\d\.\1)", line)))
     for line in lines:
         yield line
-        yield re.sub(r"\b\w+V\d\.\w+", lambda match: aliases.get(match[0], match[0]), line).replace(" ObjectModel.", " Objects.")
+        yield re.sub(r"\b\w+V\d\.\w+", lambda match: aliases.get(match[0], match[0]), line).replace(" KeelsonObjectModel.", " Objects.")
 
 
 def declarations(modules, sources):

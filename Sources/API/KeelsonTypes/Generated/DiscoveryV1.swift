@@ -1,7 +1,7 @@
 // Generated from the schemas by `make views`. Do not edit.
 // swift-format-ignore-file
 
-public import ObjectModel
+public import KeelsonObjectModel
 public import ResourceModel
 
 public enum DiscoveryV1 {

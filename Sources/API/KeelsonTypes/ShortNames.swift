@@ -1,4 +1,4 @@
-public import ObjectModel
+public import KeelsonObjectModel
 public import ResourceModel
 
 // The most used views need no namespace. This list does not grow, since a new top-level name could
