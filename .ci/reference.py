@@ -18,7 +18,7 @@ INTRODUCTION: str = """\
 # Command reference
 
 `make reference` generates this page from the help of `keelson`; to change it, change the help.
-Every command takes `--help`. [Using the CLI](../guides/COMMANDS.md) covers kubeconfigs and the differences
+Every command takes `--help`. [Using the CLI](../guides/APPLICATIONS.md) covers kubeconfigs and the differences
 from kubectl."""
 # Flags that many commands share are listed once. Each set is that of a command with no others.
 SHARED_FLAGS: dict[str, str] = {

@@ -1,5 +1,5 @@
 # A CRD with a schema, defaults, printer columns, and the status and scale subresources. The next
-# file has a custom resource; docs/guides/CONTROLLERS.md shows how to write its controller.
+# file has a custom resource; docs/guides/OPERATORS.md shows how to write its controller.
 #
 #   keelson apply -f manifests/examples/07-definition.yaml --wait
 #   keelson api-resources --api-group=examples.keelson.dev

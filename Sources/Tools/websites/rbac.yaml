@@ -1,4 +1,4 @@
-# What the example operator of docs/guides/CONTROLLERS.md needs when it runs in a pod.
+# What the example operator of docs/guides/OPERATORS.md needs when it runs in a pod.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: websites, namespace: default}

@@ -47,7 +47,7 @@ BACKUPS() {
     run 5 "s/10m/1s/; s/r4711/1s/; s/ restore / restore --yes /"
     later 6
 }
-COMMANDS() { containers; run 1; run 2; }
+APPLICATIONS() { containers; run 1; run 2; }
 CONTAINERS() {
     containers
     image oci.tar app:1 && gzip < oci.tar > app.tar.gz
@@ -118,7 +118,7 @@ LLM-GATEWAY() {
     cp "$T/said" printed && must grep '"choices"' printed
 }
 # Models/migration.py follows an alias in a registry; here the manifest only has to be accepted.
-MIGRATING() {
+FROM-KSERVE() {
     containers
     echo '{apiVersion: serving.kserve.io/v1alpha1, kind: ClusterServingRuntime, metadata: {name: trees}, spec: {
         supportedModelFormats: [{name: sklearn, autoSelect: true}],
@@ -152,9 +152,9 @@ USERS() {
     eventually grep 'ready to serve' "$T/$guide.log"
     end
 }
-VOLUMES() { up; run 1; run 2; }
+VOLUME-BACKUPS() { up; run 1; run 2; }
 # These two come last, since they leave the one machine for several.
-OPERATIONS() {
+FORM-A-CLUSTER() {
     plug s1 0 1; plug s2 0 2; plug a1 0 3
     commands 1
     start s1 $(cut -d' ' -f2- 1)
@@ -177,12 +177,12 @@ clean() { [ ! -e "$DATA" ] || must k down --purge; rm -rf --one-file-system "$T/
 
 guides=("${@:2}")
 [ ${#guides[@]} != 0 ] || guides=(
-    ADMISSION AUTOSCALING BACKUPS COMMANDS CONTAINERS CUSTOM-RESOURCES DASHBOARD DIAGNOSIS DOCTOR ENVTEST ETCD EXTERNAL-STORE HISTORY INGRESS
-    LLM-GATEWAY MIGRATING MONITORING NETWORKING ROLLOUTS STORAGE SYNC USERS VOLUMES OPERATIONS SCHEDULING
+    ADMISSION AUTOSCALING BACKUPS APPLICATIONS CONTAINERS CUSTOM-RESOURCES DASHBOARD DIAGNOSIS DOCTOR ENVTEST ETCD EXTERNAL-STORE HISTORY INGRESS
+    LLM-GATEWAY FROM-KSERVE MONITORING NETWORKING ROLLOUTS STORAGE SYNC USERS VOLUME-BACKUPS FORM-A-CLUSTER SCHEDULING
 )
 for guide in "${guides[@]}"; do
     step "$guide"
-    case $guide in OPERATIONS | SCHEDULING) use_machines ;; esac
+    case $guide in FORM-A-CLUSTER | SCHEDULING) use_machines ;; esac
     mkdir "$T/$guide" && cd "$T/$guide" && ln -s "$ROOT/manifests" . || exit 1
     "$guide"
     for number in $(seq "$(block)"); do [ -e "$number" ] || fail "block $number of $guide has not run"; done

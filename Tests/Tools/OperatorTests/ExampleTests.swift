@@ -61,7 +61,7 @@ private struct Mutant: PlanController {
             try String(contentsOfFile: BuiltPrograms.root + "/" + path, encoding: .utf8)
         }
         let source = try text("Sources/Tools/websites/Websites.swift")
-        #expect(try text("docs/guides/CONTROLLERS.md").contains("```swift\n\(source)```\n"))
+        #expect(try text("docs/guides/OPERATORS.md").contains("```swift\n\(source)```\n"))
     }
 
     @Test func `a website gets its objects, and drift is repaired`() async throws {

@@ -8,7 +8,7 @@ internal import ServiceModel
 package typealias ClusterSettings = ClusterV1alpha1.ClusterSettings
 
 extension KindDefinition {
-    /// What all servers must agree on (docs/reference/OPERATIONS.md).
+    /// What all servers must agree on (docs/reference/SERVERS-AND-NODES.md).
     package static let clusterSettings = KindDefinition(
         group: "keelson.dev", version: "v1alpha1", kind: "ClusterSettings",
         resource: "clustersettings", isNamespaced: false, hasStatus: true,

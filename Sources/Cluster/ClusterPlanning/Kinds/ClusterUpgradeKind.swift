@@ -6,7 +6,7 @@ package import ResourceModel
 package typealias ClusterUpgrade = ClusterV1alpha1.ClusterUpgrade
 
 extension KindDefinition {
-    /// Moves all machines to one release (docs/reference/OPERATIONS.md).
+    /// Moves all machines to one release (docs/reference/SERVERS-AND-NODES.md).
     package static let clusterUpgrade = KindDefinition(
         group: "keelson.dev", version: "v1alpha1", kind: "ClusterUpgrade",
         resource: "clusterupgrades", isNamespaced: false, hasStatus: true,

@@ -12,7 +12,7 @@ import Testing
     }
 
     /// The verbs that keelson has, and the flags and messages in which it differs on purpose
-    /// (docs/guides/COMMANDS.md); calls with these go to kubectl even so.
+    /// (docs/guides/APPLICATIONS.md); calls with these go to kubectl even so.
     private static let ownVerbs =
         "get*|create*|delete*|scale*|label*|annotate*|patch*|set' 'image*|apply' '-*|wait*"
         + "|rollout*|events*|api-resources*|diff*|describe*|explain*|-n*"
