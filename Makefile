@@ -4,7 +4,7 @@
 include .make/build.mk .make/tools.mk .make/run.mk .make/test.mk .make/simulate.mk
 include .make/lint.mk .make/benchmark.mk .make/dist.mk
 
-run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart (DATA= KEELSON= FLAGS=)
+run: deps $(if $(KEELSON),,development) ## Starts a server with manifests/quickstart (DATA= KEELSON= FLAGS=)
 	@'$(PROGRAM)' up --data-dir '$(DATA)/server' --manifests '$(DATA)/manifests' $(FLAGS)
 	$(apply_quickstart)
 	$(print_next_steps)
@@ -12,7 +12,7 @@ run: deps $(if $(KEELSON),,keelson) ## Starts a server with manifests/quickstart
 # What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
 test: unit-deps ## Before each commit: lint, unit tests, seeds, and each main job once; no root
 	@$(TALLY) --first lint test-build --with $(DOWNLOADS) \
-	    --then test-reference test-live test-smoke cluster-seeds --beside test-cores simulate determinism canary
+	    --then test-reference test-live test-smoke cluster-seeds --beside test-cores simulate determinism
 
 test-integration: test-deps ## Scenarios and comparisons with peers, on the same build; as root
 	@$(TALLY) --first test-build --with tools --then test-peers test-e2e --and test-scenarios
@@ -21,13 +21,18 @@ package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/pac
 	@$(call install,dpkg-dev)
 	@Sources/Tools/Packaging/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 
-help: ## Lists these commands
+MAIN_TARGETS := run stop check test test-integration test-full keelson install dist clean
+describe = awk -F ':.* [\#][\#] ' "/^$(1):.* [\#][\#] /"' { printf "  %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+help: ## Lists the main commands
 	@echo "Keelson: make COMMAND [NAME=value]"
 	@echo
-	@awk -F ':.* ## ' '/^[a-z][a-z0-9-]*:.* ## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@for target in $(MAIN_TARGETS); do $(call describe,$$target); done
 	@echo
-	@echo "  make simulate SEED=7     replays one seed and prints its trace"
-	@echo "  make mutants ONLY=name   looks for one deliberate bug"
+	@echo "make help-all also lists the single suites, the simulators and the benchmarks."
+
+help-all: ## Lists all commands
+	@$(call describe,[a-z][a-z0-9-]*)
 
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9-]*\):.* [\#][\#] .*/\1/p' $(MAKEFILE_LIST))

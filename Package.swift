@@ -67,15 +67,23 @@ let fuzzed: [String] =
 /// The module whose lines `make conformance-coverage` counts.
 let covered: String? = Context.environment["KEELSON_COVERED"]
 
-/// The build of `make test` and `make check`: programs and tests together, one compiler job a module.
-let isTested: Bool = Context.environment["KEELSON_TESTED"] != nil
+/// The development build, which `make run`, `make test` and `make check` share.
+let isDevelopment: Bool = Context.environment["KEELSON_DEVELOPMENT"] != nil
 
-/// The modules that the tests' time goes to. That build optimises no others.
-let optimisedForTests: Set<String> = [
-    "Admission", "Environment", "GatewayModel", "JSONModel", "Kinds", "MVCC", "Manifests", "PodModel",
-    "Primitives", "Raft", "ReplicatedStore",
-    "ResourceModel", "SimulatedEnvironment", "Simulator", "Storage", "StoreModel", "TidyTests",
-    "Transport", "Verification", "VolumeBackupsTests", "Watching", "Wire", "WriteAheadLog",
+/// The development build with planted bugs, which only the simulators and their tests use.
+let hasPlantedBugs: Bool = Context.environment["KEELSON_DEVELOPMENT"] == "planted"
+
+/// The development build optimises only these modules (docs/internals/decisions/0015-what-is-optimised.md).
+let optimisedInDevelopment: Set<String> = [
+    // The path of a request to the store.
+    "Environment", "EtcdAPI", "EtcdServer", "MVCC", "Primitives", "Raft", "ReplicatedStore", "Storage",
+    "StoreModel", "Transport", "Watching", "Wire", "WriteAheadLog",
+    // The path of a request through the gateway.
+    "Gateway", "GatewayModel", "ModelGateway", "ModelRouting",
+    // The API server's loops over an object's fields.
+    "Admission", "JSONModel", "KeelsonObjectModel", "Manifests", "Patching", "ResourceModel",
+    // Test code that runs for longer than the optimiser does.
+    "SimulatedEnvironment", "Simulator", "TidyTests", "Verification", "VolumeBackupsTests",
 ]
 
 /// That build leaves out the compiler's checks of its own work.
@@ -394,7 +402,7 @@ let cli: [Module] = [
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
-        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4"], needs: "keelson"),
+        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4", "Released/cbfe913c"], needs: "keelson"),
 ]
 
 let tools: [Module] = [
@@ -460,7 +468,7 @@ func module(
     var settings: [SwiftSetting] = [
         .swiftLanguageMode(.v6), .treatAllWarnings(as: .error),
         .enableUpcomingFeature("ExistentialAny"),
-        // The simulator's mutants and fault points; in release builds with -Xswiftc -DSIMULATION.
+        // The simulators' planted bugs and fault points.
         .define("SIMULATION", .when(configuration: .debug)),
     ]
     if !isTest {
@@ -470,15 +478,16 @@ func module(
     // The cross-compiler has other warnings than the one that CI holds the sources to.
     settings.append(.treatAllWarnings(as: .warning))
     #endif
-    let isOptimised: Bool = optimisedForTests.contains(name) || !(isTest || isTested)
+    let isOptimised: Bool = optimisedInDevelopment.contains(name) || !(isTest || isDevelopment)
     let level: String? = isOptimised ? release : "-Onone"
-    // The build of `make test` keeps the check of exclusive access.
-    if let level, !isTested || level.hasPrefix("-O") {
+    // The development build keeps the check of exclusive access.
+    if let level, !isDevelopment || level.hasPrefix("-O") {
         // Without optimisation, a second job would check the module's types again.
         let flags: [String] = level == "-Onone" ? [level, "-no-emit-module-separately-wmo"] : [level]
         settings.append(.unsafeFlags(flags, .when(configuration: .release)))
     }
-    if isTested { settings += [.define("SIMULATION"), .unsafeFlags(["-enable-testing"] + withoutVerifiers)] }
+    if isDevelopment { settings.append(.unsafeFlags(["-enable-testing"] + withoutVerifiers)) }
+    if hasPlantedBugs { settings.append(.define("SIMULATION")) }
     if name == "TidyTests" { settings.append(.unsafeFlags(["-O"], .when(configuration: .debug))) }
     let isFuzzed: Bool = fuzzed.contains(name)
     if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
@@ -500,12 +509,12 @@ func module(
                 linkerSettings: isFuzzed
                     ? [.unsafeFlags(["-sanitize=fuzzer", "-Xlinker", "--export-dynamic"])]
                     : name == "ClusterSimulator" ? sharedRuntime
-                    : isTested && name == "keelson" ? [.unsafeFlags(staticRuntime + (covered == nil ? [] : ["-profile-generate"]))] : [])
+                    : isDevelopment && name == "keelson" ? [.unsafeFlags(staticRuntime + (covered == nil ? [] : ["-profile-generate"]))] : [])
         case .system: .systemLibrary(name: name, path: path, pkgConfig: pkgConfig)
         case .c, .testC:
             .target(
                 name: name, path: path, exclude: exclude,
-                cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit] : []),
+                cSettings: [.unsafeFlags(["-O2"])] + (name == "CBuildInfo" ? [commit, .define("KEELSON_DEVELOPMENT", to: isDevelopment ? "1" : "0")] : []),
                 linkerSettings: name == "CRE2" ? [.linkedLibrary(re2)] : [])
         case .tests, .endToEndTests:
             .testTarget(
@@ -527,14 +536,15 @@ func dependency(_ name: String) -> Target.Dependency {
 }
 
 /// The modules that a word of `KEELSON_ONLY` names, with all that they import. A word is a module,
-/// a subject in lower case (with its tests), or `tests`. Without the variable, all modules.
+/// a subject in lower case (with its tests), or `tests` (all but the benchmarks').
+/// Without the variable, all modules.
 func selected(from modules: [Module]) -> [Module] {
     guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else { return modules }
     let roots: [String] = only.split(separator: " ").flatMap { word -> [String] in
         let named: [Module] = modules.filter {
             let isOfSubject: Bool = $0.kind != .endToEndTests || $0.subject == .cli
             return $0.name == word || (isOfSubject && $0.subject.rawValue.lowercased() == word)
-                || (word == "tests" && $0.kind.hasTests)
+                || (word == "tests" && $0.kind.hasTests && $0.name != "BenchmarkTests")
         }
         guard !named.isEmpty else { fatalError("KEELSON_ONLY: no module or subject \(word)") }
         // `make test` names the programs itself.
@@ -577,10 +587,9 @@ let operatorLibraries: [Product] = ["KeelsonOperator", "KeelsonOperatorTesting",
 
 let package: Package = Package(
     name: "keelson",
-    products: modules.filter { $0.kind == .executable }.map {
-        .executable(name: $0.name == "Benchmarks" ? "benchmark" : $0.name, targets: [$0.name])
-    } + (library.isEmpty ? [] : [.library(name: "KeelsonControllers", targets: library)])
-        + operatorLibraries,
+    // The programs are implicit products. Listed here, all their modules would enter the graph of a package
+    // that depends on this one, which could then use none of those names for its own targets.
+    products: (library.isEmpty ? [] : [.library(name: "KeelsonControllers", targets: library)]) + operatorLibraries,
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),

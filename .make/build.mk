@@ -13,23 +13,19 @@ DEBUG_INFO ?= none
 NO_VERIFIERS := -disable-ast-verifier -disable-llvm-verify -sil-verify-none
 RELEASE := --configuration release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) $\
 	-Xswiftc -use-ld=lld $(foreach flag,$(NO_VERIFIERS),-Xswiftc -Xfrontend -Xswiftc $(flag))
-# Where the release build with the simulator's deliberate bugs lives, apart from the shipped one.
-# It is bound by the processor: linked statically, optimised across modules, and without the
-# run-time check of exclusive access, which the unit tests keep, it is a fifth faster.
-SIMULATION := --configuration release --scratch-path .build-simulate \
-	-Xswiftc -DSIMULATION -Xswiftc -cross-module-optimization -Xswiftc -enforce-exclusivity=unchecked \
-	--static-swift-stdlib
 LOOP := -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
-# All tests share one build of programs and tests, with few modules optimised (see Package.swift).
-TESTED := .build-test/release
+# `make run` and all tests share the development build, in which few modules are optimised (see Package.swift).
+# PLANTED=yes makes a second one with the simulators' planted bugs.
+PLANTED ?=
+SCRATCH = $(if $(PLANTED),.build-planted,.build-test)
+TESTED = $(SCRATCH)/release
 # Set by `make test` once the tests are built.
 IS_BUILT ?=
-SIMULATE := $(if $(IS_BUILT),$(TESTED),.build-simulate/release)/simulate
 # Tests run without the package manager, which would let only one run at a time.
-TEST := $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
+TEST = $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
-build_only = $(if $(IS_BUILT),true,KEELSON_COMMIT=$(COMMIT) KEELSON_TESTED=yes KEELSON_ONLY='$(strip $(1))' $\
-	$(BUILD) --configuration release --scratch-path .build-test --disable-xctest $(LOOP) --build-tests)
+build_only = $(if $(if $(PLANTED),,$(IS_BUILT)),true,KEELSON_COMMIT=$(COMMIT) KEELSON_DEVELOPMENT=$(if $(PLANTED),planted,yes) $\
+	KEELSON_ONLY='$(strip $(1))' $(BUILD) --configuration release --scratch-path $(SCRATCH) --disable-xctest $(LOOP) --build-tests)
 # What `keelson --version` names.
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 
@@ -45,12 +41,29 @@ PROGRAM := $(if $(KEELSON),$(abspath $(KEELSON)),$(CURDIR)/.build/release/keelso
 build: ## Builds all programs for release
 	KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE)
 
-keelson: .build/release/keelson ## Builds keelson alone for release
+# .build/release/keelson is the optimised or the development build, and a stamp beside it says which.
+# The stamps also save the ten seconds that the package manager takes to find that nothing has changed.
+PROGRAM_SOURCES := .make/build.mk Package.swift .build/commit-$(COMMIT) $(shell find Sources)
 
-# The package manager takes up to ten seconds to find that nothing has changed.
-.build/release/keelson: .make/build.mk Package.swift .build/commit-$(COMMIT) $(shell find Sources)
-	@[ -x $@ ] || echo "building keelson: 10 to 25 minutes the first time on two idle cores"
+keelson: .build/optimised ## Builds the optimised binary, .build/release/keelson
+
+.build/optimised: $(PROGRAM_SOURCES)
+	@[ -d .build/release/keelson.product ] || echo "building keelson: 10 to 25 minutes the first time on two idle cores"
+	@rm -f .build/development .build/release/keelson
 	@KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product keelson
+	@touch $@
+
+.build/release/keelson: .build/optimised
+
+development: ## Puts the development build there, unless the optimised binary is up to date
+	@$(MAKE) --no-print-directory --question .build/optimised || $(MAKE) --no-print-directory --silent .build/development
+
+.build/development: $(PROGRAM_SOURCES)
+	@[ -x $(TESTED)/keelson ] || echo "building keelson: 5 to 13 minutes the first time on two idle cores"
+	@$(call build_only,keelson)
+	@rm -f .build/optimised
+	@directory=$$(readlink $(TESTED)) && mkdir -p .build/$$directory && ln -sfn $$directory .build/release
+	@cp --remove-destination $(TESTED)/keelson .build/release/keelson
 	@touch $@
 
 .build/commit-%:
@@ -62,11 +75,4 @@ keelson: .build/release/keelson ## Builds keelson alone for release
 	cd .build/$* && $(BUILD) $(RELEASE) --product keelson
 
 clean: ## Removes everything that was built
-	rm -rf .build .build-amd64 .build-arm64 .build-simulate .build-test
-
-ifeq ($(IS_BUILT),)
-# The package manager knows best whether anything must be built again.
-.PHONY: $(SIMULATE)
-$(SIMULATE):
-	$(BUILD) $(SIMULATION) --product simulate
-endif
+	rm -rf .build .build-amd64 .build-arm64 .build-fuzz .build-planted .build-test

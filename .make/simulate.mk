@@ -8,27 +8,35 @@ SEED ?=
 RATE ?=
 # raft, multi-paxos, leaderless-paxos, or paxos for both.
 CONSENSUS ?= raft
+SIMULATE = $(TESTED)/simulate
 
-simulate: $(SIMULATE) ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
+canary mutants cluster-mutants test-planted test-containment: PLANTED := yes
+
+simulate: unit-deps ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
+	@$(call build_only,simulate)
 	@for consensus in $(if $(filter paxos,$(CONSENSUS)),multi-paxos leaderless-paxos,$(CONSENSUS)); do \
 	    echo "== $$consensus"; \
 	    $(SIMULATE) run --consensus $$consensus $(if $(RATE),--rate $(RATE)) \
 	        $(if $(SEED),--seed $(SEED) --trace,--seeds $(SEEDS) --first-seed $(FIRST_SEED)) || exit; \
 	done
 
-compare-consensus: $(SIMULATE) ## Measures Raft, Multi-Paxos and leaderless Paxos in the simulator
+compare-consensus: unit-deps ## Measures Raft, Multi-Paxos and leaderless Paxos in the simulator
+	@$(call build_only,simulate)
 	@$(SIMULATE) compare
 
-canary: $(SIMULATE) ## Checks that the checkers catch a build that forgets a write
+canary: unit-deps ## Checks that the checkers catch a build that forgets a write
+	@$(call build_only,simulate)
 	$(SIMULATE) canary
 
-determinism: $(SIMULATE) ## Runs each seed twice and compares (SEEDS=count)
+determinism: unit-deps ## Runs each seed twice and compares (SEEDS=count)
+	@$(call build_only,simulate)
 	$(SIMULATE) determinism --seeds $(if $(IS_BUILT),20,$(SEEDS))
 
-mutants: $(SIMULATE) ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
+mutants: unit-deps ## Counts the seeds it takes to notice each deliberate bug (ONLY=name)
+	@$(call build_only,simulate)
 	$(SIMULATE) $(if $(filter raft,$(CONSENSUS)),,paxos-)mutants $(if $(ONLY),--only $(ONLY))
 
-# Long runs use the modules of the release build. Only the tests' build has planted bugs.
+# Long runs use the modules of the release build.
 CLUSTER_SIMULATOR := .build/release/ClusterSimulator
 SWIFT_RESOURCES = $(shell $(SWIFT) -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
 BUILD_CLUSTER_SIMULATOR = KEELSON_SWIFT_RESOURCES='$(SWIFT_RESOURCES)' KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product ClusterSimulator
@@ -41,12 +49,18 @@ cluster-mutants: unit-deps ## Searches generated seeds for each planted bug (ONL
 	@$(call build_only,ClusterSimulator)
 	$(TESTED)/ClusterSimulator --seeds 2000 --expose $(or $(ONLY),all)
 
-cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the tests' build
+# The test modules with tests that need a planted bug.
+PLANTED_MODULES ?= $(sort $(shell grep -rl 'if SIMULATION' Tests | cut -d/ -f3))
+test-planted: canary ## Checks that the unit tests and both simulators notice planted bugs
+	@$(call build_only,$(PLANTED_MODULES) ClusterSimulator)
+	$(TEST)
+	$(TESTED)/ClusterSimulator --seeds 10 --expose forgetsRevocation
+
+cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the development build
 	@$(call build_only,ClusterSimulator)
 	$(TESTED)/ClusterSimulator --seeds 2 --twice
 	$(TESTED)/ClusterSimulator --seed 3 --seeds 14
 	$(TESTED)/ClusterSimulator --census 30
-	$(TESTED)/ClusterSimulator --seeds 10 --expose forgetsRevocation
 	$(TESTED)/ClusterSimulator --seed 31613 --steps backUp:s3:7315,rotate:s1:351,wait:s1:25000,passYears:s1:8719,restoreBeside:s3:2
 	$(TESTED)/ClusterSimulator --seed 61334 --steps deletePods:a2:69,snapshot:s1:20,cut:a2:25000,mend:a2:5000,revert:s1:327
 	$(TESTED)/ClusterSimulator --seed 601585 --steps passMonths:s1:0,passMonths:s1:0,drain:a1:500,passMonths:s1:0,pause:s1:25,start:s1:279,cutOneWay:a1:2160,upgrade:a1:7455

@@ -4,7 +4,7 @@ TALLY := KEELSON='$(or $(KEELSON),$(CURDIR)/$(TESTED)/keelson)' .ci/tally
 # What `make test` fetches while it builds.
 DOWNLOADS := clients
 # The test modules with real clocks, sockets or processes.
-LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Benchmark Certificates Cluster ClusterConnection Controllers EtcdServer $\
+LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Certificates Cluster ClusterConnection Controllers EtcdServer $\
 	HTTPClient HostSystem ModelStorage NameServer NodeAgent NodeCache ObjectStorage Reconciliation $\
 	Runtimes ServiceProxy Transport)
 # Those that also need root or a peer.
@@ -18,8 +18,8 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-upgrade-recorder test-upgrade-earlier test-containment drill faults mutants fuzz
-# The subjects or test modules of `make check`.
+PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-upgrade-recorder test-upgrade-earlier test-benchmarks test-planted test-containment drill faults mutants fuzz
+# The subjects or test modules of `make check`. Without it, those that the uncommitted changes can affect.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
 # Each of these suites runs one scenario at a time and mostly waits, so they run beside all others.
@@ -36,9 +36,16 @@ DRILLS ?= 100
 ONLY ?=
 FILTER ?=
 
-test-full: ## Runs the suites with heavy peers or long runs (PARTS=targets)
-	@KEELSON='$(PROGRAM)' .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
+# What has passed on this commit is noted here, so that a run goes on where the last one stopped.
+PASSED = .build/passed/$(shell { git rev-parse HEAD; git diff HEAD; echo '$(FILTER)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
+test-full: ## All other scenarios and long runs, on the optimised binary; resumes a stopped run (PARTS= AGAIN=yes)
+	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)
+	@KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED)) .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
 	    --then $(PARTS)
+
+test-benchmarks: unit-deps ## Runs the unit tests of the benchmark program
+	@$(MAKE) --no-print-directory check AREA=BenchmarkTests IS_BUILT=
+	@$(MAKE) --no-print-directory test-build IS_BUILT=
 
 test-build: unit-deps ## Builds all tests, and the programs that they run
 	$(call build_only,tests keelson simulate ClusterSimulator copier websites)
@@ -46,10 +53,14 @@ test-build: unit-deps ## Builds all tests, and the programs that they run
 # Only a subject or module with such tests needs the peers.
 CHECK_TOOLS = $(if $(filter $(INTEGRATION_MODULES) EndToEndTests,$(notdir $(shell find Tests -maxdepth 2 -ipath 'Tests/$(AREA)/*')))$\
 	$(filter $(INTEGRATION_MODULES) $(END_TO_END_MODULES),$(AREA)),tools)
-check: unit-deps $(if $(AREA),$(CHECK_TOOLS)) ## Builds and tests one module or subject (AREA=PlanningTests, or store|api|node|...; FILTER=pattern)
-	$(if $(AREA),,$(error name a subject or a test module, as in: make check AREA=store))
+check: unit-deps $(if $(AREA),$(CHECK_TOOLS)) ## Tests what the uncommitted changes can affect (or AREA=PlanningTests, AREA=store; FILTER=)
+ifeq ($(AREA),)
+	@modules=$$(/usr/bin/python3 -B .ci/affected.py $(INTEGRATION_MODULES) $(END_TO_END_MODULES)) && echo "testing: $$modules" \
+	    && $(MAKE) --no-print-directory check AREA="$$modules"
+else
 	@$(call build_only,$(AREA))
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)')
+endif
 
 test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/internals/STYLE.md included
 
@@ -89,7 +100,7 @@ test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is
 
 test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
-	$(TEST) --no-parallel --filter '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))'
+	.ci/each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' $(TEST) --no-parallel
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 	@$(call build_only,BackupEndToEndTests)
@@ -98,7 +109,7 @@ drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
-HISTORY := $(TESTED)/history
+HISTORY = $(TESTED)/history
 faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
 	bash Tests/Scenarios/Upgrades/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
@@ -112,7 +123,7 @@ MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git
 DEBIAN ?= 12 13
 STEPS ?=
 # The binary that `make test-upgrade` and the step `upgrade` begin with.
-PREVIOUS ?= .build/5a81f3e4/.build/release/keelson
+PREVIOUS ?= .build/cbfe913c/.build/release/keelson
 # The last release with MLServer as its built-in runtime, and without tunnels between nodes of one link.
 EARLIER ?= .build/7364003/.build/release/keelson
 UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))
@@ -142,7 +153,6 @@ test-arm64: tools $(if $(KEELSON),,keelson) ## Builds the archive for arm64, and
 soak: tools $(if $(KEELSON),,keelson) ## Churns objects on a node, and fails if anything grows; as root (MINUTES=)
 	bash Tests/Scenarios/Cluster/soak.sh '$(PROGRAM)' $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
 
-# Only the build of the tests has the faults.
 test-containment: test-deps ## Breaks the work for one object on three servers under load; as root
 	@$(call build_only,keelson)
 	bash Tests/Scenarios/Cluster/containment.sh $(TESTED)/keelson

@@ -2,3 +2,5 @@
 #include "BuildInfo.h"
 
 const char *keelson_commit(void) { return KEELSON_COMMIT; }
+
+_Bool keelson_is_development_build(void) { return KEELSON_DEVELOPMENT; }

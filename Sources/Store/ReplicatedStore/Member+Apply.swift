@@ -107,7 +107,7 @@ extension Member {
     private mutating func record(
         _ entry: Entry, _ command: Command?, _ outcome: ApplyOutcome?
     ) {
-        #if SIMULATION
+        guard configuration.reportsAppliedEntries else { return }
         var hasher = StableHasher()
         hasher.combine(entry.index.rawValue)
         hasher.combine(entry.term.rawValue)
@@ -125,6 +125,5 @@ extension Member {
             AppliedEntry(
                 id: EntryID(index: entry.index, term: entry.term), command: command?.bare,
                     caller: caller,                outcome: outcome, outcomeHash: hasher.value, revision: store.revision))
-        #endif
     }
 }

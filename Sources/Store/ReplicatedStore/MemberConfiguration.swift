@@ -66,6 +66,8 @@ public struct MemberConfiguration: Sendable {
     public var leaseCheckpointSeconds: Int64
     /// Whether the ranges of transactions are left to `ClientResponse.ranges`.
     public var defersRanges: Bool = false
+    /// Whether each step lists the entries that it applied, for the simulator's checkers.
+    package var reportsAppliedEntries: Bool = false
     /// Seeds request numbers and the like; differs at each start.
     public var seed: UInt64
     /// A deliberate bug of the whole member; only simulator builds honour it.

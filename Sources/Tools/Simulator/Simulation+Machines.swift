@@ -129,6 +129,7 @@ extension Simulation {
         configuration.leaseCheckpointSeconds = knobs.leaseCheckpointSeconds
         configuration.quotaBytes = knobs.quotaBytes
         configuration.mutation = plan.request.mutation
+        configuration.reportsAppliedEntries = true
         configuration.permissionMutation = plan.request.permissionMutation
         return configuration
     }

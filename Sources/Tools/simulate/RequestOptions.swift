@@ -35,6 +35,11 @@ struct RequestOptions: ParsableArguments {
     var paxosMutation: PaxosMutation?
 
     func validate() throws {
+        #if !SIMULATION
+        guard mutation == nil, permissionMutation == nil else {
+            throw ValidationError("this build has no planted bugs; use .build-planted/release/simulate of make mutants")
+        }
+        #endif
         guard consensus == .raft ? paxosMutation == nil : mutation == nil else {
             throw ValidationError("--mutation is for Raft, and --paxos-mutation for Paxos")
         }

@@ -57,8 +57,10 @@ import Testing
         }
     }
 
+    #if SIMULATION
     @Test(arguments: PodStateMachine.Bug.allCases)
     func `a planted bug is noticed`(bug: PodStateMachine.Bug) {
         #expect((0..<400).contains { (try? live(seed: $0, faultRate: 20, bug: bug)) == nil })
     }
+    #endif
 }

@@ -41,7 +41,9 @@ struct PodWorld {
     private static func agent(for pod: JSON, _ bug: PodStateMachine.Bug?) -> PodStateMachine {
         var life = PodStateMachine(
             pod, podAddress: "", hostAddress: "h", hasEngine: true, pace: RestartBackOff.Pace())
+        #if SIMULATION
         life.bug = bug
+        #endif
         return life
     }
 
@@ -186,3 +188,10 @@ extension PodEffect {
         }
     }
 }
+
+#if !SIMULATION
+extension PodStateMachine {
+    /// This build has no planted bugs.
+    typealias Bug = Never
+}
+#endif

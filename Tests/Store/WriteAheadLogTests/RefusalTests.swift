@@ -154,6 +154,7 @@ import Testing
         #expect(names.allSatisfy { disk.exists("/data/log/" + $0) })
     }
 
+    #if SIMULATION
     /// RELIABILITY B31, the deliberate bug of it: what the checkers have to notice.
     @Test func `the mutation truncatesCorruptedMiddle loses what it must not, and only that`()
         throws
@@ -181,4 +182,5 @@ import Testing
             #expect(again.entries.count == Int(kept) + 10)
         }
     }
+    #endif
 }

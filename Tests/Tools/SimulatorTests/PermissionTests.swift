@@ -4,6 +4,7 @@ import Testing
 
 /// A1: permissions are checked against the state at each entry's place in the log.
 @Suite struct PermissionTests {
+    #if SIMULATION
     @Test(arguments: ["skipsNestedTransactions", "keepsOldTokens"])
     func `a wrong permission check is caught`(name: String) throws {
         let hunt = try #require(MutationHunt.all.first { $0.name == name })
@@ -15,4 +16,5 @@ import Testing
         }.first { _ in true }
         #expect(failure?.checker == "A1")
     }
+    #endif
 }

@@ -31,11 +31,13 @@ import Testing
         #expect(Set(hashes).count == 3)
     }
 
+    #if SIMULATION
     @Test func `a put that all members forget is noticed`() {
         var simulation = Simulation(RunPlan(MutationHunt(.canary).request(0)))
         let checker = simulation.run().failure?.checker
         #expect(checker == "C1" || checker == "R8")
     }
+    #endif
 
     @Test func `the profiles take turns`() {
         let profiles = (0..<UInt64(Profile.allCases.count)).map { Profile(seed: $0) }

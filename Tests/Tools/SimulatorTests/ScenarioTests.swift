@@ -79,20 +79,24 @@ import Testing
             ]
         }
         expectPass(plan([.crash], schedule), reaching: [.crashBeforeSync, .leaderElected])
+        #if SIMULATION
         let checker = killer(of: .votesBeforePersisting, seeds: 1...6) { seed, mutation in
             plan(seed: seed, [.crash], mutation: mutation, schedule)
         }
         #expect(checker == "R6" || checker == "R1")
+        #endif
     }
 
     // RELIABILITY B3: neither follower nor leader counts an entry that a crash can still take.
     @Test func `an entry counted before its sync is caught`() {
         let schedule = crashes(.job(.sync, skipped: 0, .before), of: .leader)
         expectPass(plan([.crash], schedule), reaching: [.crashBeforeSync, .leaderElected])
+        #if SIMULATION
         let checker = killer(of: .acknowledgesAppendBeforeSync, seeds: 1...3) { seed, mutation in
             plan(seed: seed, [.crash], mutation: mutation, schedule)
         }
         #expect(checker == "R5")
+        #endif
     }
 
     // RELIABILITY B3: a single member too answers only what it has synced (etcd #14370).
@@ -110,10 +114,12 @@ import Testing
         expectPass(
             plan(healing: .butOne(.deaf)),
             reaching: [.livenessWithHalfOpenMember, .leaderStoppedLeading])
+        #if SIMULATION
         let checker = killer(of: .noCheckQuorum, seeds: 1...3) { seed, mutation in
             plan(seed: seed, mutation: mutation, healing: .butOne(.deaf))
         }
         #expect(checker == "Liveness")
+        #endif
     }
 
     // RELIABILITY B13, B18: cut off, a member asks for pre-votes and begins no term, so it
@@ -121,10 +127,12 @@ import Testing
     @Test func `a member that comes back deposes nobody`() {
         expectPass(
             plan(healing: .butOne(.away)), reaching: [.livenessWithReturningMember])
+        #if SIMULATION
         let checker = killer(of: .noPreVote, seeds: 1...6) { seed, mutation in
             plan(seed: seed, mutation: mutation, healing: .butOne(.away))
         }
         #expect(checker == "Liveness")
+        #endif
     }
 
     // RELIABILITY B18: quorum loss, a chain and a ring (Omni-Paxos): somebody always reaches a
@@ -184,6 +192,7 @@ import Testing
         }
     }
 
+    #if SIMULATION
     // RELIABILITY B35: the log goes only behind what the backend has durably.
     @Test func `a log released too early is caught`() {
         let checker = killer(of: .releasesLogBeforeDurable, seeds: 140...149) { seed, mutation in
@@ -191,7 +200,9 @@ import Testing
         }
         #expect(checker == "R6")
     }
+    #endif
 
+    #if SIMULATION
     // RELIABILITY B37: the applied index is durable together with what was applied.
     @Test func `an applied index that lags behind its data is caught`() {
         let checker = killer(of: .commitsAppliedIndexSeparately, seeds: 1...5) { seed, mutation in
@@ -199,6 +210,7 @@ import Testing
         }
         #expect(checker == "R6" || checker == "S2")
     }
+    #endif
 
     // RELIABILITY B45: a watch goes on where it was when its member gets an image (etcd #15271).
     @Test func `a watch over an installed image goes on where it was`() {
@@ -213,10 +225,13 @@ import Testing
             }
         }
         expectPass(make(1, nil), reaching: [.snapshotInstalled])
+        #if SIMULATION
         let checker = killer(of: .resetsWatchersOnSnapshot, seeds: 1...10, make)
         #expect(checker?.hasPrefix("W") == true)
+        #endif
     }
 
+    #if SIMULATION
     // RELIABILITY B46, B49: slow outlets lose nothing, and revisions come whole.
     @Test(arguments: [Mutation.dropsSlowWatcherBatch, .splitsRevisionAcrossBatches])
     func `a watch that is served wrongly is caught`(_ mutation: Mutation) {
@@ -225,7 +240,9 @@ import Testing
         }
         #expect(checker?.hasPrefix("W") == true)
     }
+    #endif
 
+    #if SIMULATION
     // RELIABILITY B50: a leader of the past must not end a lease that the present one renews.
     @Test func `a lease ended by a leader of the past is caught`() {
         let checker = killer(of: .oldLeaderRevokesLeases, seeds: 1...12) { seed, mutation in
@@ -233,4 +250,5 @@ import Testing
         }
         #expect(checker == "L1")
     }
+    #endif
 }

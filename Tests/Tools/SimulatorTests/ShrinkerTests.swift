@@ -26,6 +26,7 @@ import Testing
         #expect(!steps.isEmpty)
     }
 
+    #if SIMULATION
     @Test func `a real failure shrinks to a run that fails in the same way`() {
         let hunt = MutationHunt(.acknowledgesAppendBeforeSync)
         func checker(_ request: RunRequest) -> String? {
@@ -43,4 +44,5 @@ import Testing
         #expect(RunPlan(smallest).ingredients.all.count < RunPlan(found).ingredients.all.count)
         #expect(shrinker.tries <= 60)
     }
+    #endif
 }

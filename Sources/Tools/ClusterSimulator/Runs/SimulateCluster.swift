@@ -29,7 +29,7 @@ struct SimulateCluster: ParsableCommand {
     func validate() throws {
         #if !SIMULATION
         guard bug == nil, expose.isEmpty else {
-            throw ValidationError("a release build has no planted bugs; use make cluster-mutants")
+            throw ValidationError("this build has no planted bugs; use make cluster-mutants")
         }
         #endif
         guard census ?? 2 >= 2 else { throw ValidationError("--census needs at least 2 agents") }
