@@ -79,7 +79,8 @@ package enum ClusterCommands {
     ) -> ExitCode {
         let parent = path.joined(separator: " ")
         var text = "error: unknown command \"\(verb)\" for \"\(parent)\""
-        if let meant = Suggestion.nearest(to: verb, among: names) {
+        let synonyms: [String: String] = path.count > 1 ? [:] : ["undo": "restore", "diagnose": "status", "problems": "status"]
+        if let meant = synonyms[verb] ?? Suggestion.nearest(to: verb, among: names) {
             text += "\n\nDid you mean this?\n\t\(meant)"
         }
         Standard.complain(text)

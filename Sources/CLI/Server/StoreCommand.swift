@@ -8,11 +8,12 @@ internal import HostSystem
 internal import Logging
 internal import Runtimes
 internal import Storage
+internal import StoreCommands
 
 /// `keelson store`: a member of a replicated store with etcd's API and etcd's flags.
 struct StoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "store", abstract: "Run a store member that speaks the etcd v3 API.")
+        commandName: "store", abstract: "Run a store member that speaks the etcd v3 API, or one of its tools.")
 
     /// Everything: etcd's flags are read by the table that knows them.
     @Argument(parsing: .captureForPassthrough)
@@ -22,7 +23,7 @@ struct StoreCommand: ParsableCommand {
 
     static func run(_ arguments: [String], isCalledAsEtcd: Bool) {
         switch parsed(arguments) {
-        case .showHelp: print(StoreFlags.help)
+        case .showHelp: print(StoreFlags.help + (isCalledAsEtcd ? "" : "\n\n" + StoreTools.help))
         case .showVersion:
             let versions: [String] = ["keelson Version: \(ServerVersion.keelson)", "etcd Version: \(ServerVersion.etcd)"]
             // Installers read etcd's version from the first line.

@@ -15,13 +15,14 @@ struct Keelson: ParsableCommand {
         abstract: "Kubernetes in one binary, with model serving and restore built in.",
         discussion: """
             keelson up                                # start a cluster on this machine
+            keelson status                            # find out what is broken, and why
             keelson model serve iris.joblib           # serve a model
             keelson restore -n shop --to 10m          # undo a mistake
 
             kubectl's commands work too. Those not listed here go to an installed kubectl.
             """,
         version: "keelson \(ServerVersion.keelson)\netcd Version: \(ServerVersion.etcd)\n"
-            + "Git SHA: \(BuildInfo.commit)",
+            + "Git SHA: \(BuildInfo.commit)\nBuild: \(BuildInfo.kind)",
         groupedSubcommands: [
             CommandGroup(name: "Cluster", subcommands: ServerCommands.cluster),
             CommandGroup(name: "Model serving", subcommands: ClusterCommands.models),
@@ -34,12 +35,7 @@ struct Keelson: ParsableCommand {
             CommandGroup(
                 name: "Node",
                 subcommands: ClusterCommands.machines + ClusterCommands.maintenance + [ServerCommands.image]),
-            CommandGroup(
-                name: "etcd",
-                subcommands: [
-                    ServerCommands.store, MigrateCommand.self, MemberCommand.self, EndpointCommand.self, AlarmCommand.self,
-                    DefragCommand.self, CheckCommand.self,
-                ]),
+            CommandGroup(name: "etcd", subcommands: [ServerCommands.store] + StoreTools.commands),
             CommandGroup(
                 name: "Other", subcommands: ClusterCommands.client + [CompletionCommand.self, ServerCommands.envtest]),
         ])
@@ -53,7 +49,8 @@ struct Keelson: ParsableCommand {
         KubectlHandover.runIfNeeded(Array(CommandLine.arguments.dropFirst()))
         SystemdNotifier.claimSocket()
         let arguments = EtcdSources.converted(
-            ClusterCommands.verbFirst(Array(CommandLine.arguments.dropFirst())))
+            ClusterCommands.verbFirst(StoreTools.resolving(Array(CommandLine.arguments.dropFirst()))))
+        if [[], ["help"], ["--help"], ["-h"]].contains(arguments) { return print(HelpSummary.text) }
         guard arguments.first != "help" else { return main(clusterCommand: arguments, path: ["keelson"]) }
         let path = checkedPath(arguments)
         if ClusterCommands.isOne(arguments) { return main(clusterCommand: arguments, path: path) }

@@ -22,6 +22,26 @@ import Testing
         var command: Command
     }
 
+    @Test func `the summary fits two screens, and leads to every command`() throws {
+        let summary = try ChildProcess.run([Programs.keelson, "--help"])
+        #expect(summary.output.count { $0 == "\n" } <= 48)
+        #expect(summary.output.contains("keelson status"))
+        let words = summary.output.split(whereSeparator: \.isWhitespace).map(String.init)
+        let store = try ChildProcess.run([Programs.keelson, "store", "--help"]).output
+        let dump = try ChildProcess.run([Programs.keelson, "--experimental-dump-help"]).output
+        let leaves = try JSONDecoder().decode(Dump.self, from: Data(dump.utf8)).command.leaves
+        for name in Set(leaves.map { $0[1] }) where !words.contains(name) {
+            #expect(store.contains("keelson store \(name):"))
+            let help = try ChildProcess.run([Programs.keelson, "store", name, "--help"]).output
+            #expect(try help == ChildProcess.run([Programs.keelson, name, "--help"]).output)
+        }
+    }
+
+    @Test(arguments: [("undo", "restore"), ("diagnose", "status")])
+    func `a synonym gets a suggestion`(word: String, meant: String) throws {
+        #expect(try ChildProcess.run([Programs.keelson, word]).errors.contains("\t" + meant))
+    }
+
     @Test func `the help of every command has an example`() throws {
         let dump = try ChildProcess.run([Programs.keelson, "--experimental-dump-help"]).output
         let leaves = try JSONDecoder().decode(Dump.self, from: Data(dump.utf8)).command.leaves
