@@ -74,7 +74,7 @@ struct Rule: Sendable, CustomStringConvertible {
 
     /// All rules.
     static let all: [Rule] =
-        importRules + coreRules + safetyRules + testRules + packageRules + documentRules
+        importRules + coreRules + safetyRules + testRules + packageRules + documentRules + fileRules
 }
 
 /// What a rule about one file found.

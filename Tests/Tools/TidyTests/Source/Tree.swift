@@ -10,10 +10,13 @@ struct Tree: Sendable {
     let swiftFiles: [SourceFile]
     /// What Package.swift declares.
     let manifest: Manifest
+    /// The size in bytes of each file that git does not ignore.
+    var sizes: [String: Int]
 
     /// A tree of the given files.
     init(_ texts: [String: String], otherPaths: [String] = []) {
         self.texts = texts
+        sizes = texts.mapValues(\.utf8.count)
         var paths: Set<String> = []
         for path in Array(texts.keys) + otherPaths {
             let parts = path.split(separator: "/")
@@ -70,7 +73,11 @@ extension Tree {
                 }
             }
         }
-        return Tree(texts, otherPaths: others)
+        var tree = Tree(texts, otherPaths: others)
+        for path in others where path != "Package.resolved" && !path.contains("__pycache__/") && !path.contains("_cache/") {
+            tree.sizes[path] = try Data(contentsOf: URL(filePath: rootPath + path)).count
+        }
+        return tree
     }
 
     private static func isIgnored(_ name: String) -> Bool {
