@@ -8,8 +8,7 @@ public enum BuiltPrograms {
     /// What `make tools` installed.
     public static let tools = root + "/.build/tools"
 
-    /// The binary that `KEELSON` names, as `make test` does with the release build; otherwise the
-    /// one built with these tests.
+    /// The binary that `KEELSON` names; otherwise the one built with these tests.
     public static let keelson: String = {
         let given = ProcessInfo.processInfo.environment["KEELSON"] ?? ""
         return given.isEmpty ? besideTests("keelson") : given

@@ -1,4 +1,4 @@
-"""The commands of docs/guides/INSTALLING.md, whose blocks are named as in "```sh install"."""
+"""The guides' commands for an installed machine, whose blocks are named as in "```sh install"."""
 
 import re
 from pathlib import Path
@@ -7,12 +7,13 @@ from checks import expect
 from vm import Machine
 
 ROOT: Path = Path(__file__).resolve().parents[3]
+GUIDES: str = "".join(
+    (ROOT / f"docs/guides/{name}.md").read_text()
+    for name in ("INSTALLING", "FORM-A-CLUSTER", "RECOVERY", "UPGRADING")
+)
+# Backup/recovery.sh and Cluster/components.sh run the blocks that are left out.
 BLOCKS: dict[str, str] = dict(
-    re.findall(
-        r"^```sh (\S+)\n(.*?)^```",
-        (ROOT / "docs/guides/INSTALLING.md").read_text(),
-        re.MULTILINE | re.DOTALL,
-    )
+    re.findall(r"^```sh (?!machine-|store-alone)(\S+)\n(.*?)^```", GUIDES, re.MULTILINE | re.DOTALL)
 )
 followed: set[str] = set()
 
