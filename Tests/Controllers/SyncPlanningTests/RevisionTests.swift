@@ -14,6 +14,7 @@ private func set(after steps: String, spec: String = "{}") throws -> ManifestSet
         revision.job = step == "job" ? "job/migrate" : ""
         switch step {
         case "invalid", "again": set.status.reject(revision, because: "wrong")
+        case "wrote": set.status.note(writer: "pod/db-0")
         case "ready": set.status.markReady()
         case "late": set.status.fail(because: "slow", rollback: set.spec.rollback)
         default: set.status.accept(revision)
@@ -40,6 +41,9 @@ struct RevisionTests {
         ("push ready push late", "Never", "2 Failed"),
         ("push ready job late", "", "2 Failed"), ("push ready job push late", "", "3 Failed"),
         ("push ready job late", "Always", "1 RolledBack"),
+        ("push ready push wrote push late", "", "3 Failed"),
+        ("push ready push wrote late", "Always", "1 RolledBack"),
+        ("push ready push wrote ready push late", "", "2 RolledBack"),
         ("job ready push late", "", "1 RolledBack"),
         ("push ready" + String(repeating: " push", count: 40) + " late", "", "1 RolledBack"),
     ])

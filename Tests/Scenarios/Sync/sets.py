@@ -142,6 +142,45 @@ def a_bad_commit_goes_back_unless_its_job_has_run(site):
     site.push(workload("web", "app:3"))
 
 
+def a_rollback_deletes_no_claim_and_nothing_that_was_adopted(site):
+    def database(replicas):
+        item = workload("db", kind="StatefulSet")
+        item["spec"].update(replicas=replicas, volumeClaimTemplates=[claim("data")], persistentVolumeClaimRetentionPolicy={"whenScaled": "Delete"})
+        return item
+    site.commit(workload("web"), database(0))
+    site.add("--rollback=Always")
+    cluster.create(SETTINGS, site.name)
+    says("was rolled back.*existed before the commit.*configmap/settings", site.fail(workload("web", "broken"), database(0), SETTINGS, thing("ConfigMap", "new")))
+    until("the prune", lambda: not site.get("ConfigMap", "new"), pause=0.3)
+    site.push(workload("web", "app:2"), database(0))
+    assert site.get("ConfigMap", "settings")
+    says("It stays applied.*could delete the claim data-db-0", site.fail(workload("web", "broken"), database(1)))
+
+
+def a_commit_whose_pod_has_run_on_a_claim_stays(site):
+    site.commit(workload("web"), workload("db"))
+    site.add()
+    database = workload("db", "app:2")
+    spec = database["spec"]["template"]["spec"]
+    spec["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
+    spec["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/data"}]
+    says("It stays applied, since pod/db-.*may have changed its data", site.fail(workload("web", "broken"), database, claim("data")))
+
+
+def an_indirect_owner_of_a_claim_and_an_object_marked_by_hand_are_not_pruned(site):
+    def below(owner):
+        return {"ownerReferences": [{"apiVersion": "v1", "kind": "ConfigMap", "name": owner, "uid": site.get("ConfigMap", owner)["metadata"]["uid"]}]}
+    once = thing("ConfigMap", "once", {"annotations": {"kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent"}}, data={"word": ""})
+    site.commit(once, SETTINGS, thing("ConfigMap", "top"))
+    site.add()
+    cluster.create(thing("ConfigMap", "middle", below("top")), site.name)
+    cluster.create(claim("data", **below("middle")), site.name)
+    site.k("annotate", "configmap/settings", "helm.sh/resource-policy=keep")
+    site.k("patch", "configmap/once", "-p", '{"data": {"word": "filled"}}')
+    says("configmap/settings .*is not pruned.*configmap/top .*is not pruned: persistentvolumeclaim/data", site.push(once))
+    assert site.get("ConfigMap", "once")["data"] == {"word": "filled"}
+
+
 def a_finding_keeps_a_commit_from_being_ready(site):
     site.commit(workload("web"), thing("Service", "web", spec={"selector": {"app": "wbe"}, "ports": [{"port": 80}]}))
     site.add("--no-wait")
@@ -182,4 +221,6 @@ run_cases(cluster, [
     autoscalers_controllers_and_ignored_fields_are_left_alone, a_bad_commit_goes_back_unless_its_job_has_run, drift_is_reported_and_then_corrected,
     defaults_of_an_earlier_commit_do_not_stay, there_is_no_fight, pruning_keeps_data_and_can_be_undone, apply_keeps_owners_and_the_parent_of_its_applyset,
     a_commit_is_validated_with_its_own_namespaces_and_kinds, a_tenants_account_confines_the_set, a_finding_keeps_a_commit_from_being_ready,
+    a_rollback_deletes_no_claim_and_nothing_that_was_adopted, a_commit_whose_pod_has_run_on_a_claim_stays,
+    an_indirect_owner_of_a_claim_and_an_object_marked_by_hand_are_not_pruned,
     a_statefulset_gets_its_pod_back, a_job_that_has_expired_does_not_run_again, *[a_restore_suspends_the_set] * (not cluster.is_stock)])

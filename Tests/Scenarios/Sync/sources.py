@@ -108,6 +108,7 @@ def kustomize_uses_a_base_with_a_sops_file(site):
         says("base/login.yaml is encrypted with SOPS", site.add("--path", place, code=1))
     site.add("--path=prod", "--sops-secret", site.secret("", {"age.agekey": key}))
     assert base64.b64decode(site.get("Secret", "prod-login")["data"]["word"]) == b"hunter2"
+    site.push(files={"prod/login.encrypted": files["base/login.yaml"], "prod/kustomization.yaml": "resources: [login.encrypted]"})
     says("sops failed", site.push(files={**files, "base/login.yaml": files["base/login.yaml"].replace("login", "forged")}, code=1))
 
 
@@ -120,6 +121,30 @@ def a_chart_takes_values_and_names_its_hooks(site):
     site.configure(helm={"values": {"c": "set"}})
     site.k("sync", "trigger", site.name)
     assert colour(site) == "chart file set " + site.name
+
+
+def a_chart_keeps_what_it_has_generated(site):
+    def chart(size):
+        return {**CHART, "templates/login.yaml": """{apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {
+            word: "{{ randAlphaNum 16 }}", key: {{ genPrivateKey "ecdsa" | quote }}, file: "token = {{ uuidv4 }}\\nsize = SIZE"}}""".replace("SIZE", size)}
+
+    def values():
+        return {key: base64.b64decode(value).decode() for key, value in site.get("Secret", "login")["data"].items()}
+    site.commit(files=chart("small"))
+    site.add()
+    before = values()
+    site.k("patch", "secret/login", "-p", '{"stringData": {"word": "rotated"}}')
+    site.push(files=chart("large"))
+    assert values() == {**before, "word": "rotated", "file": before["file"].replace("small", "large")}, values()
+
+
+def an_lfs_pointer_is_refused_where_it_is_used(site):
+    pointer = f"version https://git-lfs.github.com/spec/v1\noid sha256:{'a' * 64}\nsize 5\n"
+    site.commit(settings(), files={"logo.png": pointer})
+    site.add()
+    for tree in [{"big.yaml": pointer}, {**CHART, "values.yaml": pointer},
+                 *({"logo.png": pointer, "kustomization.yaml": kind + "Generator: [{name: logo, files: [logo.png]}]"} for kind in ("configMap", "secret"))]:
+        says("is a Git LFS pointer", site.push(files=tree, code=1))
 
 
 def rendering_is_confined(site):
@@ -185,4 +210,4 @@ def plan_drift_and_apply_take_a_kustomization(site):
 run_cases(cluster, [
     the_manifests_directory_is_followed, branches_tags_and_commits_are_followed, https_takes_a_password_and_a_ca, ssh_takes_a_key_and_checks_the_host,
     a_source_that_hangs_stops_no_correction, kustomize_uses_a_base_with_a_sops_file, a_chart_takes_values_and_names_its_hooks, rendering_is_confined,
-    plan_drift_and_apply_take_a_kustomization])
+    a_chart_keeps_what_it_has_generated, an_lfs_pointer_is_refused_where_it_is_used, plan_drift_and_apply_take_a_kustomization])

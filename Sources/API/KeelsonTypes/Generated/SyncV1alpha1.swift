@@ -189,5 +189,7 @@ package enum SyncV1alpha1 {
         package var objects: Int { get { json[int: "objects"] } set { json[int: "objects"] = newValue } }
         /// A Job that was started since the last Ready revision.
         package var job: String { get { json[string: "job"] } set { json[string: "job"] = newValue } }
+        /// A changed pod that could write to a claim since the last Ready revision.
+        package var writer: String { get { json[string: "writer"] } set { json[string: "writer"] = newValue } }
     }
 }

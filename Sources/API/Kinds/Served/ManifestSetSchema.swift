@@ -116,6 +116,9 @@ enum ManifestSetSchema {
             Field(7, "message", .text, "Why it is not Ready."),
             Field(8, "objects", .int64, "How many objects it declares."),
             Field(9, "job", .text, "A Job that was started since the last Ready revision."),
+            Field(
+                10, "writer", .text,
+                "A changed pod that could write to a claim since the last Ready revision."),
         ])
 
     private static let difference = ObjectSchema(

@@ -9,37 +9,47 @@ struct CommitValidator: Sendable {
     /// From so many objects of a kind in a namespace on, one list tells which of them exist.
     private static let listThreshold: Int = 20
 
+    private enum Presence { case absent, member, foreign }
+
     let checker: ObjectChecker
     let commit: RenderedCommit
     let changed: Set<MemberID>
 
-    /// - Returns: the changed objects that do not exist yet.
-    func validate() async throws -> Set<MemberID> {
+    /// - Returns: the changed objects that do not exist yet, and those that exist outside the set.
+    func validate() async throws -> (absent: Set<MemberID>, adopted: Set<MemberID>) {
         let objects = Array(commit.stages(of: changed).joined())
         let absent: Set<MemberID> = await absent(among: objects)
-        let outcomes: [Result<Bool, any Error>] = await objects.concurrentMap(
+        let outcomes: [Result<Presence, any Error>] = await objects.concurrentMap(
             width: ObjectChecker.width
         ) {
             try await validate($0, isAbsent: absent.contains($0.id))
         }
         var missing: Set<MemberID> = []
+        var adopted: Set<MemberID> = []
         var errors: [String] = []
         for (object, outcome) in zip(objects, outcomes) {
             do {
-                if try outcome.get() { missing.insert(object.id) }
+                switch try outcome.get() {
+                case .absent: missing.insert(object.id)
+                case .foreign: adopted.insert(object.id)
+                case .member: break
+                }
             } catch let failure as SyncFailure where failure.reason == .notValidated {
                 throw failure
             } catch {
                 errors.append("\(object.document.origin): \(error.text)")
             }
         }
-        guard let first = errors.first else { return missing }
-        let advice: String =
-            first.contains("system:serviceaccount:")
+        guard let first = errors.first else { return (missing, adopted) }
+        throw SyncFailure.invalid(
+            first + (errors.count > 1 ? " (and \(errors.count - 1) more objects)" : "")
+                + Self.advice(on: first))
+    }
+
+    static func advice(on message: String) -> String {
+        message.contains("system:serviceaccount:")
             ? ". Grant it to the set's service account, or use keelson sync add --cluster-admin"
             : ""
-        throw SyncFailure.invalid(
-            first + (errors.count > 1 ? " (and \(errors.count - 1) more objects)" : "") + advice)
     }
 
     private func absent(among objects: [DeclaredObject]) async -> Set<MemberID> {
@@ -58,12 +68,16 @@ struct CommitValidator: Sendable {
         return absent
     }
 
-    /// - Returns: whether the object is missing.
-    private func validate(_ object: DeclaredObject, isAbsent: Bool) async throws -> Bool {
-        var isMissing: Bool = isAbsent
+    private func validate(_ object: DeclaredObject, isAbsent: Bool) async throws -> Presence {
+        var presence: Presence = isAbsent ? .absent : .foreign
         do {
-            if !isAbsent { isMissing = try await checker.check(object).live == nil }
-            if isMissing {
+            if !isAbsent {
+                presence =
+                    try await checker.check(object).live.map {
+                        Inventory.owner(of: $0) == checker.set.name ? .member : .foreign
+                    } ?? .absent
+            }
+            if presence == .absent {
                 _ = try await checker.account.apply(
                     encoded: object.document.bytes, at: object.kind.path(of: object.id),
                     isDryRun: true)
@@ -80,7 +94,7 @@ struct CommitValidator: Sendable {
             case .needsReference: break
             }
         }
-        return isMissing
+        return presence
     }
 
     /// Only what is wrong with the object itself counts, not the other namespace's quotas and policies.

@@ -43,11 +43,30 @@ struct ObjectChecker: Sendable {
             encoded: check.manifest?.encoded ?? object.document.bytes, at: path)
     }
 
+    /// Takes an object out of the set, so that no prune deletes it.
+    func release(_ object: DeclaredObject) async throws {
+        let patch: JSON = [
+            "metadata": [
+                "labels": [Inventory.memberLabel: .null],
+                "annotations": [Inventory.setAnnotation: .null],
+            ]
+        ]
+        do {
+            _ = try await account.call(
+                APIRequest(
+                    "PATCH", object.kind.path(of: object.id) + ObjectClient.writeQuery(false),
+                    contentType: "application/merge-patch+json", body: patch.encoded))
+        } catch {
+            guard error.code == 404 else { throw error }
+        }
+    }
+
     private func checkOnce(_ object: DeclaredObject, _ keepsData: Bool) async throws -> Check {
         let path: String = object.kind.path(of: object.id)
         guard let live = try await account.find(path) else { return Check() }
         try await refuseForeign(live, object.id)
         let declared: JSON = object.document.json
+        if ForeignDirective(declared) == .createOnly { return Check(live: live, differences: []) }
         var autoscalers: [JSON] = []
         if object.kind.isNamespaced, IgnoredFields.dependsOnAutoscalers(declared, live: live) {
             autoscalers = try await controller.list(
@@ -56,6 +75,7 @@ struct ObjectChecker: Sendable {
             ).objects
         }
         var ignored = IgnoredFields(for: live, rules: set.spec.ignore, autoscalers: autoscalers)
+        ignored.paths.formUnion(object.rotatedPaths(in: live))
         if keepsData, object.id.holdsData {
             ignored.paths.formUnion(["spec.resources", "spec.capacity"])
         }

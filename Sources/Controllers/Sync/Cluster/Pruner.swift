@@ -25,7 +25,7 @@ struct Pruner: Sendable {
             candidates += try await items(kind, at: MemberScope(set, inventory).target(kind)) {
                 object in
                 let id = MemberID(object)
-                return commit.objects[id] == nil && Inventory.owner(of: object) == set.name
+                return !commit.declares(id) && Inventory.owner(of: object) == set.name
                     && !Resource(object).isTerminating
                     && (id.namespace.isEmpty || inventory.namespaces.contains(id.namespace))
             }
@@ -114,9 +114,21 @@ struct Pruner: Sendable {
             }
         }
         var found: [PruneDecision.Item] = containers.flatMap { contents[$0] ?? [] }
-        for namespace in Set(ids.map(\.namespace)).subtracting([""]).sorted() {
-            found += try await items(
+        var chains = OwnerChains(checker.controller)
+        let namespaces = Set(ids.map(\.namespace))
+        // A cluster-scoped object may own claims in any namespace.
+        for namespace in namespaces.contains("") ? [""] : namespaces.sorted() {
+            for var claim in try await items(
                 .claim, at: MemberKind.claim.path(in: namespace) + "?limit=500")
+            {
+                // The claim of an ephemeral volume is meant to go with its pod.
+                if Resource(claim.json).controller?.kind?.kind != "Pod" {
+                    claim.ancestors = try await chains.owners(of: claim.json).map {
+                        Resource($0.json).uid
+                    }
+                }
+                found.append(claim)
+            }
         }
         return found
     }

@@ -51,12 +51,12 @@ extension SetWorker {
         revision.time = now.text
         do {
             let sandbox = try Sandbox(in: controller.scratch)
-            let commit: RenderedCommit?
+            let rendered: GeneratedValues?
             do {
                 let reader = try await SourceReader(set, controller.client, in: sandbox)
                 revision.commit = reader.head
                 let earlier = set.status.attempt(at: reader.head, settings: revision.settings)
-                commit =
+                rendered =
                     earlier == nil || repeated.contains(earlier?.state)
                     ? try await reader.render(&revision) : nil
                 await sandbox.remove()
@@ -64,11 +64,14 @@ extension SetWorker {
                 await sandbox.remove()
                 throw error
             }
-            guard let commit else { return .unchanged }
+            guard let rendered else { return .unchanged }
+            var commit: RenderedCommit = try await rendered.commit(
+                keeping: present(rendered.objects))
             let changed = Set(commit.objects.keys).subtracting(unchanged(in: commit))
-            let absent: Set<MemberID> = try await CommitValidator(
+            let (absent, adopted): (Set<MemberID>, Set<MemberID>) = try await CommitValidator(
                 checker: checker, commit: commit, changed: changed
             ).validate()
+            commit.adopted = adopted
             revision.objects = commit.objects.count
             revision.job =
                 commit.startedJob(absent: absent, changed: changed, before: enforced.commit)?
@@ -80,6 +83,25 @@ extension SetWorker {
         } catch {
             return .unavailable(SyncFailure(.sourceUnavailable, error.text))
         }
+    }
+
+    /// Reads as the set's account, since the values end up in its objects. One that was deleted has those of the last commit.
+    private func present(_ objects: [DeclaredObject]) async throws -> [MemberID: JSON] {
+        var found: [MemberID: JSON] = [:]
+        for object in objects {
+            do throws(APIFailure) {
+                found[object.id] = try await checker.account.find(object.kind.path(of: object.id))
+            } catch {
+                throw SyncFailure(
+                    error.code == 403 ? .invalid : .notValidated,
+                    "cannot read the generated values of \(object.id): \(error.message)"
+                        + CommitValidator.advice(on: error.message))
+            }
+            if found[object.id] == nil {
+                found[object.id] = enforced.commit.objects[object.id]?.document.json
+            }
+        }
+        return found
     }
 
     func adopt(_ poll: Poll) async throws {
@@ -98,7 +120,12 @@ extension SetWorker {
         case .unchanged: break
         case .unavailable(let failure): sourceFailure = failure
         case .invalid(let revision, let cause): set.status.reject(revision, because: cause)
-        case .valid(let revision, let commit, let absent):
+        case .valid(let revision, var commit, let absent):
+            if set.status.currentRevision?.state != .ready {
+                // The new commit may replace the pods that prove it.
+                try await noteWriter()
+                commit.adopted.formUnion(enforced.commit.adopted)
+            }
             var status: SyncV1alpha1.ManifestSetStatus = set.status
             status.accept(revision)
             do {

@@ -17,6 +17,8 @@ extension SetWorker {
         /// A look at all objects may take a tenth of the time, however many events ask for one.
         var nextLook: ContinuousClock.Instant = .now
         var obstacle: String?
+        var risk: RollbackRisk?
+        var nextWriterSearch: ContinuousClock.Instant = .now + .seconds(3)
         /// What has broken since the revision became Ready.
         var problems: [SyncFailure] = []
         var checkedStatefulSets: [MemberID: Int64] = [:]
@@ -32,6 +34,11 @@ extension SetWorker {
         let state: SyncV1alpha1.Revision.State? = set.status.currentRevision?.state
         if health.obstacle != nil { await replaceStuckPods() }
         guard state != .ready else { return await monitor(health) }
+        if .now >= enforced.trial.nextWriterSearch {
+            // A search that fails is repeated, at the latest before a rollback.
+            try? await noteWriter()
+            enforced.trial.nextWriterSearch = .now + max(.seconds(3), start.duration(to: .now) * 20)
+        }
         let isLate: Bool = .now >= enforced.trial.start + set.spec.readyTimeout
         guard case .ready(let hasPods) = health else {
             enforced.trial.readySince = nil
@@ -101,16 +108,6 @@ extension SetWorker {
         enforced.trial.problems = found.filter { !$0.mayBeTransient }.map {
             SyncFailure(.unhealthy, $0.headline)
         }
-    }
-
-    private func fail(because cause: String) async throws {
-        let target: RenderedCommit? = try await load(set.status.lastReady)
-        set.status.fail(
-            because: String(cause.unicodeScalars.prefix(1_500)), rollback: set.spec.rollback)
-        guard let target, set.status.current == set.status.lastReady else { return }
-        try await begin(target)
-        enforced.trial.nextDiagnosis = nil
-        wakeups.send()
     }
 
     private func findings() async throws -> [Finding] {

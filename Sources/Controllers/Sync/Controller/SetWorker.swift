@@ -103,6 +103,9 @@ actor SetWorker {
         set.status.observedGeneration = Int(set.generation)
         if let error = set.specError {
             set.status.summarize([SyncFailure(.invalidSpec, error)], waitingFor: nil, at: now)
+        } else if let notice = set.restoreNotice {
+            set.status.drift = []
+            set.status.summarize([notice], waitingFor: nil, at: now)
         } else {
             set.status.problems = []
             set.status.drift = []

@@ -4,7 +4,7 @@ internal import HostSystem
 package import Logging
 internal import Objects
 internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import SyncPlanning
 
 /// A server's `--manifests` directory. Each server copies its files into the cluster, so the leading
@@ -12,6 +12,8 @@ internal import SyncPlanning
 package struct ManifestsDirectory: Sendable {
     private static let setName: String = "manifests"
     private static let label: String = "keelson.dev/manifests-directory"
+    /// The label's value on a copy that came from a backup, and that no directory has replaced yet.
+    private static let restored: String = "restored"
     private static let records: String =
         "/api/v1/namespaces/\(ManifestSet.systemNamespace)/configmaps"
 
@@ -27,18 +29,43 @@ package struct ManifestsDirectory: Sendable {
         self.log = log
     }
 
+    /// Marks a server's record in a restored store; nil for any other ConfigMap.
+    package static func markedAsRestored(_ json: JSON) -> JSON? {
+        var record = Resource(json)
+        guard record.metadata.labels[label] != nil else { return nil }
+        record.metadata.labels[label] = restored
+        return record.json
+    }
+
     /// Publishes each state of the directory that has lasted for a second, so that a file is not
     /// read while it is being written. Without a path, withdraws what an earlier start has published.
     package func publish(_ path: String?) async {
         var seen: String?
         var published: String?
+        var held: String?
         repeat {
             let state: String =
                 if let path { await runBlocking { Self.signature(of: path) } } else { "" }
             defer { seen = state }
             guard state == seen, state != published else { continue }
             do {
-                if let path, !state.isEmpty { try await upload(path) } else { try await withdraw() }
+                let copies: [CoreV1.ConfigMap] = try await client.list(
+                    target: "\(Self.records)?labelSelector="
+                        + ObjectClient.escaped("\(Self.label)=\(Self.restored)")
+                ).objects.map { CoreV1.ConfigMap($0) }
+                if let copy = copies.first(where: { $0.name == recordName }) ?? copies.first {
+                    guard let path else { return }
+                    guard held != state else { continue }
+                    guard try await takeOver(copy, in: path) else {
+                        held = state
+                        continue
+                    }
+                }
+                if let path, !state.isEmpty {
+                    try await upload(path, replacing: copies)
+                } else {
+                    try await withdraw()
+                }
                 published = state
                 if path == nil { return }
             } catch {
@@ -48,6 +75,70 @@ package struct ManifestsDirectory: Sendable {
                     metadata: ["reason": "\(error.text)"])
             }
         } while (try? await Task.sleep(for: .seconds(1))) != nil
+    }
+
+    /// The directory of a new machine is not an edit. An empty one gets the backup's files, and one that
+    /// lacks some of them waits for a person.
+    /// - Returns: whether the directory may be published as it is.
+    private func takeOver(_ copy: CoreV1.ConfigMap, in path: String) async throws -> Bool {
+        let archive: Bytes =
+            try await BlobStore(client: client, owner: Resource(copy.json)).load(
+                copy.data["digest"] ?? "") ?? []
+        let files: [(name: String, bytes: Bytes)] =
+            archive.isEmpty ? [] : try Self.files(in: archive)
+        let present: Set<String> = try await runBlocking {
+            Set(try FileTree(root: path).files(in: "", skipping: FileTree.isHidden))
+        }
+        if present.isEmpty {
+            try await runBlocking { try Self.write(files, to: path, syncs: true) }
+            log.info(
+                "restored the manifests directory",
+                metadata: ["path": "\(path)", "files": "\(files.count)"])
+            return false
+        }
+        let missing: [String] = files.map(\.name).filter { !present.contains($0) }
+        guard files.isEmpty || !missing.isEmpty else { return true }
+        let difference: String =
+            files.isEmpty
+            ? "may lack files that the restored cluster had"
+            : "lacks \(missing.count) of the backup's files, such as \(missing[0]). Empty the directory to get them all back"
+        let patch = CoreV1.ConfigMap.with {
+            $0.data = [
+                "hold":
+                    "\(path) on \(server) \(difference). Nothing is deleted. To follow the directory as it is, run: keelson delete configmap -n kube-system -l \(Self.label)=\(Self.restored)"
+            ]
+        }
+        _ = try await client.patch(
+            .init(CoreV1.ConfigMap.groupVersionKind, namespace: copy.namespace, name: copy.name),
+            patch.json)
+        _ = try await triggerSets()
+        return false
+    }
+
+    private static func files(in archive: Bytes) throws -> [(name: String, bytes: Bytes)] {
+        try (JSON(parsing: archive).arrayValue ?? []).map { file in
+            guard let name = file[0].stringValue, BytePath(name).isLocal,
+                let bytes = file[1].stringValue.flatMap(Base64.decode)
+            else {
+                throw SyncFailure(
+                    .sourceUnavailable, "the published directory is damaged: restart its server")
+            }
+            return (name, bytes)
+        }
+    }
+
+    private static func write(
+        _ files: [(name: String, bytes: Bytes)], to directory: String, syncs: Bool
+    ) throws {
+        for (name, bytes) in files {
+            let path: String = directory + "/" + name
+            try HostFiles.makeFolder(BytePath(path).directory)
+            if syncs {
+                try HostFiles.replaceDurably(path, with: bytes)
+            } else {
+                try HostFiles.write(bytes, at: path, mode: 0o600)
+            }
+        }
     }
 
     /// Changes with any file; empty without files.
@@ -80,11 +171,11 @@ package struct ManifestsDirectory: Sendable {
         return JSON.array(files).encoded
     }
 
-    private func upload(_ path: String) async throws {
+    private func upload(_ path: String, replacing copies: [CoreV1.ConfigMap]) async throws {
         var record = CoreV1.ConfigMap.with {
             $0.metadata.name = recordName
             $0.metadata.labels = [Self.label: "true"]
-            $0.data = ["server": server, "path": path]
+            $0.data = ["server": server, "path": path, "hold": ""]
         }
         var archive: Bytes = []
         do {
@@ -102,6 +193,9 @@ package struct ManifestsDirectory: Sendable {
                 try await client.apply(record.json, at: "\(Self.records)/\(recordName)")))
         try await store.save(archive, as: digest)
         try await store.removeAll(except: [digest])
+        for copy in copies where copy.name != recordName {
+            _ = try await client.call(APIRequest("DELETE", "\(Self.records)/\(copy.name)"))
+        }
         guard try await triggerSets() == 0 else { return }
         let set = ManifestSet.with {
             $0.metadata.name = Self.setName
@@ -146,6 +240,9 @@ package struct ManifestsDirectory: Sendable {
                     "no server has files in a --manifests directory. Nothing is deleted. Start a server with --manifests DIR, or end the set with keelson sync remove"
                 )
             }
+            if let hold = servers.compactMap({ $0["hold"] }).first(where: { !$0.isEmpty }) {
+                throw SyncFailure(.directoriesDiffer, hold)
+            }
             if let broken = servers.first(where: { $0["error"] != nil }) {
                 throw SyncFailure(
                     .sourceUnavailable,
@@ -172,17 +269,7 @@ package struct ManifestsDirectory: Sendable {
                     .sourceUnavailable, "the server has not finished publishing its directory")
             }
             try await runBlocking {
-                for file in try JSON(parsing: archive).arrayValue ?? [] {
-                    guard let name = file[0].stringValue, BytePath(name).isLocal,
-                        let bytes = file[1].stringValue.flatMap(Base64.decode)
-                    else {
-                        throw SyncFailure(
-                            .sourceUnavailable,
-                            "the published directory is damaged: restart its server")
-                    }
-                    try HostFiles.makeFolder(BytePath(directory + "/" + name).directory)
-                    try HostFiles.write(bytes, at: directory + "/" + name, mode: 0o600)
-                }
+                try write(files(in: archive), to: directory, syncs: false)
             }
         }
     }

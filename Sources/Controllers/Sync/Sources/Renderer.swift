@@ -21,7 +21,7 @@ struct Renderer: Sendable {
 
     private var tree: FileTree { FileTree(root: sandbox.tree) }
 
-    func render() throws -> RenderedCommit {
+    func render() throws -> GeneratedValues {
         // This also refuses the links inside charts and kustomizations.
         let own: [String] =
             try tree.files(in: set.spec.path, skipping: FileTree.isHidden)
@@ -36,16 +36,61 @@ struct Renderer: Sendable {
         let locked: [String: any Error] =
             try units.contains(where: isKustomization) ? decryptBases() : [:]
         var collected = DocumentCollector()
+        var repeated = DocumentCollector()
         for path in units {
             do {
                 if let output = try output(of: path) {
+                    try refusePointers(in: output.text)
                     try collected.add(output.text, name: output.name)
+                    if try !isKustomization(path) && isChart(path),
+                        let again = try self.output(of: path), again.text != output.text
+                    {
+                        try repeated.add(again.text, name: again.name)
+                    }
                 }
             } catch {
+                if let pointer = try own.first(where: {
+                    try error.text.contains(BytePath($0).name) && lfsPointer(at: $0) != nil
+                }) {
+                    throw Self.refusal(ofPointer: pointer)
+                }
                 throw locked.first { error.text.contains($0.key) }?.value ?? error
             }
         }
-        return try RenderedCommit(collected.documents, of: set, served: served)
+        let commit = try RenderedCommit(collected.documents, of: set, served: served)
+        return GeneratedValues(
+            commit,
+            repeated.documents.isEmpty
+                ? RenderedCommit()
+                : try RenderedCommit(
+                    repeated.documents, of: set, served: served + commit.objects.values.map(\.kind),
+                    mayBeEmpty: true))
+    }
+
+    /// A repository may have any number of LFS files that no manifest uses.
+    private func refusePointers(in output: Bytes) throws {
+        guard ManifestText.mentionsLFS(output) else { return }
+        for path in try tree.files(
+            in: "", skipping: { HostFiles.link(sandbox.tree + "/" + $0) != nil })
+        {
+            if let pointer = try lfsPointer(at: path),
+                ManifestText.embeds(pointer: pointer, in: output)
+            {
+                throw Self.refusal(ofPointer: path)
+            }
+        }
+    }
+
+    private func lfsPointer(at path: String) throws -> Bytes? {
+        guard try tree.status(path)?.st_size ?? .max < 1_024 else { return nil }
+        let content: Bytes = try tree.read(path)
+        return ManifestText.isLFSPointer(content) ? content : nil
+    }
+
+    private static func refusal(ofPointer path: String) -> SyncFailure {
+        .invalid(
+            "\(path) is a Git LFS pointer, and LFS files are not fetched. Commit its content without LFS"
+        )
     }
 
     private func isKustomization(_ path: String) throws -> Bool {
@@ -121,8 +166,12 @@ struct Renderer: Sendable {
         do {
             let keys: String = ageKeys.flatMap { $0.split(whereSeparator: \.isNewline) }.joined(
                 separator: "\n")
+            let format: [String] =
+                ManifestText.sopsFormat(of: try tree.read(path)).map {
+                    ["--input-type", $0, "--output-type", $0]
+                } ?? []
             let plain: Bytes = try sandbox.run(
-                ["sops", "--config", "/dev/null", "--decrypt", "./" + path],
+                ["sops", "--config", "/dev/null", "--decrypt"] + format + ["./" + path],
                 environment: ["SOPS_AGE_KEY": keys])
             try HostFiles.write(plain, at: sandbox.tree + "/" + path, mode: 0o600)
         } catch let failure as SyncFailure {

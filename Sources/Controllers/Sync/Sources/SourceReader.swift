@@ -40,7 +40,7 @@ struct SourceReader: Sendable {
     }
 
     /// - Parameter revision: gets the commit that was fetched, which may be newer than `head`.
-    func render(_ revision: inout SyncV1alpha1.Revision) async throws -> RenderedCommit {
+    func render(_ revision: inout SyncV1alpha1.Revision) async throws -> GeneratedValues {
         async let served: [MemberKind] = client.servedKinds()
         let fetched = try await checkOut()
         revision.commit = fetched.commit

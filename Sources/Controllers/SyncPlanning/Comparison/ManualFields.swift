@@ -27,10 +27,11 @@ struct ManualFields {
         manager.hasPrefix("kubectl") || clients.contains(manager)
     }
 
-    /// `rollout promote` and `rollout abort` give their orders in annotations.
+    /// `rollout promote` and `rollout abort` give their orders in annotations, and so does a person who protects an object from pruning.
     private static func isExempt(_ path: String) -> Bool {
         exempt.contains(path) || path.hasSuffix(".keelson.dev/promote")
             || path.hasSuffix(".keelson.dev/abort")
+            || PrunePolicy.keepMarks.contains { path.hasSuffix($0.key) }
     }
 
     static func lastWriter(of path: String, in object: JSON) -> MetaV1.ManagedFieldsEntry? {

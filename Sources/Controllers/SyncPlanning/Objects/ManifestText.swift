@@ -1,7 +1,9 @@
 package import Primitives
+internal import ResourceModel
 
 /// Looks at the bytes of a file without parsing them.
 package enum ManifestText {
+    private static let lfsHeader: String = "version https://git-lfs.github.com/spec/v1"
     private static let encryptedValue = Bytes("ENC[AES256_GCM,".utf8)
 
     /// Cuts YAML between documents. Parsed values take many times the memory of their text, so a
@@ -22,6 +24,41 @@ package enum ManifestText {
             start = (index + 1, line)
         }
         return parts + [(start.index..<text.count, start.line)]
+    }
+
+    /// Whether rendered text has the first line of a Git LFS pointer, as it is or in base64.
+    package static func mentionsLFS(_ text: Bytes) -> Bool {
+        [lfsHeader, Base64.encode(lfsHeader.utf8)].contains { contains($0, in: text[...]) }
+    }
+
+    package static func isLFSPointer(_ file: Bytes) -> Bool { file.starts(with: lfsHeader.utf8) }
+
+    /// Whether rendered text has the content of this pointer. Renderers wrap long lines.
+    package static func embeds(pointer: Bytes, in text: Bytes) -> Bool {
+        let unwrapped: ArraySlice<UInt8> = text.filter { $0 > 0x20 }[...]
+        let digests: [String] = pointer.split { $0 <= 0x20 }.filter {
+            $0.starts(with: "sha256:".utf8)
+        }.map { String(decoding: $0, as: UTF8.self) }
+        return (digests + [Base64.encode(pointer.prefix(90))]).contains {
+            contains($0, in: unwrapped)
+        }
+    }
+
+    static func contains(_ word: String, in text: ArraySlice<UInt8>) -> Bool {
+        let wanted = Bytes(word.utf8)
+        return text.indices.contains {
+            text[$0] == wanted.first && text[$0...].starts(with: wanted)
+        }
+    }
+
+    /// The format of an encrypted file, for one whose name does not tell sops. Nil for a binary file.
+    package static func sopsFormat(of text: Bytes) -> String? {
+        if let members = (try? JSON(parsing: text)).objectValue?.members {
+            return members.map(\.name).sorted() == ["data", "sops"] ? nil : "json"
+        }
+        return [("\nsops_mac=", "dotenv"), ("\n[sops]", "ini"), ("\nsops:", "yaml")].first {
+            contains($0.0, in: text[...])
+        }?.1
     }
 
     /// Every format of SOPS has an encrypted value named `mac`.

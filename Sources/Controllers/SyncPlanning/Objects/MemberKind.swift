@@ -22,6 +22,8 @@ package struct MemberKind: Hashable, Sendable {
         type.group.isEmpty ? resource : "\(resource).\(type.group)"
     }
 
+    var isCustom: Bool { Self.ranks[type.groupKind] == nil }
+
     /// Objects refer only to objects of earlier stages. Webhooks follow their backends, and custom
     /// resources follow their webhooks.
     package var stage: Int {

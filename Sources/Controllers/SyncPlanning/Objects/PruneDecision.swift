@@ -9,6 +9,8 @@ package struct PruneDecision: Sendable {
         let groupResource: String
         /// Null for a declared object that was not read.
         package let json: JSON
+        /// The UIDs of its owners' owners, at every level.
+        package var ancestors: [String] = []
 
         package init(_ id: MemberID, groupResource: String, json: JSON = .null) {
             self.id = id
@@ -46,6 +48,7 @@ package struct PruneDecision: Sendable {
                 containers[MemberID("Namespace", "", item.id.namespace)] = item.id
                 containers[MemberID(MemberID.definitionKind, "", item.groupResource)] = item.id
                 for owner in Resource(item.json).owners { owners[owner.uid] = item.id }
+                for uid in item.ancestors { owners[uid] = item.id }
             }
             for item in exchange(&deleted, with: []) {
                 if let dependent = containers[item.id] ?? owners[Resource(item.json).uid] {

@@ -3,7 +3,7 @@ internal import ResourceModel
 
 /// What a ManifestSet may delete in its present state.
 package struct PrunePolicy: Sendable {
-    private static let keepMarks: [(key: String, value: String)] = [
+    static let keepMarks: [(key: String, value: String)] = [
         ("helm.sh/resource-policy", "keep"), ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
         ("argocd.argoproj.io/sync-options", "Prune=false"),
     ]

@@ -22,6 +22,8 @@ package struct DeclaredObject: Sendable {
     package let id: MemberID
     package let kind: MemberKind
     package let document: SourceDocument
+    /// The values of a Secret that its chart has generated.
+    var generatedPaths: [String] = []
 
     /// Whether the cluster deletes it once it has run, so that its absence is no drift.
     package var expires: Bool { id.isJob && Job(document.json).spec.ttlSecondsAfterFinished != nil }
@@ -29,12 +31,19 @@ package struct DeclaredObject: Sendable {
 
 /// All objects of one commit.
 package struct RenderedCommit: Sendable {
-    package private(set) var objects: [MemberID: DeclaredObject] = [:]
-    package private(set) var warnings: [String] = []
+    package internal(set) var objects: [MemberID: DeclaredObject] = [:]
+    package internal(set) var warnings: [String] = []
+    /// The objects that existed outside the set until this commit, or an earlier one that never became Ready.
+    package var adopted: Set<MemberID> = []
+    /// Declared, but not to be applied. Their kinds may be unknown, so each is listed with and without a namespace.
+    private var skipped: Set<MemberID> = []
 
     package init() {}
 
-    package init(_ documents: [SourceDocument], of set: ManifestSet, served: [MemberKind])
+    package init(
+        _ documents: [SourceDocument], of set: ManifestSet, served: [MemberKind],
+        mayBeEmpty: Bool = false
+    )
         throws(SyncFailure)
     {
         var kinds = Dictionary(served.map { ($0.type, $0) }) { first, _ in first }
@@ -42,9 +51,8 @@ package struct RenderedCommit: Sendable {
         var later: [SourceDocument] = []
         for document in documents {
             let object = Resource(document.json)
-            if let hook = object.annotation("helm.sh/hook") {
-                warnings.append("Helm hook \(MemberID(object.json)) (\(hook)) is not run")
-            } else if let kind = kinds[object.kind] {
+            if skip(object, defaultNamespace: set.spec.defaultNamespace) { continue }
+            if let kind = kinds[object.kind] {
                 try add(object, kind, document.origin, set, label)
                 guard kind.groupKind == MemberID.definitionKind else { continue }
                 for new in MemberKind.defined(by: object.json) where kinds[new.type] == nil {
@@ -66,7 +74,19 @@ package struct RenderedCommit: Sendable {
             }
             try add(object, kind, document.origin, set, label)
         }
-        if objects.isEmpty { throw .invalid("it declares no objects") }
+        if objects.isEmpty, !mayBeEmpty { throw .invalid("it declares no objects") }
+    }
+
+    package func declares(_ id: MemberID) -> Bool { objects[id] != nil || skipped.contains(id) }
+
+    private mutating func skip(_ object: Resource, defaultNamespace: String) -> Bool {
+        guard case .skip(let warning)? = ForeignDirective(object.json) else { return false }
+        warnings.append(warning)
+        let id = MemberID(object.json)
+        for namespace in ["", id.namespace.isEmpty ? defaultNamespace : id.namespace] {
+            skipped.insert(MemberID(id.groupKind, namespace, id.name))
+        }
+        return true
     }
 
     private mutating func add(
@@ -129,32 +149,47 @@ package struct RenderedCommit: Sendable {
         }.min()
     }
 
-    /// A line of JSON with the warnings, and then a line `[resource, origin, object]` for each object.
+    /// A line of JSON with the warnings and an item `[list, kind, namespace, name]` for each adopted or skipped
+    /// object, and then a line `[resource, origin, object, generated paths]` for each object.
     package var encoded: Bytes {
-        objects.values.reduce(into: JSON.array(warnings.map(JSON.string)).encoded) {
+        let listed: [JSON] = [("adopted", adopted), ("skipped", skipped)].flatMap { list, ids in
+            ids.map { JSON.array([list, $0.groupKind, $0.namespace, $0.name].map(JSON.string)) }
+        }
+        return objects.values.reduce(into: JSON.array(warnings.map(JSON.string) + listed).encoded) {
             bytes, object in
             bytes +=
                 "\n[\"\(object.kind.resource)\",\(JSON.string(object.document.origin).encodedText),"
                 .utf8
             bytes += object.document.bytes
-            bytes += "]".utf8
+            bytes += ",\(JSON.array(object.generatedPaths.map(JSON.string)).encodedText)]".utf8
         }
     }
 
     package init(decoding bytes: Bytes) throws(JSONError) {
         let lines: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "\n"))
-        warnings =
-            try JSON(parsing: Bytes(lines.first ?? [])).arrayValue?.compactMap(\.stringValue) ?? []
+        let header: [JSON] = try JSON(parsing: Bytes(lines.first ?? [])).arrayValue ?? []
+        warnings = header.compactMap(\.stringValue)
+        for item in header {
+            guard let words = item.arrayValue?.compactMap(\.stringValue), words.count == 4 else {
+                continue
+            }
+            let id = MemberID(words[1], words[2], words[3])
+            if words[0] == "adopted" { adopted.insert(id) }
+            if words[0] == "skipped" { skipped.insert(id) }
+        }
         for line in lines.dropFirst() {
             let row = try JSON(parsing: Bytes(line))
             let object = Resource(row[2] ?? .null)
+            // Release 0.4.0 saved Argo CD's hooks as ordinary objects.
+            if skip(object, defaultNamespace: "") { continue }
             let id = MemberID(object.json)
             let kind = MemberKind(
                 type: object.kind, resource: row[0].stringValue ?? "",
                 isNamespaced: !id.namespace.isEmpty)
             objects[id] = DeclaredObject(
                 id: id, kind: kind,
-                document: SourceDocument(object.json, origin: row[1].stringValue ?? ""))
+                document: SourceDocument(object.json, origin: row[1].stringValue ?? ""),
+                generatedPaths: row[3].arrayValue?.compactMap(\.stringValue) ?? [])
         }
     }
 }

@@ -11,6 +11,8 @@ extension ManifestSet {
     package static let triggerAnnotation: String = "keelson.dev/trigger"
     /// A trigger that begins with it also tries a commit again that was rolled back.
     package static let retryPrefix: String = "retry-"
+    /// The generation at which a restore of the cluster has suspended the set.
+    private static let restoreAnnotation: String = "keelson.dev/suspended-by-restore"
     /// Where the credentials and the controller's own Secrets are.
     package static let systemNamespace: String = "kube-system"
 
@@ -34,6 +36,24 @@ extension ManifestSet {
     /// One word, as in `Ready` or `RolledBack`.
     package var state: String { status.conditions.first?.reason ?? "Pending" }
 
+    /// After a restore to an earlier moment, the source may still have the commit that made it necessary.
+    package mutating func suspendAfterRestore() {
+        guard !spec.suspend else { return }
+        spec.suspend = true
+        metadata.generation += 1
+        metadata.annotations[Self.restoreAnnotation] = "\(generation)"
+    }
+
+    package var restoreNotice: SyncFailure? {
+        guard spec.suspend, annotation(Self.restoreAnnotation) == "\(generation)" else {
+            return nil
+        }
+        return SyncFailure(
+            .suspended,
+            "the cluster was restored to an earlier moment, so the set stays at commit \(status.commit.prefix(8)). Check its source, and then run: keelson sync resume \(name)"
+        )
+    }
+
     /// A stock Kubernetes checks only the structure of a set.
     package var specError: String? {
         KindDefinition.manifestSet.strategy.validate(json, nil).first?.text
@@ -55,6 +75,7 @@ extension ManifestSet {
             var finding = Finding(ObjectID(self), $0.reason, $0.message)
             finding.nextCommand = "keelson sync show " + name
             finding.suspects = []
+            finding.namespaces = Inventory(recordedIn: json).namespaces
             finding.isLatent = true
             return finding
         }

@@ -47,14 +47,24 @@ extension SyncV1alpha1.ManifestSetStatus {
     package mutating func accept(_ given: Revision) {
         var revision: Revision = given
         revision.state = .progressing
-        // A rollback would go back past the Job of the revision in between too.
-        if let previous = currentRevision, previous.state != .ready, revision.job.isEmpty {
-            revision.job = previous.job
+        // A rollback would go back past the Job and the writes of the revision in between too.
+        if let previous = currentRevision, previous.state != .ready {
+            if revision.job.isEmpty { revision.job = previous.job }
+            revision.writer = previous.writer
         }
         updateCurrent { if $0.state == .progressing { $0.state = .superseded } }
         record(revision)
         enforce(history[0])
     }
+
+    /// When the cluster last left the Ready revision, since 1970.
+    package var trialStartSeconds: Int64 {
+        let tried: [Revision] = history.prefix { $0.number > lastReady && $0.state != .rolledBack }
+            .filter { $0.state != .invalid }
+        return tried.last.flatMap { Timestamp.seconds($0.time) } ?? 0
+    }
+
+    package mutating func note(writer: String) { updateCurrent { $0.writer = writer } }
 
     package mutating func markReady() {
         updateCurrent {
@@ -65,7 +75,10 @@ extension SyncV1alpha1.ManifestSetStatus {
     }
 
     /// Gives up on the current revision, and returns to the last Ready one if the policy allows it.
-    package mutating func fail(because cause: String, rollback policy: String) {
+    /// - Parameter danger: what forbids a rollback under every policy.
+    package mutating func fail(
+        because cause: String, rollback policy: String, danger: String? = nil
+    ) {
         let job: String = currentRevision?.job ?? ""
         let target: Revision? = history.first { $0.number == lastReady }
         let obstacle: String? =
@@ -73,7 +86,9 @@ extension SyncV1alpha1.ManifestSetStatus {
                 "spec.rollback is Never"
             } else if policy != "Always", !job.isEmpty {
                 "\(job) has run, and spec.rollback is not Always"
-            } else { nil }
+            } else if policy != "Always", let writer = currentRevision?.writer, !writer.isEmpty {
+                "\(writer) may have changed its data, and spec.rollback is not Always. Push a fix, or take back both with keelson restore --overwrite-volumes --suspend-sync"
+            } else { danger }
         updateCurrent {
             $0.state = obstacle == nil ? .rolledBack : .failed
             $0.message = cause + (obstacle.map { ". It stays applied, since " + $0 } ?? "")

@@ -13,6 +13,7 @@ package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible 
         case writeFailed = "WriteFailed"
         case drifted = "Drifted"
         case unhealthy = "Unhealthy"
+        case suspended = "Suspended"
 
         /// Whether only the next look at the source can end it.
         package var concernsSource: Bool {

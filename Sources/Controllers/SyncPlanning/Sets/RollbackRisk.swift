@@ -1,0 +1,105 @@
+package import Objects
+internal import ResourceModel
+
+/// What a return to the last Ready commit could do to data.
+package struct RollbackRisk: Sendable {
+    package let target: RenderedCommit
+    /// The objects that the rollback would change or delete.
+    package let changed: Set<MemberID>
+    private let current: RenderedCommit
+    private let sinceSeconds: Int64
+
+    /// - Parameter sinceSeconds: when the first commit after the target was accepted.
+    package init(from current: RenderedCommit, to target: RenderedCommit, sinceSeconds: Int64) {
+        self.current = current
+        self.target = target
+        self.sinceSeconds = sinceSeconds
+        changed = Set(
+            current.objects.values.filter {
+                target.objects[$0.id]?.document.bytes != $0.document.bytes
+            }.map(\.id))
+    }
+
+    /// The objects that the rollback leaves as they are, because the commit has not created them.
+    package var adopted: [DeclaredObject] {
+        current.adopted.sorted().filter { !target.declares($0) }.compactMap { current.objects[$0] }
+    }
+
+    /// A claim to which a container of the pod could write, if that container has started since the commit.
+    package func writableClaim(of pod: Pod) -> String? {
+        let statuses: [CoreV1.ContainerStatus] =
+            pod.status.initContainerStatuses + pod.status.containerStatuses
+        let started: [String] = statuses.filter { status in
+            [status.state, status.lastState].contains { state in
+                guard state.running != nil || state.terminated != nil else { return false }
+                let start: WallTime? = state.running?.startedAt ?? state.terminated?.startedAt
+                return max(pod.creation.seconds, start?.seconds ?? 0) >= sinceSeconds
+            }
+        }.map(\.name)
+        var written: [String] = []
+        for container in pod.spec.initContainers + pod.spec.containers
+        where started.contains(container.name) {
+            written += container.volumeMounts.filter { !$0.readOnly }.map(\.name)
+            written += container.volumeDevices.map(\.name)
+        }
+        return pod.spec.volumes.filter { written.contains($0.name) }.compactMap(
+            \.persistentVolumeClaim
+        ).first { !$0.readOnly }?.claimName
+    }
+
+    /// Whether the commit has changed the pod, one of its owners, or its configuration.
+    package func isChanged(_ pod: Pod, owners: [MemberID]) -> Bool {
+        var sources: [(configMap: String?, secret: String?)] = []
+        for volume in pod.spec.volumes {
+            sources.append((volume.configMap?.name, volume.secret?.secretName))
+            for source in volume.projected?.sources ?? [] {
+                sources.append((source.configMap?.name, source.secret?.name))
+            }
+        }
+        for container in pod.spec.initContainers + pod.spec.containers {
+            for source in container.envFrom {
+                sources.append((source.configMapRef?.name, source.secretRef?.name))
+            }
+            for source in container.env.compactMap(\.valueFrom) {
+                sources.append((source.configMapKeyRef?.name, source.secretKeyRef?.name))
+            }
+        }
+        return !changed.isDisjoint(with: owners + [MemberID("Pod", pod.namespace, pod.name)])
+            || sources.contains {
+                changed.contains(MemberID("ConfigMap", pod.namespace, $0.configMap ?? ""))
+                    || changed.contains(MemberID("Secret", pod.namespace, $0.secret ?? ""))
+            }
+    }
+
+    /// The object whose controller may delete a claim when it gets its earlier spec back. The pruner guards against deleted owners.
+    package func threat(to claim: PersistentVolumeClaim, owners: [MemberID]) -> MemberID? {
+        guard !claim.isTerminating else { return nil }
+        return changed.filter { id in
+            guard let earlier = target.objects[id] else { return false }
+            guard id.groupKind == "StatefulSet.apps" else {
+                // What an operator does with the claims of an instance that is no longer wanted is unknown.
+                return earlier.kind.isCustom && owners.contains(id)
+                    && claim.creation.seconds >= sinceSeconds
+                    && claim.controller?.kind?.kind != "Pod"
+            }
+            guard id.namespace == claim.namespace else { return false }
+            let spec: AppsV1.StatefulSetSpec = StatefulSet(earlier.document.json).spec
+            let later: AppsV1.StatefulSetSpec = StatefulSet(
+                current.objects[id]?.document.json ?? .null
+            ).spec
+            // Without a change of these, further replicas are an autoscaler's, and the rollback leaves them.
+            guard spec.persistentVolumeClaimRetentionPolicy?.whenScaled == "Delete",
+                spec.replicas != later.replicas || spec.ordinals?.start != later.ordinals?.start
+                    || later.persistentVolumeClaimRetentionPolicy?.whenScaled != "Delete"
+            else { return false }
+            return spec.volumeClaimTemplates.contains { template in
+                let prefix: String = "\(template.name)-\(id.name)-"
+                guard claim.name.hasPrefix(prefix),
+                    let ordinal = Int32(claim.name.dropFirst(prefix.count))
+                else { return false }
+                let index: Int = Int(ordinal) - (spec.ordinals?.start ?? 0)
+                return index < 0 || index >= spec.replicas ?? 1
+            }
+        }.min()
+    }
+}
