@@ -20,8 +20,10 @@ package struct VolumeTask: Sendable, Equatable {
     package var prefersKept: Bool = false
     /// Whether a volume without any backup starts empty.
     package var mayStartEmpty: Bool = false
-    /// Whether a restore in place backs up the files once their pods have stopped.
+    /// Whether a restore backs up the files once their pods have stopped.
     package var savesFirst: Bool = false
+    /// The kept directory that a restore puts in place, instead of a backup.
+    package var kept: String?
 
     package init() {}
 
@@ -33,11 +35,13 @@ package struct VolumeTask: Sendable, Equatable {
         prefersKept = task.prefersKept
         mayStartEmpty = task.mayStartEmpty
         savesFirst = task.savesFirst
+        kept = task.kept
     }
 
     package var message: KeelsonV1.VolumeTask {
         KeelsonV1.VolumeTask(
             action: action.rawValue, request: request, checkSeconds: checkSeconds,
-            prefersKept: prefersKept, mayStartEmpty: mayStartEmpty, savesFirst: savesFirst)
+            prefersKept: prefersKept, mayStartEmpty: mayStartEmpty, savesFirst: savesFirst,
+            kept: kept)
     }
 }

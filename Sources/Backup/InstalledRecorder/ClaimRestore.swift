@@ -194,7 +194,7 @@ final class ClaimRestore {
         do {
             let time: String = try settings.source.backUp(
                 request.name, client, check: checkInterruption)
-            settings.say(label + "files that the restore point lacks are in the backup of " + time)
+            settings.say(label + "its last writes are in the backup of " + time)
         } catch {
             let text: String =
                 "its newest files cannot be backed up: " + VolumeError.text(of: error)

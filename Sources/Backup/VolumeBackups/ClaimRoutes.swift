@@ -33,6 +33,9 @@ struct ClaimRoutes {
             }
             return result
         }
+        if call.method == "POST", path.isEmpty, call.isAdministrator {
+            return KeelsonV1.ClaimList(items: try await service.findLostBackups().map(Self.row))
+        }
         guard path.count >= 2 else { throw APIFailure.pageNotFound }
         try await call.authorize(
             call.method == "GET" ? "get" : "update", Self.resource, path[0], path[1])
@@ -49,14 +52,20 @@ struct ClaimRoutes {
             let all: [(claim: ClaimIdentity, backup: VolumeBackup)] =
                 try await earlierBackups(situation)
                 + backups(situation).map { (situation.identity, $0) }
+            var marks: [SafetyMark] = []
+            for claim in Set(all.map(\.claim)) {
+                marks += try await service.locations().safetyMarks(of: claim)
+            }
             return KeelsonV1.BackupList(
-                items: all.map(\.backup.name), claimUIDs: all.map(\.claim.uid))
+                items: all.map(\.backup.name), claimUIDs: all.map(\.claim.uid),
+                safetyMarks: marks.map(\.name))
         case ("POST", "backup"): return try await backUp(situation, call)
         case ("POST", _) where service.recorder != nil:
             throw VolumeError(
                 "this operation needs a Keelson cluster, and this is a stock Kubernetes")
         case ("POST", "import"): return try await restoreImport(situation, call)
         case ("POST", "restore"): return try await restore(situation, call)
+        case ("POST", "recover"): return try await recover(situation, call)
         case ("POST", "move"): return try await move(situation, call)
         default: throw APIFailure.pageNotFound
         }
@@ -80,6 +89,7 @@ struct ClaimRoutes {
 
     private func rows(in namespace: String?) async throws -> [KeelsonV1.ClaimStatus] {
         var (rows, excluded): ([KeelsonV1.ClaimStatus], [String: [String]]) = ([], [:])
+        let stranded: [KeptDirectory] = try await service.strandedDirectories(in: namespace)
         for (claim, bound) in try await service.situations(in: namespace) {
             guard var situation = bound else {
                 rows.append(
@@ -92,7 +102,13 @@ struct ClaimRoutes {
                     \.excludedClaims)
             }
             situation.isExcludedByPod = excluded[claim.namespace]?.contains(claim.name) == true
-            rows.append(Self.row(situation))
+            var row: KeelsonV1.ClaimStatus = Self.row(situation)
+            let problems: [String] =
+                stranded.filter { $0.belongs(to: claim, volume: situation.name) }.map {
+                    $0.problem(of: claim, volume: situation.name)
+                } + [row.problem].compactMap(\.self)
+            if !problems.isEmpty { row.problem = problems.joined(separator: "; ") }
+            rows.append(row)
         }
         return rows
     }
@@ -125,7 +141,7 @@ struct ClaimRoutes {
             namespace: situation.identity.namespace, name: situation.identity.name,
             node: VolumeBackupState.node(of: situation.volume),
             firstBackup: situation.annotation(VolumeBackupState.firstBackup),
-            lastBackup: situation.isLeftBehind
+            lastBackup: situation.isLeftBehind || situation.isBackupLost
                 ? nil : situation.annotation(VolumeKeys.lastBackup),
             activity: situation.annotation(VolumeKeys.activity), problem: situation.problem,
             exemption: situation.isSupported
@@ -278,6 +294,28 @@ struct ClaimRoutes {
             options.dryRun ? .init() : try await submit(request, situation)
         result.backup = backup.name
         return result
+    }
+
+    /// Only for administrators: the directory may be of an earlier namespace of this name, which was another tenant's.
+    private func recover(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
+        -> KeelsonV1.ClaimResponse
+    {
+        try await call.authorize("delete", "persistentvolumes", "", situation.name)
+        guard !situation.isMounted else {
+            throw VolumeError("a kept directory fits only a local-path volume")
+        }
+        let name: String = try call.message(KeelsonV1.ClaimRequest.self).kept ?? ""
+        guard
+            let kept = try await KeptDirectory.all(in: service.store).first(where: {
+                $0.name == name
+            }),
+            kept.belongs(to: situation.identity, volume: situation.name) || kept.isAnonymous
+        else {
+            throw VolumeError(
+                "no node keeps a directory \(GoText.quoted(name)) of this claim: see keelson volume list -A"
+            )
+        }
+        return try await submit(VolumeRequest(recovering: name), situation)
     }
 
     private func move(_ situation: VolumeBackupState, _ call: VolumeCall) async throws

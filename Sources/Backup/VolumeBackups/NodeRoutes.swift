@@ -115,6 +115,17 @@ struct NodeRoutes {
                 .flatMap(\.excludedClaims).contains(given.identity.name)
         }
         let order: VolumeTask = situation.order(hasData: hasData)
+        if order.kept != nil, let request = situation.request {
+            do {
+                if try await service.moveToKeptData(situation, request) {
+                    return VolumeTask().message
+                }
+            } catch let error as VolumeError {
+                try await end(
+                    request.id, situation, .init(error: "\(error)"), [VolumeKeys.hold: nil])
+                return VolumeTask().message
+            }
+        }
         if let request = situation.request, request.id != order.request, situation.claim != nil {
             let text: String =
                 hasData
@@ -236,6 +247,11 @@ struct NodeRoutes {
                 backup, of: situation.identity, isRepaired: body.isRepaired,
                 mayExpire: situation.request?.precedesRestore != true,
                 mayPrune: isDue && situation.request == nil)
+        }
+        if let role = situation.safetyRole {
+            try await VolumeArchive.with(own) { [backup] in
+                try $0.mark(backup.milliseconds, of: situation.identity, as: role)
+            }
         }
         let place: String = "\(own.settings.policy.locationMark)/\(own.directory)"
         var changes: [String: String?] = [

@@ -32,6 +32,8 @@ struct VolumeBackupState: Sendable {
     /// From a recorder: when a volume's backups last passed the drill, or why they did not.
     static let lastDrill: String = "backup.keelson.dev/last-drill"
     static let drillError: String = "backup.keelson.dev/drill-error"
+    /// On a volume: the time of its last backup, if the location no longer has that.
+    static let lostBackup: String = "backup.keelson.dev/lost-backup"
     /// A new volume gets time to fill before its first backup.
     private static let firstBackupSeconds: Int64 = 300
     private static let overdueSeconds: Int64 = 900
@@ -76,6 +78,16 @@ struct VolumeBackupState: Sendable {
         !isFilling
             || (request?.isRestorePoint == true
                 && [nil, .saving, .stalled].contains(restore?.phase))
+    }
+    /// What the backup that is being taken is to an overwrite. Files that are half replaced undo nothing.
+    var safetyRole: SafetyMark.Role? {
+        guard let request, request.precedesRestore, restore?.backup == nil else { return nil }
+        return request.action == .restore || restore?.phase == .saving ? .final : .point
+    }
+    /// Whether the last look at the location has not found its last backup.
+    var isBackupLost: Bool {
+        annotation(Self.lostBackup).map { $0 == annotation(VolumeKeys.lastBackup) } == true
+            && !isLeftBehind
     }
     private var reader: String { recorder == nil ? "node \(node)" : "the recorder" }
     var node: String { (isMounted ? annotation(Self.backupNode) : Self.node(of: volume)) ?? "" }
@@ -149,6 +161,11 @@ struct VolumeBackupState: Sendable {
         if restore?.phase == .stalled || hasFillingMark {
             return "its restore has not finished, and its workload may be scaled to zero. "
                 + VolumeKeys.overwriteAdvice
+        }
+        if isBackupLost, exemption == nil {
+            return
+                "its last backup is missing from the location. Put the files back, or run: keelson volume backup \(identity.name) -n \(identity.namespace)"
+                + (annotation(VolumeKeys.error).map { ". The last " + $0 } ?? "")
         }
         // A node clears the error of a volume that has become exempt.
         if recorder == nil || exemption == nil,
@@ -267,10 +284,13 @@ struct VolumeBackupState: Sendable {
             order.request = request.id
             order.prefersKept = request.action == .restore && !request.overwrites
             order.mayStartEmpty = request.source != nil && (isNew || isMounted) && !hasData
-            // Without a restore point, the user has given --allow-data-loss.
+            order.kept = request.kept
+            // After a failed backup, the user has given --allow-data-loss. The target of a move has at most an outdated copy.
             order.savesFirst =
                 request.overwrites && policy?.backsUpVolumes == true
-                && annotation(Self.restorePointsSince) != nil && annotation(VolumeKeys.error) == nil
+                && request.target == nil
+                && (annotation(Self.restorePointsSince) != nil || exemption == nil)
+                && annotation(VolumeKeys.error) == nil
         } else if !hasData, isClaimRestored || isClusterRestored {
             order.action = .restore
             order.prefersKept = true

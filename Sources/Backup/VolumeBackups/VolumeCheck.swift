@@ -31,10 +31,19 @@ package struct VolumeCheck {
     }
 
     /// Those of all clusters.
-    package func all() throws -> Result {
+    /// - Parameter expected: what the snapshots need.
+    package func all(expecting expected: [BackupContents]) throws -> Result {
         let top: String = ClusterLineage.volumeDirectory(of: "")
         let files: [(name: String, bytes: Int)] = try archive(top).storage.list("")
         var result: Result = Result()
+        var found: [String: [VolumeBackup]] = [:]
+        for file in files {
+            let path = BytePath("\(top)/\(file.name)")
+            guard let backup = VolumeBackup(name: path.name) else { continue }
+            found[BytePath(path.directory).directory, default: []].append(backup)
+        }
+        (result.problems, result.warnings) = BackupContents.losses(
+            expected, found: found, locationMark: BackupPolicy(location: location).locationMark)
         // `restored/ID/` leads to a directory of the same layout.
         let clusters: [String: [(name: String, bytes: Int)]] = Dictionary(grouping: files) {
             let path: [String] = BytePath($0.name).segments

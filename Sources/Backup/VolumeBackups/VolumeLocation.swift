@@ -68,6 +68,18 @@ struct VolumeLocations: Sendable {
         return found
     }
 
+    /// An ancestor's location may be gone for good, and then has no backups to mark either.
+    func safetyMarks(of claim: ClaimIdentity) async throws -> [SafetyMark] {
+        var marks: [SafetyMark] = try await VolumeArchive.with(own) {
+            try $0.safetyMarks(of: claim)
+        }
+        for location in ancestors {
+            marks +=
+                (try? await VolumeArchive.with(location) { try $0.safetyMarks(of: claim) }) ?? []
+        }
+        return marks
+    }
+
     /// The backups of the earlier claims of the same name, the oldest first.
     func earlierBackups(of claim: ClaimIdentity, namespaceUID: String) async throws -> [(
         claim: ClaimIdentity, backup: VolumeBackup

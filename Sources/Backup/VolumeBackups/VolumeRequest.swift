@@ -25,8 +25,16 @@ package struct VolumeRequest: Sendable, Equatable {
     var isCheck: Bool = false
     /// The node to which the volume moves.
     var target: String?
+    /// The kept directory that takes the place of the volume's.
+    var kept: String?
 
     package init(_ action: VolumeTask.Action) { self.action = action }
+
+    /// A server or node of an earlier release finds no backup of that moment, and changes nothing.
+    init(recovering kept: String) {
+        action = .restore
+        (self.kept, seconds, overwrites) = (kept, 0, true)
+    }
 
     init?(_ json: JSON?) {
         guard let action = VolumeTask.Action(rawValue: json["action"].stringValue ?? "") else {
@@ -38,6 +46,7 @@ package struct VolumeRequest: Sendable, Equatable {
         seconds = json["seconds"].integerValue
         overwrites = json["overwrites"] == true
         target = json["target"].stringValue
+        kept = json["kept"].stringValue
         isRestorePoint = json["isRestorePoint"] == true
         isCheck = json["isCheck"] == true
     }
@@ -57,6 +66,7 @@ package struct VolumeRequest: Sendable, Equatable {
         json["source"] = source.map { .string($0.description) }
         json["seconds"] = seconds.map(JSON.integer)
         json["target"] = target.map(JSON.string)
+        json["kept"] = kept.map(JSON.string)
         if isRestorePoint { json["isRestorePoint"] = true }
         if isCheck { json["isCheck"] = true }
         return json

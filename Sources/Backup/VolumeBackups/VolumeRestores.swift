@@ -70,6 +70,24 @@ package struct VolumeRestores {
         let replacesMounted: Bool = VolumeKeys.isMounted(volume.value) && (overwrites || isLeaving)
         let reader: String? = try await reader(of: live, identity)
         guard (node ?? reader) != nil || volume.value == nil || replacesMounted else { return nil }
+        if source != identity, source.key == identity.key, !VolumeKeys.isMounted(volume.value),
+            !isLeaving,
+            let kept = try await KeptDirectory.all(in: store).first(where: {
+                $0.name == "pvc-" + source.uid
+            })
+        {
+            if !overwrites {
+                step.note =
+                    (step.note ?? "it was recreated") + ". For its data as of its deletion, run: "
+                    + kept.command(for: identity)
+            } else if try await backup(of: source) == nil {
+                step.note = nil
+                try await submit(
+                    for: identity, from: source, on: volume, isCheck: false, kept: kept.name)
+                return label
+                    + "as of its deletion at \(kept.entry.time ?? ""), kept on node \(kept.node), since it has no backup"
+            }
+        }
         if !overwrites, exists || step.action != .create {
             guard let node = node ?? reader, let backup = try? await backup(of: source) else {
                 return nil
@@ -159,13 +177,14 @@ package struct VolumeRestores {
     /// - Parameter volume: nil or empty if the claim will get a new one.
     private mutating func submit(
         for claim: ClaimIdentity, from source: ClaimIdentity, on volume: StoredDocument?,
-        isCheck: Bool
+        isCheck: Bool, kept: String? = nil
     ) async throws {
         var request = VolumeRequest(.restore)
         request.source = source
         request.seconds = seconds
         request.overwrites = overwrites
         request.isCheck = isCheck
+        if let kept { request = VolumeRequest(recovering: kept) }
         var record: StoredDocument = try await store.document(VolumeRequest.key(claim))
         let live = PersistentVolume(volume?.value ?? .null)
         let exists: Bool = !live.isAbsent && !returned.contains(live.name)
@@ -179,7 +198,8 @@ package struct VolumeRestores {
             isCheck || !exists || live.annotation(VolumeKeys.error) == nil
             ? VolumeRequest(record.value) : nil
         let isRepeated: Bool =
-            other?.source == source && other?.seconds == seconds && other?.overwrites == overwrites
+            other?.source == request.source && other?.seconds == request.seconds
+            && other?.kept == kept && other?.overwrites == overwrites
         if let other, isCheck || isRepeated {
             // The outcome of any request shows whether the volume is there.
             request.id = other.id
@@ -195,7 +215,14 @@ package struct VolumeRestores {
                 try await request.announce(onVolumeAt: volume.key, holds: holds, in: store)
             }
         }
-        let replaces: Bool = overwrites && exists
+        var replaces: Bool = overwrites && exists
+        if kept != nil,
+            try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)?.backsUpVolumes
+                != true
+        {
+            // There can be no restore point. The node keeps the present data, and names the command that brings it back.
+            replaces = false
+        }
         pending.append(
             Pending(
                 claim: claim, request: request.id, mark: nil, overwrites: replaces,

@@ -81,7 +81,10 @@ package struct VolumeService: Sendable {
             case "settings" where call.node != nil || call.isAdministrator:
                 let policy: BackupPolicy = try await policy() ?? BackupPolicy(.emptyObject)
                 return KeelsonV1.VolumeSettings(
-                    keepDeletedSeconds: policy.keepDeletedMilliseconds / 1_000, takesImports: true
+                    keepDeletedSeconds: policy.keepDeletedMilliseconds / 1_000, takesImports: true,
+                    stranded: try await strandedDirectories(in: nil).filter {
+                        $0.node == call.node ?? $0.node
+                    }.map(\.name)
                 ).json.encoded
             case "kept" where call.method == "PUT" && call.path.count == 2:
                 try await noteKept(on: call.path[1], call)
@@ -114,6 +117,7 @@ package struct VolumeService: Sendable {
         var period: Duration = .seconds(30)
         var last: ContinuousClock.Instant?
         var keys: String = ""
+        var nextSearch: ContinuousClock.Instant = .now
         // The policy is read more often than that, since its interval may become shorter.
         while (try? await Task.sleep(for: min(period, .seconds(30)))) != nil {
             do {
@@ -129,6 +133,12 @@ package struct VolumeService: Sendable {
                         try $0.reencrypt(cluster: cluster)
                     }
                     keys = settings.keys.text
+                }
+                if .now >= nextSearch {
+                    // A bucket charges for each listing.
+                    nextSearch = .now + .seconds(settings.policy.isRemote ? 600 : 20)
+                    // The backups themselves report a location that cannot be read.
+                    _ = try? await findLostBackups()
                 }
                 if let last, last.duration(to: .now) < period { continue }
                 last = .now

@@ -18,8 +18,8 @@ struct VolumeKeeper {
     let client: ObjectClient
     let clockwork: Clockwork
     let log: Logger
-    /// Takes the directory of a volume out of use, by the volume's name.
-    let setAside: @Sendable (String) async throws -> Void
+    /// Takes the directory of a volume out of use, by the volume's name and its claim's `NAMESPACE/NAME`.
+    let setAside: @Sendable (String, String) async throws -> Void
     /// Hears of every volume that is listed or changed.
     var notice: @Sendable (JSON) async -> Void = { _ in }
 
@@ -92,7 +92,8 @@ struct VolumeKeeper {
             // As it is now: somebody may have decided to keep the data.
             let volume = PersistentVolume(try await client.get(address))
             guard isDue(volume) else { return true }
-            if volume.goesWithClaim, volume.folder != nil { try await setAside(name) }
+            let claim: String = volume.spec.claimRef.map { "\($0.namespace)/\($0.name)" } ?? ""
+            if volume.goesWithClaim, volume.folder != nil { try await setAside(name, claim) }
             let version = JSON.string(volume.resourceVersion)
             _ = try await client.patch(
                 address, ["metadata": ["resourceVersion": version, "finalizers": []]])

@@ -1,5 +1,6 @@
 internal import HostSystem
 internal import Messages
+internal import Primitives
 internal import ResourceModel
 internal import Runtimes
 internal import VolumeProtocol
@@ -18,8 +19,9 @@ struct RestoreJob: Sendable {
     /// - Returns: what was done, for the user; nil if there is no backup and the volume may start
     ///   empty.
     func run() async throws -> String? {
+        if let name = order.kept { return try await recover(name) }
         if order.prefersKept, job.mountPoint == nil,
-            let deleted = try await kept.bringBack(job.name)
+            let deleted = try await kept.bringBack(job.name, as: job.name)
         {
             return "restored as of its deletion at \(Timestamp.text(seconds: deleted))"
         }
@@ -66,6 +68,35 @@ struct RestoreJob: Sendable {
         return message
     }
 
+    /// Swaps the volume's directory for a kept one.
+    private func recover(_ name: String) async throws -> String {
+        let journal: String = "\(job.nodeDirectory)/volume-runs/\(job.name).recovered"
+        let message: String = "has the data of the kept directory \(name)"
+        guard await kept.has(name) else {
+            // The node has stopped between the swap and its report.
+            if HostFiles.text(journal) == order.request, HostFiles.isFolder(job.path) {
+                return message
+            }
+            throw VolumeError("the node no longer keeps \(name)")
+        }
+        if try await job.users.areRunning() || HostFiles.isFolder(job.path) { try await vacate() }
+        if order.savesFirst, HostFiles.isFolder(job.path) {
+            _ = try await BackupJob(job: job).run()
+        }
+        guard await kept.has(name) else { throw VolumeError("\(name) has expired meanwhile") }
+        let replaced: String? = try await kept.keep(
+            job.name, .replaced, nowSeconds: HostClock.unixSeconds)
+        try HostFiles.makeFolder(BytePath(journal).directory)
+        try HostFiles.replaceDurably(journal, with: Bytes(order.request.utf8))
+        guard try await kept.bringBack(name, as: job.name) != nil else {
+            throw VolumeError("the node no longer keeps \(name)")
+        }
+        return message
+            + (replaced.map {
+                ". To return to the data that it replaced, run: keelson volume recover \(job.users.claim) \($0) -n \(job.users.namespace)"
+            } ?? ". Any data that it replaced is in keelson volume list -A")
+    }
+
     private var place: RestoreInPlace? { job.mountPoint.map(RestoreInPlace.init) }
     private var staging: String {
         place?.staging ?? "\(job.nodeDirectory)/volumes/.restoring/\(job.name)"
@@ -109,6 +140,10 @@ struct RestoreJob: Sendable {
         }
         _ = try Self.directory(in: staging)
         guard !order.prefersKept, isInUse || HostFiles.isFolder(job.path) else { return }
+        try await vacate()
+    }
+
+    private func vacate() async throws {
         guard HostFiles.link(job.path) == nil else {
             throw VolumeError("\(job.path) is a symlink, which a restore cannot replace")
         }
@@ -117,10 +152,9 @@ struct RestoreJob: Sendable {
     }
 
     private func save() async throws {
-        guard place == nil else {
-            _ = try await BackupJob(job: job).run()
-            return
-        }
+        // The restore point lacks what the pods wrote until they stopped.
+        if place != nil || order.savesFirst { _ = try await BackupJob(job: job).run() }
+        guard place == nil else { return }
         try await kept.keep(job.name, .replaced, nowSeconds: HostClock.unixSeconds)
     }
 

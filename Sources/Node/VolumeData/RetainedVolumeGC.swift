@@ -112,6 +112,7 @@ actor RetainedVolumeGC {
         let settings: JSON = try await client.call(
             APIRequest("GET", VolumeKeys.route + "/settings"))
         guard let seconds = KeelsonV1.VolumeSettings(settings).keepDeletedSeconds else { return }
+        try await kept.protect(stranded: KeelsonV1.VolumeSettings(settings).stranded)
         try await kept.expire(through: HostClock.now() / 1_000_000_000 - seconds)
     }
 

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import HostSystem
 internal import Messages
 internal import Primitives
@@ -21,6 +22,9 @@ package actor RetainedVolumes {
         let volume: String
         let seconds: Int64
         let reason: Reason?
+
+        /// What servers and users call it.
+        var title: String { reason == .deleted ? volume : name }
     }
 
     /// The list may have 256 KiB.
@@ -28,12 +32,15 @@ package actor RetainedVolumes {
 
     private let volumes: String
     private let directory: String
+    /// Has a file for each deleted volume that had data, with the `NAMESPACE/NAME` of its claim.
+    private let claims: String
     private let folders: VolumeFolders = VolumeFolders()
     private var sizes: [String: Int64] = [:]
 
     package init(nodeDirectory: String) {
         volumes = nodeDirectory + "/volumes"
         directory = volumes + "/.kept"
+        claims = nodeDirectory + "/kept-claims"
     }
 
     /// The oldest first.
@@ -49,8 +56,44 @@ package actor RetainedVolumes {
 
     var isEmpty: Bool { entries.isEmpty }
 
+    /// What the server has last called stranded.
+    private var protected: [String] {
+        (HostFiles.text(claims + "/.stranded") ?? "").split(separator: "\n").map(String.init)
+    }
+
+    private var expendable: [Entry] {
+        let stranded: [String] = protected
+        return entries.filter { !stranded.contains($0.title) }
+    }
+
+    func has(_ title: String) -> Bool { entries.contains { $0.title == title && $0.reason != nil } }
+
+    /// Neither time nor disk pressure removes these, also after a restart.
+    /// One that is no longer stranded gets its full time again, since its new claim may be gone only for a moment.
+    func protect(stranded: [String]) throws {
+        for name in protected where !stranded.contains(name) {
+            guard let claim = HostFiles.text("\(claims)/\(name)") else { continue }
+            try HostFiles.replaceDurably("\(claims)/\(name)", with: Bytes(claim.utf8))
+        }
+        try record(stranded.joined(separator: "\n"), as: ".stranded")
+    }
+
+    /// To be called before the directory of a deleted claim is set aside.
+    func note(claim: String, of volume: String) throws {
+        if !HostFiles.names(in: "\(volumes)/\(volume)").isEmpty { try record(claim, as: volume) }
+    }
+
+    private func record(_ text: String, as name: String) throws {
+        guard HostFiles.text("\(claims)/\(name)") ?? "" != text else { return }
+        try HostFiles.makeFolder(claims)
+        try HostFiles.replaceDurably("\(claims)/\(name)", with: Bytes(text.utf8))
+    }
+
     /// Takes a volume's directory out of use. A symlink is removed, and a mount point refused.
-    package func keep(_ volume: String, _ reason: Reason, nowSeconds: Int64) async throws {
+    /// - Returns: its new name; nil if there was no directory.
+    @discardableResult
+    package func keep(_ volume: String, _ reason: Reason, nowSeconds: Int64) async throws -> String?
+    {
         let path: String = "\(volumes)/\(volume)"
         if HostFiles.link(path) == nil, HostFiles.isFolder(path) {
             try await folders.checkNoMounts(in: path)
@@ -59,31 +102,35 @@ package actor RetainedVolumes {
             let name: String = "\(volume)_\(max(nowSeconds, last + 1))_\(reason.rawValue)"
             try HostFiles.rename(path, to: "\(directory)/\(name)")
             try HostFiles.sync(directory, volumes)
+            return name
         }
         try await folders.remove(path)
+        return nil
     }
 
-    /// Puts the directory of a deleted claim back.
-    /// - Returns: when it was deleted; nil if none is kept.
-    func bringBack(_ volume: String) throws -> Int64? {
-        guard let entry = entries.last(where: { $0.volume == volume && $0.reason == .deleted })
+    /// Makes a kept directory that of a volume.
+    /// - Returns: when it was set aside; nil if none is kept.
+    func bringBack(_ title: String, as volume: String) throws -> Int64? {
+        guard let entry = entries.last(where: { $0.title == title && $0.reason != nil })
         else { return nil }
         try HostFiles.rename("\(directory)/\(entry.name)", to: "\(volumes)/\(volume)")
         try HostFiles.sync(directory, volumes)
+        try HostFiles.remove("\(claims)/\(title)")
         return entry.seconds
     }
 
     /// Removes what was set aside at or before a moment.
     func expire(through seconds: Int64) async throws {
-        for entry in entries where entry.seconds <= seconds || entry.reason == nil {
-            try await remove(entry)
+        for entry in expendable where entry.seconds <= seconds || entry.reason == nil {
+            let noted: Int = HostFiles.status("\(claims)/\(entry.title)")?.st_mtim.tv_sec ?? 0
+            if noted <= seconds { try await remove(entry) }
         }
     }
 
     /// Frees disk space.
     /// - Returns: false if nothing could be removed.
     package func removeOldest() async -> Bool {
-        for entry in entries where (try? await remove(entry)) != nil { return true }
+        for entry in expendable where (try? await remove(entry)) != nil { return true }
         return false
     }
 
@@ -95,20 +142,28 @@ package actor RetainedVolumes {
         try HostFiles.rename(from, to: path)
         try HostFiles.sync(directory)
         sizes[entry.name] = nil
+        if !has(entry.title) { try HostFiles.remove("\(claims)/\(entry.title)") }
         try await folders.remove(path)
     }
 
-    /// The `time` and `bytes` of the latest deleted volumes.
+    /// The latest directories. Where there are too many, stranded ones go before deleted ones, and those before replaced ones.
     func summary() async throws -> JSON {
         var summary: JSON = .emptyObject
-        for entry in entries.filter({ $0.reason == .deleted }).suffix(Self.publishedMax) {
+        let others: [Entry] = expendable
+        let names = Set(others.map(\.name))
+        let ranked: [[Entry]] = [
+            others.filter { $0.reason == .replaced }, others.filter { $0.reason == .deleted },
+            entries.filter { !names.contains($0.name) },
+        ]
+        for entry in Array(ranked.joined()).suffix(Self.publishedMax) {
             let path: String = "\(directory)/\(entry.name)"
             if sizes[entry.name] == nil {
                 sizes[entry.name] = await runBlocking { VolumeTree.usedBytes(path) }
             }
-            summary[entry.volume] =
+            summary[entry.title] =
                 KeelsonV1.RetainedVolume(
-                    time: Timestamp.text(seconds: entry.seconds), bytes: sizes[entry.name] ?? 0
+                    time: Timestamp.text(seconds: entry.seconds), bytes: sizes[entry.name] ?? 0,
+                    claim: HostFiles.text("\(claims)/\(entry.title)")
                 ).json
         }
         return summary

@@ -117,8 +117,10 @@ package actor VolumeAgent {
     }
 
     /// Sets aside the directory of a volume whose claim was deleted.
-    @Sendable package func keepDeleted(_ name: String) async throws {
+    @Sendable package func keepDeleted(_ name: String, claim: String) async throws {
         forget(name)
+        // A full disk must not keep a claim from being deleted. A restore finds the directory without the note.
+        try? await kept.note(claim: claim, of: name)
         try await kept.keep(name, .deleted, nowSeconds: HostClock.now() / 1_000_000_000)
         // Before the volume goes, so that a restore finds one or the other. Both are repeated.
         try? await expiry.expire()
@@ -254,6 +256,8 @@ package actor VolumeAgent {
         var report = KeelsonV1.VolumeReport(request: order.request, action: order.action.rawValue)
         do {
             let message: String? = try await work(order, job)
+            // The next command may name what was replaced. The list is also sent regularly.
+            if order.kept != nil { try? await expiry.publish() }
             report.message = message ?? "it has no backup, and starts empty"
             if isRestore {
                 await tell(

@@ -81,7 +81,7 @@ import VolumeData
                 wall: { WallTime(seconds: 0) },
                 monotonic: { MonotonicInstant(nanoseconds: 0) }, wait: { _ in }),
             log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
-            setAside: { try await RetainedVolumes(nodeDirectory: folder).keep($0, .deleted, nowSeconds: 5) })
+            setAside: { name, _ in try await RetainedVolumes(nodeDirectory: folder).keep(name, .deleted, nowSeconds: 5) })
         await keeper.remove("pvc-1")
         #expect(await (server.get(target) == nil) == isLetGo)
         let left = try FileManager.default.contentsOfDirectory(atPath: folder + "/volumes").sorted()

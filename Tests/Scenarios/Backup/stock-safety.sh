@@ -43,12 +43,10 @@ eventually inside 'test ! -e locked'
 step "what is written after the restore point is saved too"
 must k annotate pod app-0 -n shop --overwrite 'backup.keelson.dev/post-command=rm /data/locked; echo late > /data/late'
 must restore --overwrite-volumes
-late=$(sed -n 's/.*the restore point lacks are in the backup of //p' "$T/said")
 undo=$(sed -n 's/^To undo this, run: keelson //p' "$T/said")
 eventually says '^old$' inside 'cat rows'
 must k $undo --yes
 eventually says '^live$' inside 'cat rows'
-must k volume restore data-app-0 -n shop --to "$late" --overwrite-volumes
 eventually says '^late$' inside 'cat late'
 
 step "a retained volume keeps its data, and gets its backup if it has none"

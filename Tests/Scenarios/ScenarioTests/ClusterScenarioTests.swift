@@ -16,7 +16,7 @@ struct ClusterScenarioTests {
         "API/roles",
         "API/node-powers", "Harness/harness-checks", "API/store-overrides",
         "Cluster/outage",
-        "Cluster/restart", "Cluster/settings",
+        "Cluster/restart", "Cluster/settings", "Backup/followed-data",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -870,13 +870,15 @@ package enum KeelsonV1 {
     package struct VolumeSettings: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(keepDeletedSeconds: Int64? = nil, takesImports: Bool? = nil) {
+        package init(keepDeletedSeconds: Int64? = nil, takesImports: Bool? = nil, stranded: [String]? = nil) {
             json = .emptyObject
             if let keepDeletedSeconds { self.keepDeletedSeconds = keepDeletedSeconds }
             if let takesImports { self.takesImports = takesImports }
+            if let stranded { self.stranded = stranded }
         }
         package var keepDeletedSeconds: Int64? { get { json[int64OrNil: "keepDeletedSeconds"] } set { json[int64OrNil: "keepDeletedSeconds"] = newValue } }
         package var takesImports: Bool { get { json[bool: "takesImports"] } set { json[bool: "takesImports"] = newValue } }
+        package var stranded: [String] { get { json[strings: "stranded"] } set { json[strings: "stranded"] = newValue } }
     }
 
     /// The response to `GET volumes/claims`.
@@ -996,32 +998,36 @@ package enum KeelsonV1 {
     package struct BackupList: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(items: [String]? = nil, claimUIDs: [String]? = nil) {
+        package init(items: [String]? = nil, claimUIDs: [String]? = nil, safetyMarks: [String]? = nil) {
             json = .emptyObject
             if let items { self.items = items }
             if let claimUIDs { self.claimUIDs = claimUIDs }
+            if let safetyMarks { self.safetyMarks = safetyMarks }
         }
         package var items: [String] { get { json[strings: "items"] } set { json[strings: "items"] = newValue } }
         package var claimUIDs: [String] { get { json[strings: "claimUIDs"] } set { json[strings: "claimUIDs"] = newValue } }
+        package var safetyMarks: [String] { get { json[strings: "safetyMarks"] } set { json[strings: "safetyMarks"] = newValue } }
     }
 
     /// The body of a claim's `backup`, `restore`, `import` and `move`.
     package struct ClaimRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(isRestorePoint: Bool? = nil, overwrite: Bool? = nil, dryRun: Bool? = nil, seconds: Int64? = nil, node: String? = nil) {
+        package init(isRestorePoint: Bool? = nil, overwrite: Bool? = nil, dryRun: Bool? = nil, seconds: Int64? = nil, node: String? = nil, kept: String? = nil) {
             json = .emptyObject
             if let isRestorePoint { self.isRestorePoint = isRestorePoint }
             if let overwrite { self.overwrite = overwrite }
             if let dryRun { self.dryRun = dryRun }
             if let seconds { self.seconds = seconds }
             if let node { self.node = node }
+            if let kept { self.kept = kept }
         }
         package var isRestorePoint: Bool { get { json[bool: "isRestorePoint"] } set { json[bool: "isRestorePoint"] = newValue } }
         package var overwrite: Bool { get { json[bool: "overwrite"] } set { json[bool: "overwrite"] = newValue } }
         package var dryRun: Bool { get { json[bool: "dryRun"] } set { json[bool: "dryRun"] = newValue } }
         package var seconds: Int64? { get { json[int64OrNil: "seconds"] } set { json[int64OrNil: "seconds"] = newValue } }
         package var node: String? { get { json[stringOrNil: "node"] } set { json[stringOrNil: "node"] = newValue } }
+        package var kept: String? { get { json[stringOrNil: "kept"] } set { json[stringOrNil: "kept"] = newValue } }
     }
 
     /// The response to a `ClaimRequest`.
@@ -1100,7 +1106,7 @@ package enum KeelsonV1 {
     package struct VolumeTask: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil) {
+        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil, kept: String? = nil) {
             json = .emptyObject
             if let action { self.action = action }
             if let request { self.request = request }
@@ -1108,6 +1114,7 @@ package enum KeelsonV1 {
             if let prefersKept { self.prefersKept = prefersKept }
             if let mayStartEmpty { self.mayStartEmpty = mayStartEmpty }
             if let savesFirst { self.savesFirst = savesFirst }
+            if let kept { self.kept = kept }
         }
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
         package var request: String { get { json[string: "request"] } set { json[string: "request"] = newValue } }
@@ -1115,6 +1122,7 @@ package enum KeelsonV1 {
         package var prefersKept: Bool { get { json[bool: "prefersKept"] } set { json[bool: "prefersKept"] = newValue } }
         package var mayStartEmpty: Bool { get { json[bool: "mayStartEmpty"] } set { json[bool: "mayStartEmpty"] = newValue } }
         package var savesFirst: Bool { get { json[bool: "savesFirst"] } set { json[bool: "savesFirst"] = newValue } }
+        package var kept: String? { get { json[stringOrNil: "kept"] } set { json[stringOrNil: "kept"] = newValue } }
     }
 
     /// The response to `open` and `open-source`.
@@ -1207,13 +1215,15 @@ package enum KeelsonV1 {
     package struct RetainedVolume: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(time: String? = nil, bytes: Int64? = nil) {
+        package init(time: String? = nil, bytes: Int64? = nil, claim: String? = nil) {
             json = .emptyObject
             if let time { self.time = time }
             if let bytes { self.bytes = bytes }
+            if let claim { self.claim = claim }
         }
         package var time: String? { get { json[stringOrNil: "time"] } set { json[stringOrNil: "time"] = newValue } }
         package var bytes: Int64 { get { json[int64: "bytes"] } set { json[int64: "bytes"] = newValue } }
+        package var claim: String? { get { json[stringOrNil: "claim"] } set { json[stringOrNil: "claim"] = newValue } }
     }
 
     /// The response to `GET` and `PUT` of an upload.

@@ -63,7 +63,7 @@ package enum StoredV1 {
     package struct RestoreMarker: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(request: String? = nil, restoredTo: String? = nil, location: String? = nil, isRehearsal: Bool? = nil, time: Int64? = nil, isFinished: Bool? = nil) {
+        package init(request: String? = nil, restoredTo: String? = nil, location: String? = nil, isRehearsal: Bool? = nil, time: Int64? = nil, isFinished: Bool? = nil, isPointInTime: Bool? = nil) {
             json = .emptyObject
             if let request { self.request = request }
             if let restoredTo { self.restoredTo = restoredTo }
@@ -71,6 +71,7 @@ package enum StoredV1 {
             if let isRehearsal { self.isRehearsal = isRehearsal }
             if let time { self.time = time }
             if let isFinished { self.isFinished = isFinished }
+            if let isPointInTime { self.isPointInTime = isPointInTime }
         }
         package var request: String { get { json[string: "request"] } set { json[string: "request"] = newValue } }
         package var restoredTo: String? { get { json[stringOrNil: "restoredTo"] } set { json[stringOrNil: "restoredTo"] = newValue } }
@@ -78,6 +79,7 @@ package enum StoredV1 {
         package var isRehearsal: Bool { get { json[bool: "isRehearsal"] } set { json[bool: "isRehearsal"] = newValue } }
         package var time: Int64? { get { json[int64OrNil: "time"] } set { json[int64OrNil: "time"] = newValue } }
         package var isFinished: Bool { get { json[bool: "isFinished"] } set { json[bool: "isFinished"] = newValue } }
+        package var isPointInTime: Bool { get { json[bool: "isPointInTime"] } set { json[bool: "isPointInTime"] = newValue } }
     }
 
     /// Describes the repository of a claim's backups.

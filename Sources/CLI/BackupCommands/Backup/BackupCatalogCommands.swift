@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import BackupPolicies
 internal import BackupService
+internal import ClusterAccess
 internal import CommandSupport
 internal import EtcdServer
 internal import HostSystem
@@ -10,6 +11,7 @@ internal import Objects
 internal import Printing
 internal import ResourceModel
 internal import StoreCommands
+internal import VolumeProtocol
 
 /// `keelson backup list`.
 struct BackupListCommand: LocationCommand {
@@ -83,10 +85,25 @@ struct BackupVerifyCommand: LocationCommand {
             (location.fromCluster ?? own?.items.first?.cluster).map { "--from-cluster=" + $0 },
             encryptionKeyFile.map { "--encryption-key-file=" + $0 }, "--", place,
         ]
+        if own != nil { session.attempt { try reportLostBackups(session) } }
         do {
             try SnapshotVerifyCommand.parse(flags.compactMap(\.self)).run()
         } catch is ExitCode {
             throw CommandFailure.told
+        }
+    }
+
+    /// The cluster knows of volume backups that are newer than every snapshot.
+    private func reportLostBackups(_ session: Session) throws {
+        do {
+            let lost: KeelsonV1.ClaimList = try ClaimVolume.plainly {
+                try session.client.call("POST", VolumeKeys.route + "/claims", .emptyObject)
+            }
+            for problem in ClaimVolume.problems(in: lost.items) {
+                session.tell(PlainText.line("error: " + problem))
+            }
+        } catch let failure as APIFailure where failure.code == 404 {
+            // The server is of an earlier release.
         }
     }
 }

@@ -8,6 +8,7 @@ internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import Restoring
+internal import VolumeBackups
 internal import VolumeProtocol
 
 /// Restores the data of claims from their own backups, for `volume restore` and for an undo.
@@ -15,7 +16,7 @@ final class VolumeDestination: RestoreDestination {
     /// The objects that go back together with the data.
     var objects: (any RestoreDestination)?
     var overwrites: Bool = true
-    /// Whether only a backup of the very second will do.
+    /// Whether the moments are those of a restore point, so that no other backup will do.
     var isExact: Bool = false
     var allowsDataLoss: Bool = false
     var isQuiet: Bool = false
@@ -40,7 +41,16 @@ final class VolumeDestination: RestoreDestination {
         var sources: [ObjectName: String] = [:]
         requests = []
         // The node's outcome is the read-back of a volume.
-        for (name, moment) in moments where pass != .readBack {
+        for (name, given) in moments where pass != .readBack {
+            var moment: Int64? = given
+            if isExact, let given {
+                moment =
+                    try backups[name]?.seconds
+                    ?? SafetyMark.undoSeconds(
+                        ofPoint: given,
+                        ClaimVolume(session, name).backups().safetyMarks.compactMap(
+                            SafetyMark.init(name:)))
+            }
             let body = KeelsonV1.ClaimRequest(
                 overwrite: overwrites, dryRun: pass != .write,
                 seconds: backups[name]?.seconds ?? moment)

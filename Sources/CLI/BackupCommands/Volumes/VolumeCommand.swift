@@ -20,7 +20,7 @@ package struct VolumeCommand: ParsableCommand {
             "To restore a claim's data, run: keelson restore pvc/NAME --to 2h --overwrite-volumes",
         subcommands: [
             VolumeListCommand.self, VolumeBackupCommand.self, VolumeRestoreCommand.self,
-            VolumeMoveCommand.self,
+            VolumeMoveCommand.self, VolumeRecoverCommand.self,
         ])
 
     package init() {}
@@ -179,6 +179,28 @@ struct VolumeRestoreCommand: ClusterCommand {
             throw CommandFailure("--to \(text) is in the future")
         }
         return seconds
+    }
+}
+
+struct VolumeRecoverCommand: ClusterCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "recover",
+        abstract: "Put a directory that a node has kept back into its claim.",
+        discussion: """
+            Nodes keep the data of deleted claims, and data that a restore has replaced. The claim's pods \
+            are restarted on that data, and their present data is kept in turn. No backup is needed.
+
+            keelson volume list -A
+            keelson volume recover data-db-0 pvc-0f6c2a9e-5d1b-4c37-9a40-7be1d2c8f513
+            """)
+
+    @Argument(help: "Name of the claim.") var claim: String
+    @Argument(help: "The kept directory, as keelson volume list -A names it.") var directory: String
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        let volume: ClaimVolume = try ClaimVolume(session, name: claim)
+        try volume.follow(try volume.post("/recover", .init(kept: directory)).request)
     }
 }
 

@@ -22,6 +22,8 @@ package struct RestoreRequest: Sendable {
     private let target: RestoreTarget
     private let cluster: String?
 
+    package var isPointInTime: Bool { if case .newest = target { false } else { true } }
+
     /// - Parameter flags: the values of `momentFlags`.
     package init(location: String, flags: [String: String], isRehearsal: Bool) throws(Failure) {
         let given: [String] = Self.momentFlags.compactMap { name in

@@ -48,7 +48,8 @@ private struct Check {
         }
     }
 
-    private func verify(snapshot path: String, cluster: String? = nil) throws {
+    @discardableResult
+    private func verify(snapshot path: String, cluster: String? = nil) throws -> BackupImage {
         let image: BackupImage = try opener.image(path, cluster: cluster)
         // It may be an image from a data directory, or a backup that was cut there.
         let ending: String =
@@ -58,6 +59,7 @@ private struct Check {
             "\(path): good (\(sizeText(Int64(image.summary.sizeBytes))), "
                 + "\(counted(image.summary.chunkCount, "chunk")), "
                 + "revision \(image.revision), \(image.keyCount) keys)\(ending)")
+        return image
     }
 
     private mutating func verify(location: String) throws {
@@ -68,8 +70,9 @@ private struct Check {
                 try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
             }
         guard !names.isEmpty else { return fail("no backups found in \(location)") }
-        for named in try store.namedBackups()
-        where named.expirySeconds > nowSeconds && options.wants(named.snapshot.text)
+        let kept: [NamedBackup] = try store.namedBackups().filter { $0.expirySeconds > nowSeconds }
+        for named in kept
+        where options.wants(named.snapshot.text)
             && !names.contains(named.snapshot.text)
         {
             fail(
@@ -77,9 +80,16 @@ private struct Check {
             )
         }
         var bad: Set<String> = []
+        var contents: [BackupContents] = []
         for name in names {
             do {
-                try verify(snapshot: store.path(of: name))
+                let image: BackupImage = try verify(snapshot: store.path(of: name))
+                // Retention keeps no volume backups for a snapshot that was saved by hand.
+                guard let snapshot = SnapshotName(name) else { continue }
+                contents.append(
+                    BackupContents(
+                        image, name: kept.first { $0.snapshot == snapshot }?.name,
+                        seconds: snapshot.milliseconds / 1_000))
             } catch {
                 bad.insert(name)
                 fail(CommandFailure(any: error).message)
@@ -92,6 +102,10 @@ private struct Check {
             for window in Timeline(snapshots: snapshots, segments: segments).windows {
                 print(window.line(of: timeline))
             }
+            guard !hasFailed else { continue }
+            contents.append(
+                BackupContents(
+                    try opener.image(location, cluster: timeline.cluster), name: nil, seconds: nil))
         }
         for file in try StatusFiles.all(in: store) {
             do {
@@ -101,7 +115,7 @@ private struct Check {
             }
         }
         let volumes: VolumeCheck.Result = try VolumeCheck(location: location, keys: opener.keys)
-            .all()
+            .all(expecting: contents)
         for warning in volumes.warnings { complain("Warning: \(warning)") }
         for problem in volumes.problems { fail(problem) }
         if volumes.fileCount > 0, volumes.problems.isEmpty {

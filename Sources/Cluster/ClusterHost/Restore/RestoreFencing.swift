@@ -1,15 +1,19 @@
 internal import BackupArchive
 internal import BackupPolicies
 internal import Backups
+internal import ClusterPlanning
 internal import ClusterRecords
 internal import HostNetwork
 internal import HostSystem
 internal import Joining
+internal import Kinds
 internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
+internal import Sync
+internal import SyncPlanning
 internal import VolumeBackups
 
 /// Separates a restored cluster from its original, which may still run: it gets a directory of its
@@ -52,6 +56,7 @@ struct RestoreFencing {
             node.status[optional: \.addresses] = nil
             try await write([.put(nodes + name, node.json)])
         }
+        for (key, value) in try await preserved(marker) { try await write([.put(key, value)]) }
         var operations: [TransactionOperation] = [
             RecordKind.servers.prefix, RecordKind.endpoints.prefix,
         ].map { .deleteRange(DeleteRangeRequest(.prefix($0))) }
@@ -72,6 +77,28 @@ struct RestoreFencing {
             lineage.relocateNearest(to: source, secretName: secret == nil ? nil : name)
         }
         try await write(operations + [.put(record.key, lineage.json)])
+    }
+
+    /// The changes that keep this machine's flags and files, and newer commits, from undoing the restore.
+    private func preserved(_ marker: StoredV1.RestoreMarker?) async throws -> [String: JSON] {
+        var objects: [String: JSON] = [:]
+        let key: String = KindDefinition.clusterSettings.singletonKey
+        if var settings = try await client.document(key).value.map({ ClusterSettings($0) }) {
+            settings.detachSeeds()
+            objects[key] = settings.json
+        }
+        let directories: String = "/registry/core/configmaps/kube-system/keelson-manifests-"
+        for (name, record) in try await client.records(directories) {
+            objects[directories + name] = ManifestsDirectory.markedAsRestored(record)
+        }
+        guard let marker, marker.isPointInTime, !marker.isRehearsal else { return objects }
+        let sets: String = "/registry/keelson.dev/manifestsets/"
+        for (name, json) in try await client.records(sets) {
+            var set = ManifestSet(json)
+            set.suspendAfterRestore()
+            objects[sets + name] = set.json
+        }
+        return objects
     }
 
     /// False where only snapshots were copied to a location.

@@ -14,6 +14,8 @@ internal import Storage
 package protocol RestoreSource: Sendable {
     var location: String { get }
     var isRehearsal: Bool { get }
+    /// Whether it asks for a moment, and not for the newest state.
+    var isPointInTime: Bool { get }
     /// Tells one request from another.
     var text: String { get }
     /// The directory or prefix that it names, or that holds the snapshot that it names.
@@ -54,7 +56,7 @@ struct StoreReplacement: Sendable {
             marker: StoredV1.RestoreMarker(
                 request: source.text, restoredTo: ArchiveTime.text(moment),
                 location: try source.directory(), isRehearsal: source.isRehearsal,
-                time: max(now, (file?.restoreTime ?? 0) + 1)))
+                time: max(now, (file?.restoreTime ?? 0) + 1), isPointInTime: source.isPointInTime))
         try directory.moveAside(log)
         try disk.rename(staged.path, to: directory.path)
         try disk.syncDirectory(directory.root)

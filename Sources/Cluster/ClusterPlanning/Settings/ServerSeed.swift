@@ -1,5 +1,5 @@
-internal import Kinds
 internal import KeelsonObjectModel
+internal import Kinds
 internal import ResourceModel
 
 /// What one server's flags say of ClusterSettings. A flag is written to the object when it is new or has
@@ -84,6 +84,20 @@ package struct ServerSeed: Sendable {
 }
 
 extension ClusterV1alpha1.ClusterSettings {
+    /// After a restore, a flag that a server lacks has not been taken away: its machine may be a new one. The values
+    /// stay on record under a name that no server has, so that the old flags do not undo an edit of the object either.
+    package mutating func detachSeeds() {
+        var seeds: [ClusterV1alpha1.Seed] = []
+        for var seed in status.seeds {
+            // The network and the encryption keys take effect only through flags.
+            if ["authentication", "registryMirrors"].contains(seed.field) {
+                seed.server = "(backup)"
+            }
+            if !seeds.contains(where: { $0.json == seed.json }) { seeds.append(seed) }
+        }
+        if !seeds.isEmpty { status.seeds = seeds }
+    }
+
     /// Nodes follow an annotation of `kube-system`. Whichever of it and the object has changed decides.
     package func podRouting(annotated: String) -> String {
         let isAnnotationNew: Bool = !status.podRouting.isEmpty && annotated != status.podRouting

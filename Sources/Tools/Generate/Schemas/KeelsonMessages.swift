@@ -125,7 +125,7 @@ extension MessageSchema {
 
             # Volumes, for users
             VolumeSettings: The response to `GET volumes/settings`.
-              keepDeletedSeconds:Int64? takesImports:Bool
+              keepDeletedSeconds:Int64? takesImports:Bool stranded:[String]
             ClaimList: The response to `GET volumes/claims`.
               items:[ClaimStatus] policy:PolicySummary unclaimed:[UnclaimedVolume]
             ClaimStatus: The state of a claim's backups.
@@ -140,9 +140,9 @@ extension MessageSchema {
             UnclaimedVolume: A directory on a node that no claim uses.
               node volume state
             BackupList: The response to `GET volumes/claims/NAMESPACE/NAME/backups`.
-              items:[String] claimUIDs:[String]
+              items:[String] claimUIDs:[String] safetyMarks:[String]
             ClaimRequest: The body of a claim's `backup`, `restore`, `import` and `move`.
-              isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node?
+              isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node? kept?
             ClaimResponse: The response to a `ClaimRequest`.
               request? node? warning? backup
             CoverageReport: What `keelson backup status -o json` makes of a `ClaimList`.
@@ -154,7 +154,7 @@ extension MessageSchema {
             VolumeState: The body of `order`.
               hasData:Bool node? isEmpty:Bool
             VolumeTask: The response to `order`.
-              action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool savesFirst:Bool
+              action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool savesFirst:Bool kept?
             Repository: The response to `open` and `open-source`.
               password isInitialized:Bool backup needsIndex:Bool advice?
             CommitRequest: The body of `commit`.
@@ -168,7 +168,7 @@ extension MessageSchema {
             VolumeReport: The body of `report`.
               request? action message? error? hasData:Bool
             RetainedVolume: A value in the body of `PUT volumes/kept/NODE`.
-              time? bytes:Int64
+              time? bytes:Int64 claim?
 
             # Uploads
             UploadState: The response to `GET` and `PUT` of an upload.

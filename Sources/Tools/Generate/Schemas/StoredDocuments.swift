@@ -9,7 +9,7 @@ extension MessageSchema {
             PendingJoin: What a learner needs to ask for its promotion, in cluster.json.
               member peers:[String] servers:[String] authority certificate key
             RestoreMarker: The file restored.json in a restored store.
-              request restoredTo? location? isRehearsal:Bool time:Int64? isFinished:Bool
+              request restoredTo? location? isRehearsal:Bool time:Int64? isFinished:Bool isPointInTime:Bool
             RepositoryRecord: Describes the repository of a claim's backups.
               claim cluster? namespaceUID? password? goneSeconds:Int64?
             ImportSource: The backup of another cluster that a claim is filled from.

@@ -1,0 +1,77 @@
+import Backups
+import Messages
+import Objects
+import ResourceModel
+import StoreModel
+import Testing
+import VolumeProtocol
+
+@testable import VolumeBackups
+
+struct LostDataTests {
+    /// One backup each second: a restore `point`, or a `final` one. The first restore is undone.
+    @Test(arguments: [
+        ("", 1), ("point", 1), ("point final", 2), ("point final final", 2),
+        ("point point final", 1), ("point final point final", 2),
+    ])
+    func `an undo takes the backup from when the pods had stopped`(steps: String, second: Int64) {
+        var marks: [SafetyMark] = []
+        for (index, step) in steps.split(separator: " ").enumerated() {
+            let mark = SafetyMark(
+                step == "point" ? .point : .final, at: Int64(index + 1) * 1_000, after: marks)
+            if let stored = SafetyMark(name: mark?.name ?? "") { marks.append(stored) }
+        }
+        #expect(SafetyMark.undoSeconds(ofPoint: 1, marks) == second)
+    }
+
+    /// The snapshot of second 20 names the volume's backup of second 10.
+    @Test(
+        arguments: [
+            ("friday", [10], "here", [0, 0]), ("friday", [19], "here", [0, 0]),
+            ("friday", [5, 30], "here", [1, 0]),
+            (nil, [], "here", [1, 0]), (nil, [5], "here", [1, 0]), (nil, [30], "here", [0, 1]),
+            ("friday", [], "earlier", [0, 0]),
+        ] as [(String?, [Int64], String, [Int])])
+    func `a snapshot's missing volume backups are found`(
+        name: String?, seconds: [Int64], location: String, counts: [Int]
+    ) throws {
+        var volume = VolumeKeys.patch([
+            VolumeKeys.lastBackup: Timestamp.text(seconds: 10),
+            VolumeBackupState.place: location + "/volumes",
+        ])
+        volume["spec"] = ["claimRef": ["namespace": "shop", "name": "data", "uid": "1"]]
+        volume["status"] = ["phase": "Bound"]
+        let objects = ObjectList([
+            KeyValue(ObjectName(kind: "persistentvolumes", name: "v"), volume.encoded)
+        ])
+        let claim = try #require(ClaimIdentity(parsing: "shop/data/1"))
+        let backups = seconds.map {
+            VolumeBackup(milliseconds: $0 * 1_000, snapshot: "", bytes: 0, dataBytes: 0)
+        }
+        let losses = BackupContents.losses(
+            [BackupContents(objects, name: name, seconds: 20)],
+            found: ["volumes/" + claim.repository: backups], locationMark: "here")
+        #expect([losses.problems.count, losses.warnings.count] == counts)
+    }
+
+    @Test(arguments: [("new", "Retain", true), ("old", "Retain", false), ("new", "Delete", false)])
+    func `a recreated claim strands its data, unless scaling discards it`(
+        uid: String, whenScaled: String, isStranded: Bool
+    ) {
+        let claim = PersistentVolumeClaim([
+            "metadata": [
+                "name": "data-db-0", "uid": .string(uid),
+                "creationTimestamp": "2020-01-01T00:00:00Z",
+            ]
+        ])
+        let set = StatefulSet([
+            "metadata": ["name": "db"],
+            "spec": [
+                "volumeClaimTemplates": [["metadata": ["name": "data"]]],
+                "persistentVolumeClaimRetentionPolicy": ["whenScaled": .string(whenScaled)],
+            ],
+        ])
+        let kept = KeptDirectory(node: "a", name: "pvc-old", entry: .init())
+        #expect(kept.isStranded(by: claim, volume: nil, statefulSets: [set]) == isStranded)
+    }
+}
