@@ -131,6 +131,15 @@ struct EtcdDatabase {
         return isRaised
     }
 
+    /// Whether etcd itself takes its members from the database. It does since 3.6, which also added the storage version.
+    func decidesMembers() throws -> Bool {
+        var found: Bool = false
+        try bolt.visit(bucket: "meta") { entry in
+            if entry.key.elementsEqual("storageVersion".utf8) { found = true }
+        }
+        return found
+    }
+
     func members() throws -> [WireMember] {
         var members: [WireMember] = []
         try bolt.visit(bucket: "members") { entry in
@@ -138,16 +147,7 @@ struct EtcdDatabase {
             guard let id = UInt64(String(decoding: entry.key, as: UTF8.self), radix: 16),
                 let member = try? JSON(parsing: entry.value)
             else { throw bolt.damage(entry.offset, "expected a member") }
-            func urls(_ name: String) -> [String] {
-                (member[name].arrayValue ?? []).compactMap(\.stringValue)
-            }
-            let attributes = MemberAttributes(
-                name: member["name"].stringValue ?? "", peerURLs: urls("peerURLs"),
-                clientURLs: urls("clientURLs"))
-            members.append(
-                WireMember(
-                    id: id, attributes: attributes, isLearner: member["isLearner"].boolValue == true
-                ))
+            members.append(WireMember(id: id, etcdJSON: member))
         }
         return members
     }

@@ -10,7 +10,8 @@ struct EtcdEntry {
     enum Content {
         /// An InternalRaftRequest, a request of the v2 API, or nothing for a new leader's entry.
         case request(Bytes)
-        case membershipChange
+        /// A ConfChange.
+        case membershipChange(Bytes)
         /// The entry itself is gone.
         case snapshot
     }

@@ -172,7 +172,8 @@ struct EtcdLog {
             append(
                 EtcdEntry(
                     id: EntryID(index: LogIndex(fields.number(3)), term: Term(fields.number(2))),
-                    content: fields.number(1) == 0 ? .request(fields[4]) : .membershipChange))
+                    content: fields.number(1) == 0
+                        ? .request(fields[4]) : .membershipChange(fields[4])))
         case .snapshot:
             let id = EntryID(index: LogIndex(fields.number(1)), term: Term(fields.number(2)))
             // A member's own snapshot ends at an entry that it has. One from the leader replaces the log.

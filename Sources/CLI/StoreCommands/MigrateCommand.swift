@@ -51,10 +51,11 @@ package struct MigrateCommand: ParsableCommand {
         if connection.commandTimeout == nil {
             settings.callTimeout = max(settings.callTimeout, .seconds(15))
         }
+        let endpoint: EtcdEndpoint = settings.endpoints[0]
         try await withClient(settings) { client in
             let migration = try EtcdMigration(
                 from: URL(filePath: source).path, logDirectory: etcdWalDir, to: dataDir,
-                client: client,
+                client: client, endpoint: endpoint,
                 onFault: endOnFault())
             // Unbuffered, for a script that waits for the line that begins with "Ready".
             migration.report = { StandardStream.output.offer($0 + "\n") }

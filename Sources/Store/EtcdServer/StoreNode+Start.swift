@@ -20,7 +20,11 @@ extension StoreNode {
         do {
             try settings.check()
             reserve.releaseForStart()
-            try MigrationDirectory(folder.root, disk: disk).claim(walDirectory: settings.walDirectory)
+            if let database = try MigrationDirectory(folder.root, disk: disk).claim(walDirectory: settings.walDirectory) {
+                log.warning(
+                    "cannot check that etcd has not run since the migration: keep its service disabled",
+                    metadata: ["database": "\(database)"])
+            }
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
             if disk.exists(folder.divergedPath), !settings.forcesNewCluster {

@@ -29,6 +29,10 @@ must etcdctl auth enable
 lease=$(ctl lease grant 3600 | cut -d' ' -f2)
 must ctl put /app/leased 1 --lease "$lease"
 
+step "an old copy of the directory is not taken for a stopped member"
+cp -a etcd old
+must fails_with 'none runs on .*old, which may be an old copy' k migrate old --data-dir stale
+
 step "it refuses what it cannot move"
 mkdir empty full; : > full/file
 must fails_with 'not a data directory of etcd' k migrate empty --data-dir store
@@ -88,7 +92,11 @@ mv store first
 start_migration
 eventually grep 'Waiting for a store' migrate.log
 must fails_with "holds etcd's log" bin/etcd --data-dir store --wal-dir etcd/member/wal
-bin/etcd --data-dir store > store.log 2>&1 & store=$!
+# As in a container, this store does not see etcd's directory. The waiting command checks that for it.
+confined=(unshare --mount sh -c 'mount -t tmpfs tmpfs etcd && exec bin/etcd --data-dir "$0"')
+cp -a store unattended
+must fails_with 'cannot check that etcd has not run' "${confined[@]}" unattended
+"${confined[@]}" store > store.log 2>&1 & store=$!
 must wait $migration
 contents > after
 must diff before after
@@ -115,4 +123,24 @@ must fails_with "etcd has run on .* to keep etcd's data" bin/etcd --data-dir sto
 rm store/member/migration.json
 bin/etcd --data-dir store > store.log 2>&1 & store=$!
 eventually says '^4$' ctl get /app/first
+end $store
+
+step "a stopped etcd moves with the members of its snapshot and log, not those of its database"
+start_etcd other
+eventually etcdctl put key value
+must etcdctl snapshot save other.db
+end $etcd
+must "${ETCD}ctl" snapshot restore other.db --data-dir restored
+start_etcd restored
+eventually etcdctl member add learner --learner --peer-urls http://127.0.0.4:2380
+must fails_with 'too many learner' etcdctl member add refused --learner --peer-urls http://127.0.0.5:2380
+must etcdctl put key later
+etcdctl member list > before
+end $etcd
+LC_ALL=C sed -i 's/"isLearner":true/"isLearner":null/g' restored/member/snap/db
+k migrate restored --data-dir third > third.log 2>&1 & migration=$!
+eventually grep 'Waiting for a store' third.log
+bin/etcd --data-dir third > store.log 2>&1 &
+must wait $migration
+must diff before <(etcdctl member list)
 passed

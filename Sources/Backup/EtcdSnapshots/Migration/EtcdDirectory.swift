@@ -1,7 +1,11 @@
 internal import Environment
+internal import EtcdAPI
 internal import FoundationEssentials
+internal import JSONModel
 internal import Primitives
+internal import Raft
 internal import Storage
+internal import Wire
 
 /// The data directory of an etcd member, which may be running. It is only read.
 final class EtcdDirectory {
@@ -82,6 +86,66 @@ final class EtcdDirectory {
                 "etcd stopped while it installed a snapshot in \(path): start it again first")
         }
         return database
+    }
+
+    /// The members of the stopped etcd, as of the last entry in its database.
+    func members(of database: EtcdDatabase) throws -> [WireMember] {
+        let listed: [WireMember] = try database.members()
+        guard try !database.decidesMembers() else { return listed }
+        do {
+            return try replayMembers(
+                through: LogIndex(max(1, database.consistentIndex)), listed: listed)
+        } catch {
+            throw EtcdFileError(
+                "cannot tell the cluster's members from \(path): \(error). Start etcd on it, and run this command while it serves"
+            )
+        }
+    }
+
+    private func replayMembers(through last: LogIndex, listed: [WireMember]) throws -> [WireMember]
+    {
+        let snapshot: (index: LogIndex, store: JSON)? = try raftSnapshot(through: last)
+        var membership = try EtcdMembership(store: snapshot?.store, listed: listed)
+        var applied: LogIndex = snapshot?.index ?? .zero
+        var log: EtcdLog = try self.log(from: applied)
+        var hasMore: Bool = true
+        while hasMore, applied < last {
+            hasMore = try log.read(isStopped: true)
+            // Before the end of the log, an entry that is not committed may still be replaced.
+            let settled: LogIndex = hasMore ? min(last, log.hardState.commitIndex) : last
+            replay: while applied < settled, let entry = log[applied.next] {
+                switch entry.content {
+                case .membershipChange(let bytes): try membership.apply(confChange: bytes)
+                case .snapshot: break replay
+                case .request: break
+                }
+                applied = entry.id.index
+            }
+            let done: Int = log.entries.dropLast().prefix { $0.id.index < applied }.count
+            log.entries = ArraySlice(Array(log.entries.dropFirst(done)))
+        }
+        guard applied == last else {
+            throw EtcdFileError("neither a snapshot nor the log has entry \(applied.next)")
+        }
+        return membership.members
+    }
+
+    /// The newest of the files `TERM-INDEX.snap` that has no later entry than this one.
+    private func raftSnapshot(through last: LogIndex) throws -> (index: LogIndex, store: JSON)? {
+        for name in try disk.list(path + "/member/snap").reversed() where name.hasSuffix(".snap") {
+            guard let index = UInt64(name.dropFirst(17).prefix(16), radix: 16),
+                index <= last.rawValue
+            else { continue }
+            let file: any DiskFile = try disk.open(path + "/member/snap/" + name, .reading)
+            defer { file.close() }
+            let record = try WireFields(
+                decoding: ProtobufReader(file.read(at: 0, count: file.size())))
+            guard UInt64(CRC32C.checksum(of: record[2])) == record.number(1),
+                let snapshot = try record.message(2)
+            else { throw EtcdFileError("the snapshot \(name) is damaged") }
+            return (LogIndex(index), try JSON(parsing: snapshot[1]))
+        }
+        return nil
     }
 
     func log(from index: LogIndex) throws -> EtcdLog {

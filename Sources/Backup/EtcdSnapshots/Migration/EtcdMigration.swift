@@ -17,6 +17,8 @@ package final class EtcdMigration {
     private static let pollInterval: Duration = .milliseconds(20)
     /// How long a store that has begun to start may take to answer.
     private static let startTime: Duration = .seconds(120)
+    /// How long etcd may take from opening its port to locking its directory.
+    private static let lockTime: Duration = .seconds(10)
     private static let probe = RangeRequest(KeyRange(key: [0]), isCountOnly: true)
 
     /// Is told each step, as a sentence.
@@ -29,6 +31,7 @@ package final class EtcdMigration {
     private let target: MigrationDirectory
     private let targetPath: String
     private let client: RemoteClient
+    private let endpoint: EtcdEndpoint
     private let onFault: @Sendable (BackendError) -> Never
     /// The copies that have failed since the last one was ready.
     private var failures: Int = 0
@@ -36,7 +39,7 @@ package final class EtcdMigration {
     /// - Parameter client: reaches this member, first under etcd and then under Keelson.
     package init(
         from directory: String, logDirectory: String?, to dataDirectory: String,
-        client: RemoteClient,
+        client: RemoteClient, endpoint: EtcdEndpoint,
         onFault: @escaping @Sendable (BackendError) -> Never
     ) throws {
         source = try EtcdDirectory(directory, logPath: logDirectory, disk: disk)
@@ -44,6 +47,7 @@ package final class EtcdMigration {
         target = MigrationDirectory(dataDirectory, disk: disk)
         targetPath = dataDirectory
         self.client = client
+        self.endpoint = endpoint
         self.onFault = onFault
     }
 
@@ -68,6 +72,7 @@ package final class EtcdMigration {
         }
         try target.open()
         while true {
+            try await refuseOtherDirectory()
             let wasStopped: Bool = try source.holdIfStopped()
             let isResumed: Bool = try target.record() != nil
             do {
@@ -89,6 +94,21 @@ package final class EtcdMigration {
                 report("Not ready: \(problem), so the copy is made again.")
                 try target.discard()
             }
+        }
+    }
+
+    /// An old copy of etcd's directory looks like that of a stopped member, but the member still listens.
+    private func refuseOtherDirectory() async throws {
+        let deadline: ContinuousClock.Instant = .now + Self.lockTime
+        while try source.holdIfStopped(), await endpoint.acceptsConnections() {
+            source.release()
+            guard ContinuousClock.now < deadline else {
+                throw EtcdFileError(
+                    "a server listens at \(endpoint), but none runs on \(source.path), which may be an old copy: "
+                        + "give the --data-dir of the running etcd, or this member's own URL with --endpoints"
+                )
+            }
+            try await Task.sleep(for: .milliseconds(200))
         }
     }
 
@@ -189,7 +209,7 @@ package final class EtcdMigration {
         try target.discard()
         report("Copying from the directory of the stopped etcd.")
         let whole: EtcdDatabase = try source.database()
-        return try copy(whole, members: whole.members(), status: nil)
+        return try copy(whole, members: source.members(of: whole), status: nil)
     }
 
     /// - Parameter status: of a running etcd, from before its database was saved.
@@ -239,10 +259,18 @@ package final class EtcdMigration {
         // etcd may only have crashed, and the cluster may need it back.
         source.release()
         report("Waiting for a store to start on \(targetPath).")
+        var probed: ContinuousClock.Instant = .now
         while !target.isInUse {
-            let fingerprint: UInt32 = try MigrationRecord.fingerprint(
-                of: source.databasePath, disk: disk)
-            guard fingerprint == record.fingerprint else { return false }
+            let isCurrent: Bool = try target.answerStore {
+                try MigrationRecord.fingerprint(of: source.databasePath, disk: disk)
+                    == record.fingerprint
+            }
+            guard isCurrent else { return false }
+            if probed.duration(to: .now) > .seconds(1) {
+                // A store takes the member before it listens, so an earlier listener is etcd.
+                if await endpoint.acceptsConnections() { return target.isInUse }
+                probed = .now
+            }
             try await Task.sleep(for: Self.pollInterval)
         }
         return true

@@ -47,6 +47,8 @@ package struct MigrationRecord: Codable, Sendable, Equatable {
 /// until the store's first start, so a repeated command knows that it may take the member back.
 package final class MigrationDirectory {
     static let name: String = ".migrating"
+    /// How many times, 10 ms apart, a store looks for the answer to its request.
+    private static let checkPollsMax: Int = 1_000
 
     private let disk: any Disk
     private let root: String
@@ -61,6 +63,8 @@ package final class MigrationDirectory {
 
     /// Where the member is built, and where the migration may keep other files.
     package var workPath: String { root + "/" + Self.name }
+    /// A store that cannot read etcd's database creates this file. The migration removes it if etcd has not run since the copy.
+    private var requestPath: String { workPath + "/check" }
     private var draft: DataDirectory { DataDirectory(disk: disk, root: workPath) }
     private var published: DataDirectory { DataDirectory(disk: disk, root: root) }
 
@@ -173,6 +177,16 @@ package final class MigrationDirectory {
         releaseLock()
     }
 
+    /// Runs a check of etcd's database, and passes a good result on to a store that has asked for it.
+    package func answerStore(_ isCurrent: () throws -> Bool) throws -> Bool {
+        // The check must be later than the request.
+        let isAsked: Bool = disk.exists(requestPath)
+        guard try isCurrent() else { return false }
+        // If this fails, the store refuses to start.
+        if isAsked { try? disk.remove(requestPath) }
+        return true
+    }
+
     // MARK: The store's side
 
     /// Blocks while a migration holds the directory. `onWait` is called once if it does.
@@ -189,18 +203,32 @@ package final class MigrationDirectory {
 
     /// Ends the migration at the store's first start. At every start it refuses a member whose etcd
     /// has run again, since that may have acknowledged writes.
-    func claim(walDirectory: String) throws {
+    /// - Returns: etcd's database, if a later start may not read it.
+    func claim(walDirectory: String) throws -> String? {
+        let waiver: String = "delete \(published.memberPath)/migration.json"
         guard disk.exists(workPath) else {
-            return try refuseStaleCopy(
+            let unread: (path: String, error: DiskError)? = try refuseStaleCopy(
                 remedy: "to keep etcd's data, move \(root) away and run `keelson migrate` again; "
-                    + "to keep the store's, delete \(published.memberPath)/migration.json")
+                    + "to keep the store's, \(waiver)")
+            // etcd's directory is deleted some time after a move.
+            if case .notFound? = unread?.error { return nil }
+            return unread?.path
         }
-        defer { releaseLock() }
-        guard disk.exists(published.memberPath), try takeLock(), disk.exists(published.memberPath)
-        else {
+        guard disk.exists(published.memberPath) else {
             throw FolderError.unfinishedMigration(path: root)
         }
-        try refuseStaleCopy(remedy: "run `keelson migrate` again")
+        if let unread = try refuseStaleCopy(remedy: "run `keelson migrate` again"),
+            try !askMigration()
+        {
+            throw FolderError.damaged(
+                "cannot check that etcd has not run since \(root) was copied, because the store cannot read \(unread.path): "
+                    + "run `keelson migrate` again, and start the store while that command waits. "
+                    + "If etcd's directory is gone for good, \(waiver)")
+        }
+        defer { releaseLock() }
+        guard try takeLock(), disk.exists(published.memberPath) else {
+            throw FolderError.unfinishedMigration(path: root)
+        }
         if !walDirectory.isEmpty, disk.exists(walDirectory),
             try disk.list(walDirectory).contains(where: { $0.hasSuffix(".wal") })
         {
@@ -210,14 +238,25 @@ package final class MigrationDirectory {
         }
         try disk.removeDirectory(workPath)
         try disk.syncDirectory(root)
+        return nil
     }
 
-    private func refuseStaleCopy(remedy: String) throws {
-        // etcd's directory may be deleted, or hidden from a store in a container or of another user.
-        guard let record = try record(), let database = record.database,
-            let fingerprint = try? MigrationRecord.fingerprint(of: database, disk: disk),
-            fingerprint != record.fingerprint
-        else { return }
+    /// - Returns: whether a running migration has confirmed that the copy is current.
+    private func askMigration() throws -> Bool {
+        try disk.open(requestPath, .createIfMissing).close()
+        for _ in 0..<Self.checkPollsMax where disk.exists(requestPath) { usleep(10_000) }
+        return !disk.exists(requestPath)
+    }
+
+    /// - Returns: etcd's database if it cannot be read, as by a store in a container or of another user.
+    private func refuseStaleCopy(remedy: String) throws -> (path: String, error: DiskError)? {
+        guard let record = try record(), let database = record.database else { return nil }
+        do throws(DiskError) {
+            let fingerprint: UInt32 = try MigrationRecord.fingerprint(of: database, disk: disk)
+            if fingerprint == record.fingerprint { return nil }
+        } catch {
+            return (database, error)
+        }
         throw FolderError.damaged(
             "etcd has run on \(database) since \(root) was copied from it: \(remedy)")
     }
