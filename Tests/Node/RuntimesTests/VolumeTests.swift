@@ -36,6 +36,25 @@ import Testing
         }
     }
 
+    @Test func `mount points outlast an update, beside the volume's own files`() async throws {
+        try await Workshop.open { shop in
+            let path = shop.folder + "/volume"
+            try ProjectedFolder(path).write(files(["a": "1", "b/c": "2"]))
+            var mounts = ["/v/tls/", "/v/tls/deep", "/v/b/inner", "/v/../out", "/very"].map {
+                Mount(source: shop.folder, target: $0, isReadOnly: false)
+            }
+            mounts += [("/a", "/v/file"), ("", "/v")].map { Mount(source: path + $0.0, target: $0.1, isReadOnly: true) }
+            for nested in NestedMount.all(among: mounts, projected: [path]) { try nested.makeMountPoint() }
+            #expect(text(path + "/b/c") == "2")
+            try ProjectedFolder(path).write(files(["b/d": "3"]))
+            let names = try FileManager.default.subpathsOfDirectory(atPath: path).filter { !$0.hasPrefix("..") }
+            #expect(names.sorted() == ["b", "b/d", "b/inner", "file", "tls"])
+            #expect(text(path + "/b/d") == "3")
+            #expect(FileManager.default.contents(atPath: path + "/file")?.isEmpty == true)
+            #expect(!FileManager.default.fileExists(atPath: shop.folder + "/out"))
+        }
+    }
+
     @Test func `an interrupted replacement is made again`() async throws {
         try await Workshop.open { shop in
             let path = shop.folder + "/volume"

@@ -99,6 +99,9 @@ extension ContainerFactory {
         }
         let taken: Set<String> = Set(spec.mounts.map(\.target))
         spec.mounts += own.filter { !taken.contains($0.target) }
+        for nested in NestedMount.all(among: spec.mounts, projected: projected) {
+            try await offPoolUntilCancelled { try nested.makeMountPoint() }
+        }
         return spec
     }
 
@@ -190,7 +193,14 @@ extension ContainerFactory {
             }
             // It is looked for when a container is created.
             if volume.image != nil { continue }
-            var content = try VolumeContent(volume.json, of: pod, sources, surroundings)
+            var content: VolumeContent
+            do {
+                content = try VolumeContent(volume.json, of: pod, sources, surroundings)
+            } catch {
+                // As with the kubelet, a pod does not wait for the source of a volume that it does not mount.
+                guard name == InClusterAccess.volumeName || isMounted(name) else { continue }
+                throw error
+            }
             if case .host(let path, let type) = content {
                 content = .host(path: try nodePath(forHostPath: path), type: type)
             }
@@ -223,6 +233,12 @@ extension ContainerFactory {
             ownedVolumes.insert(name)
         }
         return paths
+    }
+
+    private func isMounted(_ volume: String) -> Bool {
+        PodContainers.includingEphemeral(of: pod).contains { container in
+            Container(container).volumeMounts.contains { $0.name == volume }
+        }
     }
 
     /// Brings files up to date that come from the API. A failure leaves the old ones in place.

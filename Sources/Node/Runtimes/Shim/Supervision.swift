@@ -65,7 +65,9 @@ struct Supervision {
 
     /// The mounts, each with a place to come from, as containerd makes it, and one to go to.
     private static func mounts(of spec: ContainerSpec) throws(RuntimeFailure) -> [Mount] {
-        for mount in spec.effectiveMounts {
+        // An outer mount would hide an inner one that came before it.
+        let ordered: [Mount] = spec.effectiveMounts.sorted { $0.targetComponents.count < $1.targetComponents.count }
+        for mount in ordered {
             do {
                 if HostFiles.status(mount.source) == nil {
                     try HostFiles.makeFolder(mount.source, mode: 0o755)
@@ -74,13 +76,14 @@ struct Supervision {
                 if HostFiles.isFolder(mount.source) {
                     try HostFiles.makeFolder(mount.target, mode: 0o755)
                 } else {
+                    try HostFiles.makeFolder(BytePath(mount.target).directory, mode: 0o755)
                     try HostFiles.write(Bytes(), at: mount.target, mode: 0o644)
                 }
             } catch {
                 throw .start("mount point: \(error)")
             }
         }
-        return spec.effectiveMounts
+        return ordered
     }
 
     /// Watches over the container until nothing of it is left; then this process runs the program

@@ -29,7 +29,7 @@ package struct ProjectedFolder: Sendable {
         try HostFiles.makeFolder(path, mode: 0o755)
         let before = HostFiles.link(path + "/" + Self.current)
         if let before, has(files, in: path + "/" + before) {
-            try link(files)
+            try link()
             return false
         }
         let name = freeName()
@@ -46,7 +46,7 @@ package struct ProjectedFolder: Sendable {
         try HostFiles.remove(draft)
         try HostFiles.makeLink(draft, to: name)
         try HostFiles.rename(draft, to: path + "/" + Self.current)
-        try link(files)
+        try link()
         // Folders that an interrupted replacement has left go as well.
         for old in HostFiles.names(in: path) where BytePath(old).starts(with: "..") {
             if old != name && old != Self.current { try HostFiles.removeTree(path + "/" + old) }
@@ -54,15 +54,43 @@ package struct ProjectedFolder: Sendable {
         return true
     }
 
-    /// Makes the names of the folder those of the files.
-    private func link(_ files: [VolumeFile]) throws(HostFailure) {
-        let wanted = Set(files.map { BytePath($0.path).head })
-        for name in HostFiles.names(in: path) where !BytePath(name).starts(with: "..") {
-            if !wanted.contains(name) { try HostFiles.remove(path + "/" + name) }
+    /// Creates the place at which another volume is mounted inside this one. The runtime cannot,
+    /// because it has mounted this volume read-only.
+    func makeMountPoint(_ components: [String], isFile: Bool) throws(HostFailure) {
+        guard isWithin(components.joined(separator: "/")) else { return }
+        var place: String = path
+        for (index, name) in components.enumerated() {
+            place += "/" + name
+            let isDirectory: Bool = HostFiles.isFolder(place)
+            // A file of the volume stays, since other containers may read it.
+            guard isDirectory || HostFiles.status(place) == nil else { return }
+            if isFile, index == components.count - 1 {
+                if !isDirectory { try HostFiles.write([], at: place, mode: 0o644) }
+                return
+            }
+            // A mount below `..data` would be lost at the next update.
+            if HostFiles.link(place) != nil { try HostFiles.remove(place) }
+            try HostFiles.makeFolder(place, mode: 0o755)
+            try link()
         }
-        for name in wanted where HostFiles.link(path + "/" + name) == nil {
-            try HostFiles.makeLink(path + "/" + name, to: Self.current + "/" + name)
+    }
+
+    /// Makes the names of the folder those of the files. What is not a link is a mount point or
+    /// leads to one, and stays: removing it would unmount the inner volume.
+    private func link(below components: [String] = []) throws(HostFailure) {
+        let directory: String = ([path] + components).joined(separator: "/")
+        let data: String = ([Self.current] + components).joined(separator: "/")
+        var missing: Set<String> = Set(HostFiles.names(in: path + "/" + data))
+        for name in HostFiles.names(in: directory) where !components.isEmpty || !BytePath(name).starts(with: "..") {
+            let isWanted: Bool = missing.remove(name) != nil
+            if HostFiles.link(directory + "/" + name) != nil {
+                if !isWanted { try HostFiles.remove(directory + "/" + name) }
+            } else if HostFiles.isFolder(directory + "/" + name) {
+                try link(below: components + [name])
+            }
         }
+        let up: String = String(repeating: "../", count: components.count)
+        for name in missing { try HostFiles.makeLink(directory + "/" + name, to: up + data + "/" + name) }
     }
 
     private func has(_ files: [VolumeFile], in folder: String) -> Bool {
