@@ -242,8 +242,9 @@ let cluster: [Module] = [
     module(.cluster, "ClusterPlanningTests", .tests, "ClusterPlanning"),
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Onone"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),
+    module(.cluster, "CUpgradeGuard", .c, exclude: ["guard.sh"]),
     module(
-        .cluster, "ClusterHost", .library, "ChildProcesses ClusterPlanning Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
+        .cluster, "ClusterHost", .library, "CUpgradeGuard ChildProcesses ClusterPlanning Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
@@ -281,7 +282,8 @@ let controllers: [Module] = [
 let node: [Module] = [
     module(.node, "Streaming", .library, "APIServer", release: "-Osize"),
     module(.node, "PodModel", .pure, "Kinds", release: "-Osize"),
-    module(.node, "Runtimes", .library, "HTTPClient HostNetwork MachineChecks PodModel Transport", release: "-Osize"),
+    module(.node, "CThawScript", .c, exclude: ["thaw.sh"]),
+    module(.node, "Runtimes", .library, "CThawScript HTTPClient HostNetwork MachineChecks PodModel Transport", release: "-Osize"),
     module(.node, "Containerd", .library, "Runtimes", release: "-Osize"),
     module(.node, "MachineChecks", .pure, "Objects ServiceRules", release: "-Onone"),
     module(.node, "NodeMetrics", .pure, "ResourceModel", release: "-Osize"),
@@ -346,7 +348,9 @@ let backup: [Module] = [
 let models: [Module] = [
     module(.models, "CPythonServer", .c, exclude: ["keelson_serve"]),
     module(.models, "ModelTypes", .pure, "Objects", release: "-Onone"),
-    module(.models, "ModelKinds", .pure, "Kinds ModelTypes", release: "-Osize"),
+    module(.models, "CRuntimeScripts", .c, exclude: ["install_packages.py", "llama-server.sh"]),
+    module(.models, "RuntimeScripts", .vocabulary, "CRuntimeScripts", release: "-Onone"),
+    module(.models, "ModelKinds", .pure, "Kinds ModelTypes RuntimeScripts", release: "-Osize"),
     module(.models, "ModelRouting", .pure, "GatewayModel ModelTypes", release: "-enforce-exclusivity=unchecked"),
     module(.models, "ModelPlanning", .pure, "Diagnosis ModelKinds ModelRouting", release: "-Osize"),
     module(.models, "ModelSources", .pure, "ModelKinds ModelRouting PodModel", release: "-Osize"),
@@ -580,7 +584,7 @@ let library: [String] = [
     "ControllerHost",
 ].filter { name in modules.contains { $0.name == name } }
 
-/// docs/guides/CONTROLLERS.md.
+/// docs/guides/OPERATORS.md.
 let operatorLibraries: [Product] = ["KeelsonOperator", "KeelsonOperatorTesting", "KeelsonOperatorWebhooks"]
     .filter { name in modules.contains { $0.name == name } }
     .map { .library(name: $0, targets: [$0]) }

@@ -1,5 +1,6 @@
 package import Objects
 package import ResourceModel
+internal import RuntimeScripts
 
 /// The ClusterServingRuntimes inside the binary, which serve a format that no stored runtime does.
 /// A revision keeps the runtime that it was made with, so a change here rolls out nothing.
@@ -119,7 +120,7 @@ package enum BuiltInRuntimes {
             image: "ghcr.io/ggml-org/llama.cpp:server\(gpus == nil ? "" : "-cuda")-b9282",
             protocols: ["openai"],
             container: Container.with {
-                $0.command = ["sh", "-c", llamaScript, "llama-server"]
+                $0.command = ["sh", "-c", RuntimeScript.llamaServer, "llama-server"]
                 $0.args = ["--alias", "{{.Name}}"] + offload
                 $0.readinessProbe = probe("/health")
             })
@@ -198,18 +199,4 @@ package enum BuiltInRuntimes {
                 $0.readinessProbe = probe("/v2/health/ready")
             }, scratch: (PythonServer.cacheVolume, "/mnt/python", .init(.emptyObject)))
     }
-
-    /// The image has the program in /app. Of a split model the first part names the others.
-    private static let llamaScript: String = """
-        PATH=$PATH:/app:/opt/keelson/runtimes/llama-cpp/bin
-        if ! command -v llama-server > /dev/null; then
-            echo "llama-server is not on this node: install llama.cpp in /usr/local or" \\
-                "/opt/keelson/runtimes/llama-cpp, or use --runtime containerd" >&2
-            exit 127
-        fi
-        file=$MODEL_PATH
-        [ -f "$file" ] || file=`find "$file/" -name '*.gguf' ! -name 'mmproj*' | sort | head -n 1`
-        exec llama-server -m "$file" --host "$POD_IP" --port 8080 "$@"
-
-        """
 }

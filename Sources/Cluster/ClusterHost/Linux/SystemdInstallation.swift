@@ -1,3 +1,4 @@
+internal import CUpgradeGuard
 internal import ClusterPlanning
 internal import FoundationEssentials
 internal import Glibc
@@ -8,6 +9,9 @@ internal import Runtimes
 
 /// An installation from the archive or the Debian package that runs as a systemd service.
 struct SystemdInstallation: Installation {
+    // SAFETY: the text is static, and ends with a zero.
+    private static let script = unsafe String(cString: keelson_upgrade_guard())
+
     let release: KeelsonV1.Release
     private let directory: UpgradeDirectory
     private let unit: String
@@ -50,7 +54,7 @@ struct SystemdInstallation: Installation {
             ("timeout", "\(timeoutSeconds)"),
         ]
         // The script is kept, so that the way back does not depend on the new release.
-        try directory.write(UpgradeScript.text, to: "guard.sh")
+        try directory.write(Self.script, to: "guard.sh")
         try directory.write(
             settings.map { "\($0)='\($1.replacing("'", with: "'\\''"))'" }.joined(separator: "\n"),
             to: "settings")

@@ -1,3 +1,4 @@
+internal import CThawScript
 internal import Glibc
 package import HostSystem
 internal import Primitives
@@ -6,13 +7,8 @@ internal import Primitives
 /// has no cgroup. A shell that waits on a pipe thaws them if this process dies, and a journal
 /// covers the death of both. Every call blocks.
 package final class Freezer: Sendable {
-    /// Each step is a line of the journal: a value and its file, or `CONT` and a process.
-    private static let thawing: String = """
-        read -r _
-        while read -r value target; do
-            if [ "$value" = CONT ]; then kill -CONT "$target"; else echo "$value" > "$target"; fi
-        done < "$0"
-        """
+    // SAFETY: the text is static, and ends with a zero.
+    private static let thawing = unsafe String(cString: keelson_thaw_script())
     private static let timeoutMilliseconds: Int = 20_000
 
     private let journal: String

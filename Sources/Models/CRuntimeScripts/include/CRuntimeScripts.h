@@ -1,0 +1,7 @@
+#pragma once
+
+/// The text of install_packages.py.
+const char *_Nonnull keelson_install_packages_script(void);
+
+/// The text of llama-server.sh.
+const char *_Nonnull keelson_llama_server_script(void);
