@@ -55,7 +55,8 @@ private struct Fleet {
         release.attempt = order.attempt
         let results: [UpgradeAction: MachineState] = [
             .stage: .staged, .install: broken.contains(status.name) ? .failed : .installed,
-            .revert: .reverted, .discard: upgrade.spec.rollBack ? .unchanged : .confirmed,
+            .adopt: .installed, .revert: .reverted,
+            .discard: upgrade.spec.rollBack ? .unchanged : .confirmed,
         ]
         release.state = results[step]!.rawValue
         self[status.name].release = release
@@ -171,6 +172,35 @@ private struct Fleet {
         #expect(fleet.upgrade.evictionDelays == ["a1": 780])
     }
 
+    @Test(arguments: [("", "a1 a2 a3 s1 s3 s2"), ("s3", "s1")])
+    func `an upgrade is rolled back after its object is gone`(broken: String, reverted: String) {
+        var fleet = Fleet()
+        fleet.broken = [broken]
+        fleet.run()
+        fleet.restarts = []
+        fleet.upgrade = .rollingBack(fleet.machines)
+        #expect(KindDefinition.clusterUpgrade.strategy.validate(fleet.upgrade.json, nil).isEmpty)
+        fleet.upgrade.metadata.uid = "next"
+        fleet.run()
+        #expect(fleet.restarts.joined().joined(separator: " ") == reverted)
+        #expect(fleet.upgrade.phase == .rolledBack)
+    }
+
+    @Test func `withdrawing an upgrade and reinstating the earlier one restarts nothing`() {
+        var fleet = Fleet()
+        fleet.run()
+        fleet.restarts = []
+        let spec = fleet.upgrade.spec
+        fleet.upgrade.metadata.annotations[UnconfirmedRelease.annotation] = "Keep"
+        fleet.upgrade.spec.rollBack = true
+        fleet.run()
+        #expect(fleet.upgrade.phase == .rolledBack)
+        fleet.upgrade = .adopting(spec)
+        fleet.upgrade.metadata.uid = "next"
+        fleet.run()
+        #expect(fleet.upgrade.phase == .upgraded && fleet.restarts.isEmpty)
+    }
+
     @Test func `a stopped upgrade delays no eviction`() {
         var fleet = Fleet()
         fleet.broken = ["s3"]
@@ -184,7 +214,12 @@ private struct Fleet {
         for name in ["s1", "s2"] { fleet[name].release?.formatVersion = 2 }
         #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: nil) == 1)
         fleet["s3"].release?.formatVersion = 2
-        #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: nil) == 2)
+        var byHand = fleet
+        for name in ["s1", "s2", "s3"] { byHand[name].release?.state = "" }
+        #expect(FormatVersion.next(after: 1, machines: byHand.machines, upgrade: nil) == 2)
+        byHand["s3"].release?.formatVersion = 1
+        #expect(FormatVersion.next(after: 1, machines: byHand.machines, upgrade: nil) == 1)
+        #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: nil) == 1)
         #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: fleet.upgrade) == 1)
         fleet.upgrade.spec.confirmed = true
         #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: fleet.upgrade) == 2)

@@ -60,12 +60,12 @@ package struct UpgradeCommand: ClusterCommand {
         guard requests == 1 else { return show(machines, last) }
         var isNew: Bool = false
         if releases.isEmpty {
-            try conclude(last, client)
+            try conclude(last, machines, client)
         } else {
             isNew = try start(releases, machines, after: last, session)
         }
         guard !noWait else { return Standard.say("To follow it, run: keelson upgrade") }
-        try UpgradeProgress(client: client, withdrawsIfRefused: isNew).follow()
+        try UpgradeProgress(client: client, withdrawsIfRefused: isNew, replaced: last).follow()
     }
 
     private func show(_ machines: [KeelsonV1.Machine], _ upgrade: ClusterUpgrade?) {
@@ -96,9 +96,19 @@ package struct UpgradeCommand: ClusterCommand {
             PlainText.line("The upgrade is in the phase \(upgrade.phase.rawValue)\(detail)"))
     }
 
-    private func conclude(_ last: ClusterUpgrade?, _ client: ClusterClient) throws {
+    private func conclude(
+        _ last: ClusterUpgrade?, _ machines: [KeelsonV1.Machine], _ client: ClusterClient
+    ) throws {
         guard let last else {
-            throw CommandFailure("there is no upgrade to \(confirm ? "confirm" : "roll back")")
+            guard ClusterUpgrade.isUnconfirmed(on: machines) else {
+                throw CommandFailure("there is no upgrade to \(confirm ? "confirm" : "roll back")")
+            }
+            guard rollBack else {
+                throw CommandFailure(
+                    "cannot tell whether the last upgrade reached every machine, because its ClusterUpgrade is gone: run keelson upgrade FILE again, and then confirm"
+                )
+            }
+            return try client.create(upgrade: .rollingBack(machines))
         }
         if rollBack, last.spec.confirmed {
             throw CommandFailure("the upgrade is confirmed, and the previous release is deleted")
@@ -153,7 +163,7 @@ package struct UpgradeCommand: ClusterCommand {
             return false
         }
         _ = try client.callIfFound("DELETE", Self.path)
-        _ = try client.call("POST", KindDefinition.clusterUpgrade.collectionPath, upgrade.json)
+        try client.create(upgrade: upgrade)
         return true
     }
 
@@ -195,14 +205,22 @@ package struct UpgradeCommand: ClusterCommand {
 }
 
 extension ClusterClient {
+    func create(upgrade: ClusterUpgrade) throws {
+        _ = try call("POST", KindDefinition.clusterUpgrade.collectionPath, upgrade.json)
+    }
+
     func patch(
-        _ upgrade: ClusterUpgrade, _ change: (inout ClusterV1alpha1.ClusterUpgradeSpec) -> Void
+        _ upgrade: ClusterUpgrade, unconfirmed: UnconfirmedRelease? = nil,
+        _ change: (inout ClusterV1alpha1.ClusterUpgradeSpec) -> Void
     ) throws {
         var request = ClusterClient.Request("PATCH", KindDefinition.clusterUpgrade.singletonPath)
         request.contentType = "application/merge-patch+json"
         request.body =
             ClusterUpgrade.patch {
                 $0.metadata.uid = upgrade.uid
+                if let unconfirmed {
+                    $0.metadata.annotations[UnconfirmedRelease.annotation] = unconfirmed.rawValue
+                }
                 change(&$0.spec)
             }.encoded
         _ = try json(request)

@@ -2,6 +2,7 @@ internal import ClusterAccess
 internal import ClusterPlanning
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 
@@ -14,6 +15,8 @@ struct UpgradeProgress {
     let client: ClusterClient
     /// Whether an upgrade that fails before its first installation is rolled back, which removes its files, and deleted.
     let withdrawsIfRefused: Bool
+    /// The upgrade before this one.
+    let replaced: ClusterUpgrade?
 
     /// - Throws: unless every machine that takes part and runs has got there.
     func follow() throws {
@@ -48,6 +51,31 @@ struct UpgradeProgress {
         }
     }
 
+    /// Deletes a refused upgrade with its files, and puts a finished one back in its place. One that
+    /// had stopped would start again, so that is left to `--roll-back`, which asks the machines.
+    private func withdraw(_ upgrade: ClusterUpgrade) throws {
+        try client.patch(upgrade, unconfirmed: .keep) { $0.rollBack = true }
+        try wait(for: .rolledBack)
+        _ = try client.callIfFound("DELETE", Self.path)
+        guard let replaced, replaced.phase == .upgraded, !replaced.spec.confirmed,
+            try isUnconfirmed()
+        else { return }
+        try client.create(upgrade: .adopting(replaced.spec))
+        try wait(for: .upgraded)
+    }
+
+    private func wait(for phase: UpgradePhase) throws {
+        for _ in 0..<60 {
+            if ClusterUpgrade(try client.call("GET", Self.path)).phase == phase { return }
+            Standard.pause(.seconds(1))
+        }
+    }
+
+    private func isUnconfirmed() throws -> Bool {
+        ClusterUpgrade.isUnconfirmed(
+            on: KeelsonV1.MachineList(try client.call("GET", "/keelson/v1/releases")).items)
+    }
+
     private func hasEnded(_ upgrade: ClusterUpgrade) throws -> Bool {
         guard upgrade.status.attempt == upgrade.spec.attempt, !upgrade.phase.isActive else {
             return false
@@ -62,8 +90,14 @@ struct UpgradeProgress {
         }
         if upgrade.spec.rollBack {
             guard upgrade.phase == .rolledBack else { return false }
+            let hasEarlier: Bool = try isUnconfirmed()
             mention(names(.installed), "These machines go back when they return")
             Standard.say("The upgrade is rolled back.")
+            if hasEarlier {
+                Standard.say(
+                    "The upgrade before it is not confirmed. To roll that back too, run: keelson delete clusterupgrade default && keelson upgrade --roll-back"
+                )
+            }
             return true
         }
         if let problem = upgrade.problem {
@@ -71,12 +105,7 @@ struct UpgradeProgress {
             guard withdrawsIfRefused, upgrade.status[raw: \.knownProblems] == nil else {
                 throw CommandFailure(PlainText.line(problem))
             }
-            try client.patch(upgrade) { $0.rollBack = true }
-            for _ in 0..<60
-            where ClusterUpgrade(try client.call("GET", Self.path)).phase != .rolledBack {
-                Standard.pause(.seconds(1))
-            }
-            _ = try client.callIfFound("DELETE", Self.path)
+            try withdraw(upgrade)
             throw CommandFailure(
                 PlainText.line(
                     "the upgrade cannot start, and nothing was installed: " + upgrade.status.message

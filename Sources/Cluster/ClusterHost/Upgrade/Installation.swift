@@ -25,6 +25,10 @@ package struct UpgradeDirectory: Sendable {
 
     package init(in dataDirectory: String) { path = dataDirectory + "/upgrade" }
 
+    /// Where the directory of an unconfirmed upgrade is kept during the next one, which may be refused or rolled back.
+    private var earlierPath: String { path + ".earlier" }
+    var hasEarlier: Bool { HostFiles.status(earlierPath + "/state") != nil }
+
     package var state: MachineState? { MachineState(rawValue: line("state")) }
     package var message: String { String(line("message").prefix(500)) }
     /// Whether the release on trial has reached the cluster.
@@ -42,9 +46,31 @@ package struct UpgradeDirectory: Sendable {
 
     /// The state comes first, so that a power cut cannot leave the last run's result under this one's name.
     func beginStaging(_ order: KeelsonV1.UpgradeOrder) throws {
+        if state == .installed { try Self.move(path, to: earlierPath) }
         try HostFiles.makeFolder(path)
         try set(.staging)
+        try join(order)
+    }
+
+    func join(_ order: KeelsonV1.UpgradeOrder) throws {
         try write("\(order.run) \(order.attempt)", to: "run")
+    }
+
+    /// Returns to the unconfirmed upgrade, with its state, guard and previous release.
+    func restoreEarlier() throws { try Self.move(earlierPath, to: path) }
+
+    func discardEarlier() throws { try Self.remove(earlierPath) }
+
+    private static func move(_ source: String, to target: String) throws {
+        try remove(target)
+        try HostFiles.rename(source, to: target)
+        try HostFiles.sync(BytePath(target).directory)
+    }
+
+    /// The state goes first, so that what a power cut leaves of a directory is not used.
+    private static func remove(_ directory: String) throws {
+        try HostFiles.remove(directory + "/state")
+        try HostFiles.removeTree(directory)
     }
 
     func markHealthy() throws { try write("", to: "healthy") }

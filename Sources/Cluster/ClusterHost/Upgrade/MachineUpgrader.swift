@@ -72,12 +72,15 @@ final class MachineUpgrader: Sendable {
     }
 
     private func step(_ source: ReleaseFiles.Source) async throws {
+        // A power cut has interrupted the exchange of the two directories.
+        if directory.state == nil, directory.hasEarlier { try directory.restoreEarlier() }
         refresh()
         let (order, hasPassedTrial) = received.withLock { $0 }
         if hasPassedTrial, directory.state == .trial { try directory.markHealthy() }
         guard let order, let action = report.step(for: order) else { return }
         switch action {
         case .stage: try await stage(order, source)
+        case .adopt: try directory.join(order)
         case .install:
             log.info("installing the new release")
             do {
@@ -92,8 +95,14 @@ final class MachineUpgrader: Sendable {
         case .discard:
             try await installation.discard()
             if !isServer { try files.removeAll(but: []) }
-            try directory.set(
-                [.installed, .current].contains(directory.state) ? .confirmed : .unchanged)
+            if [.installed, .current].contains(directory.state) {
+                try directory.discardEarlier()
+                try directory.set(.confirmed)
+            } else if directory.hasEarlier {
+                try directory.restoreEarlier()
+            } else {
+                try directory.set(.unchanged)
+            }
         }
     }
 
@@ -111,7 +120,17 @@ final class MachineUpgrader: Sendable {
             try await files.fetch(order.sha256, sizeBytes: order.sizeBytes, from: source)
             let state: MachineState = try await installation.stage(
                 files.path(order.sha256), timeoutSeconds: order.timeoutSeconds)
-            try directory.set(state, message: state == .newer ? "it runs a later version" : "")
+            switch state {
+            case .current where directory.hasEarlier:
+                // The unconfirmed upgrade has installed this very release, so its way back still applies.
+                try directory.restoreEarlier()
+                try directory.join(order)
+            case .newer:
+                // A rollback cleans up only after a failure, and so restores the earlier directory.
+                try directory.set(
+                    directory.hasEarlier ? .failed : .newer, message: "it runs a later version")
+            default: try directory.set(state)
+            }
         } catch let failure as APIFailure {
             // The order is repeated.
             if directory.message != failure.message {

@@ -39,6 +39,8 @@ package struct UpgradePlan {
         var action: UpgradeAction?
 
         var name: String { machine.name }
+        /// Whether another upgrade has installed its release, and is not confirmed.
+        var hasEarlierRelease: Bool { state == .pending && machine.release?.isUnconfirmed == true }
     }
 
     package private(set) var status: ClusterV1alpha1.ClusterUpgradeStatus
@@ -67,11 +69,18 @@ package struct UpgradePlan {
         self.leader = leader
         let isRetry: Bool = upgrade.spec.attempt != upgrade.status.attempt
         phase = upgrade.spec.confirmed ? .confirmed : isRetry ? .checking : upgrade.phase
-        if spec.rollBack {
-            rollBack()
+        let adopts: Bool = upgrade.unconfirmedRelease == .adopt
+        let unadopted: [Member] = members.filter {
+            adopts && $0.hasEarlierRelease && $0.machine.isUp
+        }
+        if phase == .checking, !unadopted.isEmpty {
+            status.message = "waiting for " + Self.listed(unadopted)
+        } else if spec.rollBack {
+            rollBack(reverts: upgrade.unconfirmedRelease != .keep)
         } else if phase != .failed {
             advance()
         }
+        if adopts { ask(.adopt) { $0.hasEarlierRelease } }
         status.phase = phase.rawValue
         status.attempt = spec.attempt
         status.machines = members.map { member in
@@ -143,7 +152,7 @@ package struct UpgradePlan {
     }
 
     /// Goes the other way, and asks for no health: the new release may be what has broken it.
-    private mutating func rollBack() {
+    private mutating func rollBack(reverts: Bool) {
         status.message = ""
         phase = .rollingBack
         guard isOver(restarting: .revert, from: .installed) else { return }
@@ -156,7 +165,9 @@ package struct UpgradePlan {
         else {
             return ask(.install) { $0.asked == .install && $0.state == .staged }
         }
-        let installed: [Member] = members.filter { $0.state == .installed && $0.machine.isUp }
+        let installed: [Member] = members.filter {
+            reverts && $0.state == .installed && $0.machine.isUp
+        }
         let agents: [Member] = installed.filter { !$0.machine.isServer }
         guard !installed.isEmpty else {
             ask(.discard) { $0.state.hasLeftovers }

@@ -1,6 +1,6 @@
+internal import KeelsonObjectModel
 internal import Kinds
 package import Messages
-internal import KeelsonObjectModel
 internal import Objects
 internal import ResourceModel
 
@@ -54,6 +54,8 @@ package enum UpgradeAction: String, Sendable {
     case install = "Install"
     case revert = "Revert"
     case discard = "Discard"
+    /// Counts what an earlier upgrade has installed as part of this one.
+    case adopt = "Adopt"
 }
 
 extension KeelsonV1.Release {
@@ -74,6 +76,7 @@ extension KeelsonV1.Release {
         case (.stage, .pending), (.stage, .staging), (.install, .pending), (.install, .staging):
             return .stage
         case (.install, .staged): return .install
+        case (.adopt, .pending) where isUnconfirmed: return .adopt
         case (.revert, .installed): return .revert
         case (.discard, .installed), (.discard, .current): return .discard
         case (.discard, let state) where state.hasLeftovers: return .discard
@@ -150,6 +153,9 @@ package enum FormatVersion {
         after current: Int, machines: [KeelsonV1.Machine], upgrade: ClusterUpgrade?
     ) -> Int {
         if let upgrade, !upgrade.spec.confirmed, upgrade.phase != .rolledBack { return current }
+        if upgrade?.spec.confirmed != true, ClusterUpgrade.isUnconfirmed(on: machines) {
+            return current
+        }
         return max(
             current, machines.filter(\.isServer).map { $0.release?.formatVersion ?? 1 }.min() ?? 1)
     }

@@ -18,7 +18,9 @@ struct SimulatedInstallation: Installation {
         directory = UpgradeDirectory(in: machine.directory)
     }
 
-    var version: String { read("installed") ?? "first" }
+    var version: String { HostFiles.text(installedPath) ?? "first" }
+    /// Beside the upgrade's directory, which the next upgrade moves.
+    private var installedPath: String { directory.path + ".installed" }
     var release: KeelsonV1.Release {
         KeelsonV1.Release(version: version, architecture: "amd64", format: "Archive")
     }
@@ -42,7 +44,7 @@ struct SimulatedInstallation: Installation {
     /// - Parameter copy: `new` or `previous`.
     func install(_ copy: String) throws {
         guard let version = read(copy) else { throw LifecycleError("the \(copy) release is gone") }
-        try write(version, to: "installed")
+        try HostFiles.replace(installedPath, with: Bytes(version.utf8))
     }
 
     private func read(_ name: String) -> String? { HostFiles.text(directory.path + "/" + name) }
