@@ -55,7 +55,7 @@ package struct RequestOrigin {
 
     let address: String
     /// 80 or 443 for a request through the Ingress.
-    let ingressPort: Int?
+    package let ingressPort: Int?
     let clients: ClientPolicyEnforcer
     /// The room of its body.
     package let body: BodyBudget.Share

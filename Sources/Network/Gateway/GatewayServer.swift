@@ -282,7 +282,20 @@ final class GatewayServer: @unchecked Sendable {
             )
             if case .ingress(let usesTLS) = entry {
                 host = request["host"] ?? ""
-                (target, ingressPort) = (try ingressTarget(of: request, host), usesTLS ? 443 : 80)
+                let rule: IngressTable.Rule = try ingressRule(for: request, host, from: peer)
+                if !usesTLS, let handling = rule.plainHTTP {
+                    guard handling == .redirected, !host.isEmpty, request.target != "*",
+                        !request.isGRPC
+                    else {
+                        throw Refusal(status: 403, message: "the Ingress is served only over HTTPS")
+                    }
+                    let location: String =
+                        "https://" + IngressTable.patterns(of: host)[0] + request.target
+                    return client.respond(
+                        status: 308, type: "text/plain", "",
+                        fields: [HeaderField("location", location)])
+                }
+                (target, ingressPort) = (rule.target, usesTLS ? 443 : 80)
             }
             let isPlain: Bool = request.fields.isEmpty && request.lines?.mayDescribeClient == false
             if isPlain, let last = addedFields.last, last.host == host {
@@ -309,8 +322,9 @@ final class GatewayServer: @unchecked Sendable {
         }
     }
 
-    private func ingressTarget(of request: MessageHead, _ host: String) throws(Refusal)
-        -> GatewayListener.Target
+    private func ingressRule(for request: MessageHead, _ host: String, from peer: String)
+        throws(Refusal)
+        -> IngressTable.Rule
     {
         let path: RequestPath
         do {
@@ -318,15 +332,18 @@ final class GatewayServer: @unchecked Sendable {
         } catch {
             throw Refusal(message: error.rawValue)
         }
-        guard let rule = ingress?.rule(host: host, path: path) else {
+        guard let rule = ingress?.rule(host: host, path: path, client: peer) else {
             throw Refusal(status: 404, message: "no Ingress rule matches")
+        }
+        guard rule.sources?.admits(peer) != false else {
+            throw Refusal(status: 403, message: "the Ingress does not admit this client's address")
         }
         guard rule.refusal == nil else {
             throw Refusal(
                 status: 403,
                 message: "the Ingress restricts access in a way that cannot be enforced")
         }
-        return rule.target
+        return rule
     }
 
     private func forward(

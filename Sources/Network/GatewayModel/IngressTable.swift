@@ -9,8 +9,12 @@ package struct IngressTable: Codable, Equatable, Sendable {
         package var target: GatewayListener.Target
         /// That of its Ingress.
         package var namespace: String?
-        /// Set if the rule's Ingress restricts access in a way that the gateway cannot enforce.
+        /// Set if the rule refuses all clients but its `sources`.
         package var refusal: Refusal?
+        /// The clients that the rule serves, or that a refusing rule leaves to the next one.
+        package var sources: IngressSources?
+        /// Nil if requests without TLS are served.
+        package var plainHTTP: PlainHTTP?
 
         package init(host: String, path: String, isExact: Bool, target: GatewayListener.Target) {
             self.host = host
@@ -42,6 +46,10 @@ package struct IngressTable: Codable, Equatable, Sendable {
                 literal.isEmpty ? "/" : String(decoding: literal, as: UTF8.self), .pattern
             )
         }
+    }
+
+    package enum PlainHTTP: String, Codable, Sendable {
+        case redirected, refused
     }
 
     package enum Refusal: String, Codable, Sendable {
@@ -127,12 +135,13 @@ package struct IngressMatcher: Sendable {
 
     /// What a host's own rules leave over goes to wider rules only of the namespaces that may
     /// serve the host.
-    package func rule(host: String, path: RequestPath) -> IngressTable.Rule? {
+    package func rule(host: String, path: RequestPath, client: String = "") -> IngressTable.Rule? {
         var allowed: [String]?
         for pattern in IngressTable.patterns(of: host) {
             allowed = allowed ?? tenants[pattern]
             let found: Entry? = entries[pattern]?.first {
                 $0.matches(path) && allowed?.contains($0.rule.namespace ?? "") != false
+                    && ($0.rule.refusal == nil || $0.rule.sources?.admits(client) != true)
             }
             if let found { return found.rule }
         }

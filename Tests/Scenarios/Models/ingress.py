@@ -98,6 +98,28 @@ def what_cannot_be_served_is_said():
     assert not at(get("ingress", "foreign"), "status.loadBalancer.ingress")
 
 
+def annotations_restrict_clients_and_plain_http():
+    def annotate(name, value):
+        ingress("admin", "a.test", ("/admin", "Prefix", backend("model")), annotations={"nginx.ingress.kubernetes.io/" + name: value})
+
+    own = "192.0.2.1" if HAS_POD_NETWORK else "127.0.0.0/8"
+    annotate("whitelist-source-range", "198.51.100.0/24")
+    for path in ("admin", "ADMIN;x/y"):
+        gives("http://a.test/" + path, "does not admit", "-H", "X-Forwarded-For: 198.51.100.1")
+    annotate("whitelist-source-range", own)
+    gives("http://a.test/admin", "the model")
+    gives("http://a.test/ADMIN", "the web")
+    annotate("denylist-source-range", own)
+    gives("http://a.test/admin", "does not admit")
+    annotate("ssl-redirect", "true")
+    gives("http://a.test/admin?x", "308 https://a.test/admin?x", "-w", "%{http_code} %{redirect_url}")
+    annotate("allow-http", "false")
+    gives("http://a.test/admin", "only over HTTPS")
+    gives("https://a.test/admin", "the model", *TRUST)
+    for path in ("keelson/baseline", "%6beelson%2Fexample"):
+        gives("http://split.test/" + path, "not for the model's clients")
+
+
 def it_serves_without_the_server_and_gives_up_its_ports_with_the_last_ingress():
     with server_down():
         same(curl("https://a.test/model", *TRUST), "the model")
@@ -122,4 +144,4 @@ ADDRESS = "192.0.2.2" if HAS_POD_NETWORK else until(lambda: get("service", "ingr
 until(lambda: same(at(get("ingress", "main"), "status.loadBalancer.ingress"), [{"ip": ADDRESS}]))
 same(until(lambda: get("ingressclass", "keelson"))["metadata"]["annotations"]["ingressclass.kubernetes.io/is-default-class"], "true")
 run([hosts_and_paths_choose_the_backend, a_model_keeps_its_canary_behind_an_ingress, certificates_come_from_secrets_and_are_renewed],
-    [what_cannot_be_served_is_said], [it_serves_without_the_server_and_gives_up_its_ports_with_the_last_ingress])
+    [what_cannot_be_served_is_said, annotations_restrict_clients_and_plain_http], [it_serves_without_the_server_and_gives_up_its_ports_with_the_last_ingress])

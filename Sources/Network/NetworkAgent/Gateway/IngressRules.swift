@@ -17,6 +17,8 @@ struct IngressRules {
     private(set) var problems: Set<Problem> = []
 
     private let hosts: IngressHosts
+    /// The host patterns that some Ingress lists under `tls`.
+    private let tlsHosts: Set<String>
     /// The target of the first rule for each host, path and way of matching.
     private var targets: [[String]: GatewayListener.Target] = [:]
 
@@ -26,6 +28,8 @@ struct IngressRules {
         certificates: [ObjectKey: IngressCertificates.Entry], routes: inout GatewayRoutes
     ) {
         hosts = IngressHosts(ingresses, entry: services[IngressContract.service])
+        tlsHosts = Set(
+            ingresses.flatMap { NetworkingV1.Ingress($0.json).spec.tls.flatMap(\.hosts) })
         table.tenants = hosts.tenants
         for ingress in ingresses.sorted(by: { ($0.creation, $0.key) < ($1.creation, $1.key) }) {
             addRules(of: ingress, services, &routes)
@@ -38,7 +42,9 @@ struct IngressRules {
     private mutating func addRules(
         of ingress: Resource, _ services: ObjectCache, _ routes: inout GatewayRoutes
     ) {
-        let isServed: Bool = checkAnnotations(of: ingress)
+        let restrictions = IngressRestrictions(of: ingress)
+        report(restrictions, of: ingress)
+        let isServed: Bool = restrictions.unenforceable.isEmpty
         let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
         var wanted: [(String, NetworkingV1.HTTPIngressPath?, NetworkingV1.IngressBackend)] = []
         for rule in spec.rules {
@@ -55,8 +61,42 @@ struct IngressRules {
                 isExact: path?.pathType == "Exact",
                 target: isServed ? target(backend, of: ingress, services, &routes) : Self.nowhere)
             rule.namespace = ingress.namespace
-            if !isServed { rule.withhold(isPattern: path?.pathType == "ImplementationSpecific") }
-            if path == nil { table.rules.append(rule) } else { add(rule, of: ingress) }
+            let isPattern: Bool = path?.pathType == "ImplementationSpecific"
+            if isServed {
+                rule.sources = IngressSources(
+                    allowed: restrictions.allowed, denied: restrictions.denied)
+                rule.plainHTTP = handling(
+                    restrictions.plainHTTP, of: rule, hasTLS: !spec.tls.isEmpty)
+            } else {
+                rule.withhold(isPattern: isPattern)
+            }
+            guard path == nil || claim(rule, for: ingress) else { continue }
+            if rule.sources != nil {
+                // Other clients are refused under every spelling of the path. The gateway of an
+                // earlier release does not know `sources`, and so refuses all.
+                var (literal, pattern): (IngressTable.Rule, IngressTable.Rule) = (rule, rule)
+                literal.refusal = .path
+                pattern.withhold(isPattern: isPattern)
+                table.rules += pattern == literal ? [literal] : [literal, pattern]
+            }
+            table.rules.append(rule)
+        }
+    }
+
+    private func handling(
+        _ wanted: IngressRestrictions.PlainHTTP, of rule: IngressTable.Rule, hasTLS: Bool
+    ) -> IngressTable.PlainHTTP? {
+        // A host has no certificate until its HTTP-01 challenge is answered.
+        guard wanted == .refused || !rule.path.hasPrefix("/.well-known/acme-challenge/") else {
+            return nil
+        }
+        return switch wanted {
+        case .served: nil
+        case .redirectedIfHostHasTLS:
+            hasTLS || !tlsHosts.isDisjoint(with: IngressTable.patterns(of: rule.host))
+                ? .redirected : nil
+        case .redirected: .redirected
+        case .refused: .refused
         }
     }
 
@@ -89,14 +129,18 @@ struct IngressRules {
         return false
     }
 
-    private mutating func add(_ rule: IngressTable.Rule, of ingress: Resource) {
+    /// - Returns: false if an earlier rule has the same host and path.
+    private mutating func claim(_ rule: IngressTable.Rule, for ingress: Resource) -> Bool {
         let key: [String] = [rule.host, rule.path, "\(rule.isExact) \(rule.refusal == .pattern)"]
         guard let rival = targets[key] else {
             targets[key] = rule.target
-            return table.rules.append(rule)
+            return true
         }
-        guard rival != rule.target else { return }
+        guard rival != rule.target || rule.sources != nil || rule.plainHTTP != nil else {
+            return false
+        }
         note("RuleConflict", "An earlier rule serves \(rule.host)\(rule.path)", ingress)
+        return false
     }
 
     /// A backend that is missing keeps its rule, which answers 503: its requests must not fall
@@ -141,28 +185,17 @@ struct IngressRules {
         return Self.nowhere
     }
 
-    /// - Returns: false if an annotation for another controller restricts access. Serving the
-    ///   Ingress without it would open what was meant to be closed.
-    private mutating func checkAnnotations(of ingress: Resource) -> Bool {
-        let foreign: [String] = ingress.metadata.annotations.entries
-            .map(\.key).filter { name in
-                ["ingress.kubernetes.io/", "nginx.org/", "haproxy.org/"].contains {
-                    name.contains($0)
-                }
-            }.sorted()
-        let restriction: String? = foreign.first { name in
-            ["auth", "allow", "whitelist", "deny", "middlewares"].contains { name.contains($0) }
-                && !name.contains("cors")
-        }
-        if let restriction {
+    private mutating func report(_ restrictions: IngressRestrictions, of ingress: Resource) {
+        if let restriction = restrictions.unenforceable.first {
             note(
                 "NotServed",
                 "The gateway cannot enforce the annotation \(restriction), so the rules respond with 403",
                 ingress)
-        } else if !foreign.isEmpty {
-            note("AnnotationIgnored", "No effect: \(foreign.joined(separator: ", "))", ingress)
+        } else if !restrictions.ignored.isEmpty {
+            note(
+                "AnnotationIgnored", "No effect: \(restrictions.ignored.joined(separator: ", "))",
+                ingress)
         }
-        return restriction == nil
     }
 
     private mutating func note(_ reason: String, _ message: String, _ ingress: Resource) {

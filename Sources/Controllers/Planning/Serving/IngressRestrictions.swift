@@ -1,0 +1,135 @@
+internal import ResourceModel
+
+/// Whom an Ingress may serve, by its annotations.
+package struct IngressRestrictions: Sendable {
+    /// What a request without TLS gets. Of two annotations the stricter holds.
+    package enum PlainHTTP: Comparable, Sendable {
+        case served, redirectedIfHostHasTLS, redirected, refused
+    }
+
+    /// IPv4 addresses as numbers; nil for any client.
+    package private(set) var allowed: [ClosedRange<UInt32>]?
+    package private(set) var denied: [ClosedRange<UInt32>] = []
+    package private(set) var plainHTTP: PlainHTTP = .served
+    /// The annotations that have no effect.
+    package private(set) var ignored: [String] = []
+    /// The annotations that may restrict access in a way that the gateway lacks. With any, no client is served.
+    package private(set) var unenforceable: [String] = []
+
+    private static let switches: [String: Bool] = [
+        "true": true, "on": true, "1": true, "enabled": true, "false": false, "off": false,
+        "0": false, "disabled": false,
+    ]
+    /// The directives of nginx that refuse no request.
+    private static let tuningDirectives: Set<Substring> = [
+        "access_log", "add_header", "charset", "chunked_transfer_encoding",
+        "client_body_buffer_size", "client_body_timeout", "client_max_body_size", "expires",
+        "grpc_read_timeout", "grpc_send_timeout", "gzip", "gzip_types", "keepalive_timeout",
+        "large_client_header_buffers", "more_clear_headers",
+        "more_set_headers", "proxy_buffering", "proxy_cache_bypass", "proxy_hide_header",
+        "proxy_http_version", "proxy_read_timeout",
+        "proxy_send_timeout", "proxy_set_header", "server_tokens", "underscores_in_headers",
+    ]
+
+    package init(of ingress: Resource) {
+        for key in ingress.metadata.annotations.entries.map(\.key).sorted() {
+            guard let meaning = IngressAnnotation(key: key) else { continue }
+            if !read(ingress.annotation(key) ?? "", as: meaning, key: key) {
+                unenforceable.append(key)
+            }
+        }
+    }
+
+    /// - Returns: false if it cannot be enforced.
+    private mutating func read(_ value: String, as meaning: IngressAnnotation, key: String) -> Bool
+    {
+        let words: [String] = value.lowercased().split { $0 == "," || $0.isWhitespace }.map(
+            String.init)
+        // Charts write an empty value for a setting that is left out.
+        guard !words.isEmpty else { return true }
+        let isOn: Bool? = words.count == 1 ? Self.switches[words[0]] : nil
+        switch meaning {
+        case .allowedSources:
+            guard let ranges = Self.ranges(words) else { return false }
+            guard !ranges.contains(0...UInt32.max) else { break }
+            allowed = (allowed ?? [0...UInt32.max]).flatMap { earlier in
+                ranges.filter { $0.overlaps(earlier) }.map { $0.clamped(to: earlier) }
+            }
+        case .deniedSources:
+            guard let ranges = Self.ranges(words) else { return false }
+            denied += ranges
+        case .redirect: if isOn != false { plainHTTP = max(plainHTTP, .redirectedIfHostHasTLS) }
+        case .forcedRedirect: if isOn != false { plainHTTP = max(plainHTTP, .redirected) }
+        case .tlsOnly: if isOn != false { plainHTTP = .refused }
+        case .allowsHTTP: if isOn != true { plainHTTP = .refused }
+        case .entryPoints:
+            guard Set(words).isDisjoint(with: ["web", "http", "grpc"]) else { break }
+            plainHTTP = .refused
+            // A listener of another name may be on a private network.
+            return !Set(words).isDisjoint(with: ["websecure", "https", "grpcs"])
+        case .snippet:
+            guard Self.onlyTunes(value) else { return false }
+            ignored.append(key)
+        case .restriction: return isOn == false || words == ["internet-facing"]
+        case .tuning: ignored.append(key)
+        case .unknown: return false
+        }
+        return true
+    }
+
+    /// Nil if a word is neither an address nor a CIDR, or if there are over 1,000. Those of IPv6 match no client.
+    private static func ranges(_ words: [String]) -> [ClosedRange<UInt32>]? {
+        guard words.count <= 1_000 else { return nil }
+        var found: Set<ClosedRange<UInt32>> = []
+        for word in words {
+            let address: Substring = word.prefix { $0 != "/" }
+            if address.count(where: { $0 == ":" }) >= 2,
+                address.allSatisfy({ $0 == ":" || $0.isHexDigit })
+            {
+                continue
+            }
+            let octets: [UInt8?] = address.split(separator: ".", omittingEmptySubsequences: false)
+                .map { UInt8($0) }
+            let length: UInt8? = address == word ? 32 : UInt8(word.dropFirst(address.count + 1))
+            guard octets.count == 4, !octets.contains(nil), let length, length <= 32 else {
+                return nil
+            }
+            let number: UInt32 = octets.reduce(0) { $0 << 8 | UInt32($1 ?? 0) }
+            let hosts: UInt32 = UInt32.max >> length
+            found.insert((number & ~hosts)...(number | hosts))
+        }
+        // Two CIDRs are disjoint or nested, and only the outer one is kept.
+        return found.sorted { ($0.lowerBound, $1.upperBound) < ($1.lowerBound, $0.upperBound) }
+            .reduce(into: [ClosedRange<UInt32>]()) {
+                if $0.last?.overlaps($1) != true { $0.append($1) }
+            }
+    }
+
+    /// Whether a snippet has only `tuningDirectives`. As in nginx, a quote or a comment begins only where a word does.
+    private static func onlyTunes(_ snippet: String) -> Bool {
+        var bare: String = ""
+        var closing: Unicode.Scalar?
+        var rest: Substring.UnicodeScalarView = snippet[...].unicodeScalars
+        while let next = rest.popFirst() {
+            let beginsWord: Bool = bare.last.map { $0.isWhitespace || $0 == ";" } ?? true
+            if let end = closing {
+                if next == end {
+                    closing = nil
+                } else if next == "\\", end != "\n" {
+                    rest = rest.dropFirst()
+                }
+            } else if beginsWord, next == "#" {
+                closing = "\n"
+            } else if next == "\\" || !next.isASCII {
+                return false
+            } else {
+                if beginsWord, next == "\"" || next == "'" { closing = next }
+                bare.unicodeScalars.append(next)
+            }
+        }
+        guard closing == nil || closing == "\n" else { return false }
+        return bare.split(separator: ";").compactMap {
+            $0.split(whereSeparator: \.isWhitespace).first
+        }.allSatisfy { tuningDirectives.contains($0) }
+    }
+}

@@ -1,0 +1,57 @@
+import Planning
+import ResourceModel
+import Testing
+
+@Suite struct IngressRestrictionsTests {
+    private func read(_ name: String, _ value: String) -> IngressRestrictions {
+        let key = name.contains("/") ? name : "nginx.ingress.kubernetes.io/" + name
+        return IngressRestrictions(
+            of: Resource(["metadata": ["annotations": [key: .string(value)]]]))
+    }
+
+    static let meanings: [(String, String, String)] = [
+        ("whitelist-source-range", "0.0.0.0/0,::/0", "served"),
+        ("whitelist-source-range", "10.0.0.0/33", "closed"),
+        ("denylist-source-range", "10.0.0", "closed"),
+        ("haproxy.org/deny-list", "patterns/ips", "closed"),
+        ("auth-url", "http://a", "closed"), ("auth-url", "", "served"),
+        ("never-heard-of", "x", "closed"),
+        ("enable-global-auth", "false", "served"), ("enable-modsecurity", "true", "closed"),
+        ("cors-allow-origin", "*", "ignored"), ("proxy-body-size", "8m", "ignored"),
+        ("cert-manager.io/issuer", "a", "served"),
+        ("server-snippet", "deny all;", "closed"),
+        ("server-snippet", "location /a { return 403; }", "closed"),
+        ("configuration-snippet", "# it's safe\nmore_set_headers \"A: b; c\";", "ignored"),
+        ("configuration-snippet", "add_header a b#c; deny all;", "closed"),
+        ("configuration-snippet", "add_header a b'; deny all; add_header a b';", "closed"),
+        ("ssl-redirect", "false", "served"), ("ssl-redirect", "True", "redirectedIfHostHasTLS"),
+        ("force-ssl-redirect", "true", "redirected"),
+        ("kubernetes.io/ingress.allow-http", "false", "refused"),
+        ("konghq.com/protocols", "https", "refused"), ("konghq.com/plugins", "a", "closed"),
+        ("traefik.ingress.kubernetes.io/router.entrypoints", "web, websecure", "served"),
+        ("traefik.ingress.kubernetes.io/router.entrypoints", "websecure", "refused"),
+        ("traefik.ingress.kubernetes.io/router.entrypoints", "vpn", "closed"),
+        ("traefik.ingress.kubernetes.io/router.tls", "true", "refused"),
+        ("traefik.ingress.kubernetes.io/router.tls.options", "mutual", "closed"),
+    ]
+
+    @Test(arguments: meanings)
+    func `an annotation is judged by its meaning and value`(
+        name: String, value: String, expected: String
+    ) {
+        let found = read(name, value)
+        let outcome =
+            !found.unenforceable.isEmpty
+            ? "closed" : !found.ignored.isEmpty ? "ignored" : "\(found.plainHTTP)"
+        #expect(outcome == expected)
+        #expect(found.allowed == nil)
+    }
+
+    @Test func `source ranges are addresses or CIDRs`() {
+        let expected: [ClosedRange<UInt32>] = [7...7, 256...511]
+        #expect(
+            read("allowlist-source-range", "0.0.1.9/24, 0.0.0.7,0.0.1.0/25").allowed == expected)
+        #expect(read("allowlist-source-range", "::/0").allowed?.isEmpty == true)
+        #expect(read("denylist-source-range", "0.0.0.0/0").denied == [0...UInt32.max])
+    }
+}
