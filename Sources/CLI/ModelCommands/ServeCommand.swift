@@ -96,9 +96,18 @@ struct ServeCommand: ClusterCommand {
             definition.uri = source
             definition[optional: \.secretName] = secret
             if !include.isEmpty { definition.include = include.apart }
+            if change.dryRun != .client || !present.isAbsent {
+                draft.content = try SourceContent(of: source, hasSecret: secret != nil)
+                draft.fetched = try ServedModel(place, session).fetchedDigest()
+            }
         }
         let version: VersionChoice? = try draft.select(definition, over: present) {
             try session.models()
+        }
+        if draft.isRefetched {
+            Standard.complain(
+                "The content at the URI may have changed, so it is downloaded again as a new version."
+            )
         }
         // What the server would refuse is said before the upload.
         if change.dryRun == .none { _ = try write(draft, place, .server, session) }
@@ -113,6 +122,13 @@ struct ServeCommand: ClusterCommand {
         guard change.dryRun == .none, waitTimeout > .zero else { return }
         let served = ServedModel(place, session)
         try served.awaitVerdict(within: waitTimeout, isSaid: change.output == nil)
+        if case .sha256(let digest) = draft.content,
+            try !["", digest].contains(served.fetchedDigest())
+        {
+            Standard.complain(
+                "Warning: the file at the URI has changed since a node downloaded it, and the earlier content serves. Run this command again."
+            )
+        }
         let given: ExampleRequest? = draft.check.map(ModelsV1alpha1.ModelCheck.init).map {
             ExampleRequest(path: $0.path, body: $0.body)
         }

@@ -1,3 +1,4 @@
+internal import APIClient
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
@@ -14,9 +15,11 @@ extension ServedModel {
     func serverExample(of revision: String? = nil) throws -> (
         request: ExampleRequest?, notes: [String]
     )? {
+        let route: String =
+            PythonServer.examplePath + "?token=" + ObjectClient.escaped(try token(of: revision))
         do {
             // Another server may respond with anything.
-            let page: Bytes = try ask(PythonServer.examplePath, body: nil, revision: revision)
+            let page: Bytes = try ask(route, body: nil, revision: revision)
             guard let json = try? JSON(parsing: page), let path = json["path"].stringValue,
                 let notes = json["notes"].arrayValue
             else { return nil }
@@ -32,6 +35,18 @@ extension ServedModel {
         } catch let failure as APIFailure where [400, 404, 405, 501].contains(failure.code) {
             return nil
         }
+    }
+
+    /// What the server wants for rows of its example: the UID that the deployment had when the revision was made.
+    private func token(of revision: String?) throws -> String {
+        let deployment = try ModelsV1alpha1.ModelDeployment(session.get(place))
+        guard let name = revision ?? deployment.status[optional: \.latestReadyRevision] else {
+            return deployment.uid
+        }
+        // A user may be allowed to read the deployment, but no ConfigMap.
+        let map: JSON? = try? session.client.call(
+            "GET", "/api/v1/namespaces/\(place.namespace)/configmaps/\(ObjectClient.escaped(name))")
+        return RevisionEnvironment(map ?? .null).token ?? deployment.uid
     }
 
     /// Finds a request that the model answers, keeps it on the deployment, and says how to send it.

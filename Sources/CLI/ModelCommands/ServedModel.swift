@@ -37,6 +37,18 @@ struct ServedModel {
         return (name, chosen?.spec.format.name ?? "")
     }
 
+    /// The sha256 of the files that the pods of its latest revision have; empty unless they report one and the same.
+    func fetchedDigest() throws -> String {
+        let deployment = try ModelsV1alpha1.ModelDeployment(session.find(place) ?? .null)
+        guard let revision = deployment.status[optional: \.latestCreatedRevision] else { return "" }
+        var digests: Set<String> = []
+        for pod in try session.listIfPermitted("pods", in: place.namespace) ?? []
+        where Resource(pod).labels[ModelAPI.revisionLabel].stringValue == revision {
+            if case .fetched(let digest, _) = ModelReport(of: pod) { digests.insert(digest) }
+        }
+        return digests.count == 1 ? digests.removeFirst() : ""
+    }
+
     /// Sends a request through the API server and its node's gateway.
     /// - Throws: `APIFailure` with the status and the body, for a response other than 2xx.
     func send(

@@ -28,6 +28,11 @@ package struct DeploymentDraft {
     package var arguments: [String] = []
     package var memory: String?
     package var gpus: GPURequest?
+    package var content: SourceContent = .fixed
+    /// The sha256 of the files that the deployment's latest revision has; empty if that is not known.
+    package var fetched: String = ""
+    /// Whether `select` has made a new version only because the content at the URI may have changed.
+    package private(set) var isRefetched: Bool = false
 
     package init(name: String, format: String) {
         self.name = name
@@ -48,20 +53,31 @@ package struct DeploymentDraft {
     ) rethrows -> VersionChoice? {
         var spec: ModelsV1alpha1.ModelSpec = source
         var version: VersionChoice?
+        let hasURI: Bool = spec.uri == present.spec.model.uri
+        isRefetched =
+            hasURI && !content.isHeld(by: present.json, fetched: fetched)
+            && !present.isDownloading(fetched: fetched)
         // A Model records the lock and the schema. A deployment follows a registry's alias only
         // with a URI of its own, and would roll out again if its present URI moved to a Model.
         let recordsLock: Bool =
             usesPythonServer && !spec.uri.hasPrefix("models:/")
-            && spec.uri != present.spec.model.uri
+            && (!hasURI || isRefetched)
         if spec.sizeBytes > 0 || !spec.schema.isAbsent || recordsLock {
             spec.modelName = name
-            version = VersionChoice(spec, among: try models(), for: present)
+            version = VersionChoice(spec, among: try models(), for: present, content: content)
+            if version?.isRefetched == true { isRefetched = true }
             model.name = name
             model[optional: \.version] = version?.model.spec.version
         } else {
             example.json = spec.example.json
             spec.example = .absent
             model.json = spec.json
+            // The version is part of the key under which nodes cache the files.
+            if content != .fixed, hasURI, !isRefetched {
+                model[optional: \.version] = present.spec.model[optional: \.version]
+            } else if content != .fixed, !present.isAbsent {
+                model.version = String(max(1, Self.lastVersion(of: present)) + 1)
+            }
         }
         let isSame: Bool = ["name", "version", "uri", "include"].allSatisfy {
             model.json[$0] == present.spec.model.json[$0]

@@ -17,13 +17,10 @@ package struct ServeSource {
             local = nil
             switch try ModelPlace(ModelVolume(uri: text)) {
             case .hub(let repository, let revision) where given == nil:
-                let path: String = BytePath(repository).components.map(ObjectClient.escaped).joined(
-                    separator: "/")
+                let path: String = Self.escaped(repository)
                 let commit: String = ObjectClient.escaped(revision)
-                let listing: Bytes = try Self.askHub(
-                    "api/models/\(path)/revision/\(commit)", about: repository)
-                // What is no JSON lists no files.
-                let all: [String] = ((try? JSON(parsing: listing))["siblings"].arrayValue ?? [])
+                let listing: JSON? = try Self.listing(of: repository, at: revision)
+                let all: [String] = (listing["siblings"].arrayValue ?? [])
                     .compactMap { $0["rfilename"].stringValue }
                 format = try FormatDetection.format(
                     ofDirectory: try ModelFiles.select(all, by: include) { $0 }
@@ -47,6 +44,19 @@ package struct ServeSource {
         }
         let model: LocalModel = try LocalModel(text, include: include)
         (local, format) = (model, try given ?? model.format())
+    }
+
+    /// The commit and the files of a revision on the hub.
+    static func listing(of repository: String, at revision: String) throws -> JSON? {
+        let body: Bytes = try askHub(
+            "api/models/\(escaped(repository))/revision/\(ObjectClient.escaped(revision))",
+            about: repository)
+        // What is no JSON lists no files.
+        return try? JSON(parsing: body)
+    }
+
+    private static func escaped(_ repository: String) -> String {
+        BytePath(repository).components.map(ObjectClient.escaped).joined(separator: "/")
     }
 
     /// Asks the hub as its own client would, with this machine's HF_ENDPOINT and HF_TOKEN.

@@ -67,7 +67,7 @@ struct ReplicaQuery: Hashable, Sendable {
             let patch: JSON? =
                 switch kind {
                 case .health: patch(health: health, environment)
-                case .baseline: try await baseline(environment, transport, clockwork)
+                case .baseline: try await baseline(environment, client, transport, clockwork)
                 case .report: try await report(environment, transport, clockwork)
                 }
             if let patch { _ = try await client.patch(address, patch) }
@@ -95,20 +95,29 @@ struct ReplicaQuery: Hashable, Sendable {
 
     /// The stable revision answers the new one's example if it can, and else its own.
     private func baseline(
-        _ environment: RevisionEnvironment, _ transport: any APITransport, _ clockwork: Clockwork
+        _ environment: RevisionEnvironment, _ client: ObjectClient, _ transport: any APITransport,
+        _ clockwork: Clockwork
     ) async throws(APIFailure) -> JSON? {
         guard !environment.hasBaseline else { return nil }
+        // After a restore through an API, the two revisions have different tokens.
+        let stable = RevisionEnvironment(
+            try await client.get(
+                ObjectClient.Address(
+                    ModelDeploymentPlanner.configMapKind, namespace: namespace,
+                    name: environment.comparedRevision ?? revision)))
+        let path: String =
+            PythonServer.baselinePath + "?token=" + ObjectClient.escaped(stable.token ?? "")
         if !environment.example.isAbsent {
             do {
                 return environment.patch(
                     baseline: try await ask(
-                        PythonServer.baselinePath, environment.example.json, transport, clockwork))
+                        path, environment.example.json, transport, clockwork))
             } catch {
                 guard [400, 500].contains(error.code) else { throw error }
             }
         }
         return environment.patch(
-            baseline: try await ask(PythonServer.baselinePath, .emptyObject, transport, clockwork))
+            baseline: try await ask(path, .emptyObject, transport, clockwork))
     }
 
     private func report(

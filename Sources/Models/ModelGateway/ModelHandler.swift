@@ -10,6 +10,7 @@ final class ModelHandler: RouteHandler {
         "completions", "embeddings", "responses", "messages", "rerank", "transcriptions",
         "translations", "speech",
     ]
+    private static let privateRefusal: String = "this route is not for the model's clients"
 
     private(set) var settings: OpenAISettings = OpenAISettings(Route())
     private(set) var namespace: String = ""
@@ -66,6 +67,9 @@ final class ModelHandler: RouteHandler {
     /// A request to the model's own Service, directly or through an Ingress.
     func serve(_ request: MessageHead, on stream: any MessageStream, port: String) {
         guard let route else { return stream.abort() }
+        guard !Self.isPrivate(request) else {
+            return stream.refuse(request, status: 403, Self.privateRefusal)
+        }
         // A port of its own for metrics may serve the model too, so the path must fit.
         guard !isPlain, port != "metrics" || request.method != "GET" || request.target != "/metrics"
         else { return Exchange(request, from: stream, to: route, port: port).begin() }
@@ -86,10 +90,26 @@ final class ModelHandler: RouteHandler {
         _ client: OpenAIClient, with credential: APIKeys.Credential?, body: OpenAIBody,
         _ bytes: ByteBuffer
     ) {
+        guard !Self.isPrivate(client.request) else {
+            return client.refuse(403, "forbidden", Self.privateRefusal)
+        }
         guard allowsOrigin(of: client) else { return }
         begin(
             client, with: credential, port: route?.balancer.route.mainPort ?? "",
             body: (body, bytes))
+    }
+
+    /// Whether it asks the Python server for rows of its example. A revision of an earlier release gives those
+    /// without a token. The controller asks pods directly, and `model serve` uses the Service.
+    private static func isPrivate(_ request: MessageHead) -> Bool {
+        let initial: UInt8? = request.target.utf8.dropFirst().first
+        // The server has no route for a path that is not valid.
+        guard initial == UInt8(ascii: "k") || initial == UInt8(ascii: "%"),
+            let path = try? RequestPath(request.path)
+        else { return false }
+        return path.bytes.elementsEqual("/keelson/baseline".utf8)
+            || path.bytes.elementsEqual("/keelson/example".utf8)
+                && request.origin?.ingressPort != nil
     }
 
     private func allowsOrigin(of client: OpenAIClient) -> Bool {

@@ -17,6 +17,7 @@ private final class Replica: APITransport {
     func send(_ request: APIRequest) async throws(APIFailure) -> any APIAnswer {
         if request.target.contains("/pods/p:8080/proxy/keelson/") {
             #expect(!request.trustsResponse)
+            #expect(request.method == "GET" || request.target.hasSuffix("/baseline?token=u"))
             let (status, body) = responses.withLock { $0.removeFirst() }
             return BufferedResponse(status: status, Array(body.utf8))
         }

@@ -48,6 +48,29 @@ import Testing
         #expect(draft.model.uri == (makesModel ? "" : uri))
     }
 
+    @Test(
+        arguments: [
+            (SourceContent.sha256("old"), "4"), (.sha256("new"), "5"), (.unknown, "5"),
+            (.commit("c"), "5"),
+        ], [true, false])
+    func `the same URI is a new version unless its content is known to be the same`(
+        expected: (SourceContent, String), hasModel: Bool
+    ) {
+        var draft = DeploymentDraft(name: "m", format: "sklearn")
+        (draft.usesPythonServer, draft.content, draft.fetched) = (hasModel, expected.0, "old")
+        let own: JSON =
+            hasModel ? ["name": "m", "version": "4"] : ["uri": "https://h/m", "version": "4"]
+        let model: JSON = [
+            "spec": ["modelName": "m", "version": "4", "uri": "https://h/m"],
+            "status": ["sha256": "old"],
+        ]
+        _ = draft.select(.init(["uri": "https://h/m"]), over: .init(["spec": ["model": own]])) {
+            [.init(model)]
+        }
+        #expect(draft.model.version == expected.1)
+        #expect(draft.isRefetched == (expected.1 == "5"))
+    }
+
     @Test func `an export has the serving revision, with its commit and its lock`() throws {
         let export = try ModelExport(
             .init([

@@ -98,6 +98,9 @@ def a_version_must_reproduce_its_example_and_undo_brings_that_back():
     assert "keelson model call double -d '[{\"x\":1}]'" in k(*serve, SCRATCH + "/double/predict.py", "--example", rows)
     assert "double unchanged" in k(*serve, SCRATCH + "/double/predict.py", "--example", rows)
     first = get("modeldeployment", "double")
+    assert json.loads(k("model", "call", "double", "--path", "/keelson/example?token=wrong"))["request"] is None
+    pod = get("pods", "-l", "models.keelson.dev/revision=" + first["status"]["latestReadyRevision"])["items"][0]["metadata"]
+    fails("not for the model's clients", "get", "--raw", f"/api/v1/namespaces/{pod['namespace']}/pods/{pod['name']}:8080/proxy/keelson/baseline")
     assert re.search(r"\n +3 +6 +9 +\{\"x\": 3\}", fails("3 of the example's 4 answers are not reproduced", *serve, code("double", "row['x'] ** 2"), "--example", rows))
     assert "double:2" in k("get", "modeldeployment", "double")
     k("delete", "model", "double-3")

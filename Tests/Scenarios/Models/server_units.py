@@ -47,6 +47,14 @@ def requirements(files, form="sklearn"):
 
 
 class Examples(unittest.TestCase):
+    def test_only_an_mlflow_model_is_served_without_types(self):
+        methods = {"predict": lambda frame: frame.iloc[:, 0] * 2}
+        for inputs in (Inputs("DataFrame"), Table([Column("zip")], True)):
+            self.assertRaises(Refusal, proven, models.Model(inputs, methods))
+            found = proven(models.Model(inputs, methods, pyfunc=object()))
+            self.assertIn("no signature", found.notes[-1])
+            self.assertEqual([found.answers(rows) for rows in ([{"zip": "07"}], [[7]])], [["0707"], [14]])
+
     def test_each_way_of_saving_gives_the_same_rows(self):
         rows = [{"net income": 1234.5, "zip": "007"}, {"net income": None, "zip": "NA"}]
         records = [{**row, "expected": answer} for row, answer in zip(rows, (1, 0))]

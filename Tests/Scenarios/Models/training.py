@@ -282,6 +282,8 @@ def others():
     quiet = {"iterations": 8, "verbose": 0, "allow_writing_files": False}
     fit("catboost", "m.cbm", catboost.CatBoostClassifier(cat_features=["plan", "zone"], **quiet), "mixed", "flag")
     fit("catregressor", "m.cbm", catboost.CatBoostRegressor(**quiet), "array", "price")
+    for name, loss in (("poisson", "Poisson"), ("tweedie", "Tweedie:variance_power=1.5"), ("uncertainty", "RMSEWithUncertainty")):
+        fit(name, "m.cbm", catboost.CatBoostRegressor(loss_function=loss, **quiet), "array", "kind")
     fit("skops", "m.skops", prepared(linear_model.LogisticRegression()), "holes", "label", skops.io.dump)
     fit("bytecode", "m.pkl", pipeline.make_pipeline(preprocessing.FunctionTransformer(lambda rows: numpy.round(rows)), linear_model.Ridge()),
         "array", "price", lambda model, name: write(name, cloudpickle.dumps(model)))

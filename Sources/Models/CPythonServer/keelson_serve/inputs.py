@@ -174,6 +174,30 @@ class Inputs:
                 for column in self.columns]
 
 
+class Untyped(Inputs):
+    """Of an MLflow model without a signature or an example. pandas infers the types from each request, as under MLflow's server.
+
+    `hints` are the model's columns, if it names them.
+    """
+
+    @property
+    def unknown(self) -> str:
+        return ""
+
+    def from_rows(self, rows: list[Any]) -> Any:
+        import pandas
+
+        for index, row in enumerate(rows):
+            if self.hints and isinstance(row, dict):
+                check_names(row, list(self.hints), [name for name, column in self.hints.items() if column.is_required], "column", f"row {index + 1}: ")
+        try:
+            if self.hints or self.wanted == "DataFrame" or isinstance(rows[0], dict):
+                return pandas.DataFrame(rows, columns=list(self.hints) or None)
+            return numpy.asarray(rows) if isinstance(rows[0], list) else rows
+        except (ValueError, TypeError, AttributeError) as error:
+            raise BadInput(f"the rows do not form a table: {error}") from None
+
+
 class Table(Inputs):
     def __init__(self, columns: list[Column], is_named: bool, takes_codes: bool = False, is_frame: bool | None = None) -> None:
         super().__init__(columns=columns)

@@ -114,7 +114,8 @@ def read_estimator(file: Path, form: str) -> Any:
         import catboost
 
         is_classifier = len(catboost.CatBoost().load_model(str(file)).classes_) > 0
-        return (catboost.CatBoostClassifier if is_classifier else catboost.CatBoost)().load_model(str(file))
+        # The base class gives raw scores, which are logarithms under a loss such as Poisson.
+        return (catboost.CatBoostClassifier if is_classifier else catboost.CatBoostRegressor)().load_model(str(file))
     if start.startswith(SKOPS_MARK):
         import skops.io
 
@@ -243,7 +244,7 @@ def load_mlflow(file: Path) -> Model:
     def guarded(method: Callable[..., Any]) -> Callable[..., Any]:
         def call(batch: Any, **given: Any) -> Any:
             try:
-                return by_row(method(batch["input"] if isinstance(batch, dict) and not schema.has_input_names() else batch, **given))
+                return by_row(method(batch["input"] if isinstance(batch, dict) and schema is not None and not schema.has_input_names() else batch, **given))
             except mlflow.exceptions.MlflowException as error:
                 raise BadInput(error.message[-400:]) if error.get_http_status_code() == 400 else error
 

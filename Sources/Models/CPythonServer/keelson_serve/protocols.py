@@ -16,7 +16,7 @@ import orjson
 
 from . import images
 from .errors import BadInput, listed, shown
-from .inputs import Inputs, Tensors, as_array, datatype, rows_of
+from .inputs import Inputs, Tensors, Untyped, as_array, datatype, rows_of
 from .models import Model, plain
 from .pool import Request, Response
 from .settings import NAME, VERSION
@@ -201,8 +201,9 @@ def respond(model: Model, request: Request) -> Response:
     """Every HTTP request to the model takes this path, and so does its example."""
     flag = urllib.parse.parse_qs(request.query, keep_blank_values=True).get("probabilities", ["false"])[0] if request.query else "false"
     wants_probabilities = flag.lower() not in ("false", "0")
-    # MLflow converts its own formats by the signature. Without one it would guess types from the request.
-    is_mlflow = request.path == "/invocations" and model.pyfunc is not None and model.pyfunc.metadata.signature is not None and not wants_probabilities
+    # MLflow converts its own formats by the signature. Without one it guesses types from the request, so a schema comes first.
+    is_mlflow = (request.path == "/invocations" and model.pyfunc is not None and not wants_probabilities
+                 and (model.pyfunc.metadata.signature is not None or isinstance(model.inputs, Untyped)))
     body: Any = {}
     if images.is_image(request.content) or request.content_type.startswith("image/"):
         body = [request.content]

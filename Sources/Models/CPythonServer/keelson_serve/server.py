@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import hmac
 import json
 import os
 import re
 import signal
 import sys
 import time
+import urllib.parse
 from typing import Any
 
 import orjson
@@ -33,7 +35,7 @@ class Application:
     """For ASGI."""
 
     def __init__(self, pool: Pool, found: dict[str, Any], token: str) -> None:
-        self.pool = pool
+        self.pool, self.token = pool, token
         self.successes, self.failures, self.seconds = (
             kind("model_infer_request_" + name, text, ["model", "version"]).labels(NAME, VERSION) for kind, name, text in (
                 (prometheus_client.Counter, "success", "Requests that the model answered"),
@@ -78,8 +80,17 @@ class Application:
             return {}
         return {"problem": f"a worker was replaced, because {last[1]} ({self.pool.replacements} so far)"}
 
+    def has_token(self, scope: dict[str, Any]) -> bool:
+        given = urllib.parse.parse_qs(scope["query_string"].decode("latin-1")).get("token", [""])[0]
+        return bool(given) and hmac.compare_digest(given.encode(), self.token.encode())
+
     async def respond(self, scope: dict[str, Any], receive: Any) -> Response:
         path, method = scope["path"], scope["method"]
+        # These two give rows of the example, which are training data. The first note has only the libraries' versions.
+        if path == "/keelson/baseline" and not self.has_token(scope):
+            return 403, "this route is not for the model's clients"
+        if path == "/keelson/example" and not self.has_token(scope):
+            return 200, orjson.dumps({**self.pages[path], "request": None, "notes": self.pages[path]["notes"][:1]})
         if method in ("GET", "HEAD") and path in self.pages:
             return (503, "the worker is being replaced") if path.endswith("/ready") and not self.pool.ready else (200, orjson.dumps(self.pages[path]))
         if path == "/keelson/health":

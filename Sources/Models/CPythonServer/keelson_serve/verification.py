@@ -18,7 +18,7 @@ import numpy
 from . import example_file, protocols, schema
 from .columns import is_null
 from .errors import BadInput, Refusal, listed
-from .inputs import Inputs, Table, Tensors, pandas_dtype
+from .inputs import Inputs, Table, Tensors, Untyped, pandas_dtype
 from .models import Model
 from .pool import Request
 from .settings import NAME, VERSION
@@ -103,6 +103,8 @@ class Verification:
             model.inputs = model.inputs.with_schema(settings["schema"])
         if not settings["schema"] or model.inputs.unknown:
             self.find_schema(spec, baseline, settings["schema"])
+        if model.inputs.unknown and model.pyfunc is not None and "data" not in spec and not settings["schema"]:
+            model.inputs = Untyped(model.inputs.wanted, hints=model.inputs.columns)
         if model.inputs.unknown:
             raise Refusal(f"{model.inputs.unknown} cannot be read from its files. Give some rows of the training data with --example FILE "
                           "(the Model's spec.example), or the types with --schema FILE (spec.schema)")
@@ -269,7 +271,10 @@ class Verification:
 
     def record_schema(self) -> None:
         inputs = self.model.inputs
-        if not (found := inputs.schema()):
+        if isinstance(inputs, Untyped):
+            self.notes.append("Warning: the model has no signature, so its inputs are not checked, and their types are inferred from each request. "
+                              "To fix the types, serve it with --example FILE.")
+        elif not (found := inputs.schema()):
             self.notes.append("Warning: the model has no schema, so rows are not checked or converted. To give it one, serve it with --example FILE.")
         elif len(json.dumps(found)) <= SCHEMA_BYTES_MAX:
             self.report["schema"] = found
