@@ -29,7 +29,9 @@ must fails_with 'another recorder' k backup run --to backups "${key[@]}"
 
 step "the README, with the binary at hand"
 install -D "$KUBECONFIG" reader/.kube/config
-{ echo 'make() { :; }'; sed -n '/^## Undo/,/^```$/p' "$ROOT/README.md" | sed '1,/^```sh$/d; $d'; echo 'kill $!'; } > readme.sh
+# The reader waits for two minutes. This waits only until the recorder has begun, and restores to that moment.
+pause='until keelson backup status --from ~/demo --encryption-key-file ~/demo.key; do sleep 1; done; sleep 1; good=$(date -u +%FT%TZ)'
+{ echo 'make() { :; }'; sed -n '/^## Undo/,/^```$/p' "$ROOT/README.md" | sed -e '1,/^```sh$/d; $d; s/--to 1m/--to $good/' -e "/the mistake/i $pause"; echo 'kill $!'; } > readme.sh
 HOME=$T/reader PATH=$T/bin:$PATH timeout "$PATIENCE" bash -e readme.sh > readme.log 2>&1 || fail "the README"
 must says '^red$' k get -n undo-demo configmap/settings -o 'jsonpath={.data.colour}'
 [ "${2:-}" != guide ] || { passed; exit; }

@@ -78,6 +78,13 @@ def a_stuck_rollout_opens_its_path_with_the_log_and_the_change(page):
     expect(page.get_by_role("region", name="Changed fields")).to_contain_text("odd")
     shows(page, re.compile("kubernetes-admin.*keelson restore deployment/shop"))
     is_accessible(page)
+    visit(page, "object?kind=deployments.apps&in=default&name=shop")
+    expect(page.get_by_role("region", name="Its pods")).to_contain_text("shop-")
+    expect(page.get_by_role("region", name="Its changes")).to_contain_text("kubernetes-admin")
+    expect(page.get_by_role("region", name="Timeline of problems")).to_contain_text(re.compile("Outage.*code 2"))
+    is_accessible(page)
+    confirm(page, "Undo", "keelson restore deployment/shop -n default --to r", "Plan: ")
+    shows(page, "All is well")
     k("delete", "service/shop", "deployment/shop")
 
 
@@ -103,12 +110,20 @@ def a_deleted_configmap_is_found_compared_and_restored(page):
 
 def the_readmes_set_shows_its_commit_drift_and_history(page):
     with open(ROOT + "/README.md") as readme:
-        script = re.search(r"The cluster follows.*?```sh\n(.*?)```", readme.read(), re.DOTALL)[1].replace("keelson wait", f"keelson wait --timeout={PATIENCE}s")
-    subprocess.run(["bash", "-ec", 'keelson() { "$KEELSON" "$@"; }\n' + script], check=True)
+        script = re.search(r"The cluster follows.*?```sh\n(.*?)```", readme.read(), re.DOTALL)[1]
+    # A reader takes a few seconds between the commands.
+    write, edit, show = script.splitlines()
+    wait = f"keelson wait --timeout={PATIENCE}s configmap/greeting --for="
+    lines = ['keelson() { "$KEELSON" "$@"; }', write, wait + "create", edit, wait + "jsonpath={.data.text}=hello", show]
+    subprocess.run(["bash", "-ec", "\n".join(lines)], check=True)
     visit(page, "sync")
     expect(page.get_by_role("region", name="Drift of manifests")).to_contain_text(re.compile('Corrected.*greeting.*"hello" → "edited"kubernetes-admin'))
     expect(page.get_by_role("region", name="History of manifests")).to_contain_text(re.compile("[0-9a-f]{8}Ready"))
+    page.get_by_role("link", name="Show the objects of manifests").click()
+    expect(page.get_by_role("region", name="Objects of manifests")).to_contain_text("ConfigMapdefaultgreeting")
     is_accessible(page)
+    page.get_by_role("link", name="Compare").first.click()
+    shows(page, "greeting")
 
 
 def a_secret_is_hidden_until_asked_for(page):

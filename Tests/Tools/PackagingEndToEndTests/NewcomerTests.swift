@@ -9,7 +9,7 @@ import Testing
 @Suite(.ownThreads) struct NewcomerTests {
     @Test func `the commands of README lead from nothing to a restored backup`() throws {
         let steps = try Newcomer.steps()
-        #expect(steps.count == 10)
+        #expect(steps.count == 11)
         let newcomer = try Newcomer()
         // Containers' cgroups would outlast the namespaces.
         defer { _ = try? newcomer.follow(Newcomer.Step(command: "make stop", shown: ["..."])) }
@@ -41,11 +41,19 @@ private final class Newcomer {
 
         /// Whether it only looks, so that one may look again until things have come about.
         var isLook: Bool { ["keelson get ", "keelson status ", "curl "].contains(where: command.hasPrefix) }
+        /// What it must say, with gaps where README shortens a long output.
+        var expected: [String] {
+            if command.hasPrefix("keelson restore ") { return ["..."] + shown }
+            return findsProblem || command.hasPrefix("make run") ? ["..."] + shown.flatMap { [$0, "..."] } : shown
+        }
+        var findsProblem: Bool { command.hasPrefix("keelson status ") }
     }
 
     private let scratch: Scratch
     private let shell: ChildProcess
     private var count = 0
+    /// The revision in the last undo command that was printed, which a reader copies.
+    private var revision = ""
 
     /// Whether the program is built anew, as a newcomer does (`make newcomer`).
     private static let builds =
@@ -116,10 +124,11 @@ private final class Newcomer {
         let limit: Duration = Self.builds ? .seconds(3_600) : .seconds(600)
         let deadline = Deadline(.patience)
         while true {
-            let answer = try run(step.command, within: limit)
-            let difference = answer.isGood
-                ? Self.difference(shown: step.shown, said: answer.lines)
-                : "it failed:\n" + answer.lines.joined(separator: "\n")
+            let answer = try run(step.command.replacing(#/--to r\d+/#, with: "--to " + revision), within: limit)
+            if let undo = answer.lines.joined(separator: "\n").firstMatch(of: #/Undo: .*--to (r\d+)/#) { revision = String(undo.1) }
+            let difference = answer.isGood != step.findsProblem
+                ? Self.difference(shown: step.expected, said: answer.lines)
+                : "its exit code is wrong:\n" + answer.lines.joined(separator: "\n")
             guard difference != nil, step.isLook, !deadline.hasPassed else { return difference }
         }
     }
