@@ -332,6 +332,16 @@ package final class Exchange {
         let now: NIODeadline = .now()
         if counts { route.changeActive(by: -1, at: now) }
         filter?.end()
+        route.responses[min(max(0, (status ?? 0) / 100), 5)] += 1
+        if outcome == .serverError { route.lastErrorStatus = status }
+        if status == nil, records, now - start > .seconds(1) {
+            route.abandoned = (route.abandoned ?? 0) + 1
+        }
+        if route.logsRequests, request.origin?.ingressPort != nil {
+            IngressTraffic.log(
+                request, to: route.balancer.route, status: status,
+                microseconds: (now - arrival).nanoseconds / 1_000)
+        }
         // A request that still waits for its permit says nothing about the replica.
         if records, counts, attempts > 0 { report(outcome, at: now) }
         releaseReplica()

@@ -84,6 +84,7 @@ final class GatewayServer: @unchecked Sendable {
                 live.observer = added.observer(of: live)
                 live.handler = added.handler(of: live)
             }
+            live.logsRequests = new.logsRequests == true
             live.update(route)
         }
         listen(on: new.listeners + (peers.listener.map { [$0] } ?? []))
@@ -138,8 +139,9 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     var metrics: String {
-        added.metrics(
-            of: routes.sorted { $0.key < $1.key }.map(\.value).filter { $0.observer != nil })
+        let all: [LiveRoute] = routes.sorted { $0.key < $1.key }.map(\.value)
+        return added.metrics(of: all.filter { $0.observer != nil })
+            + IngressTraffic.metrics(of: all.filter { $0.observer == nil })
     }
 
     private var addressesInUse: Set<String> {

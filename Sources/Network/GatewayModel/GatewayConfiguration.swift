@@ -11,6 +11,8 @@ package struct GatewayConfiguration: Codable, Equatable, Sendable {
     package var clients: ClientPolicy?
     /// Nil without a pod network.
     package var peers: PeerNetwork?
+    /// Whether requests through the Ingress are logged.
+    package var logsRequests: Bool?
 
     package init() {}
 }

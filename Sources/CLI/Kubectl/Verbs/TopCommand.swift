@@ -13,8 +13,11 @@ internal import ResourceModel
 package struct TopCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "top",
-        abstract: "Show the usage of pods and nodes, and the traffic of models.",
-        subcommands: [TopPodsCommand.self, TopNodesCommand.self, TopModelsCommand.self])
+        abstract: "Show the usage of pods and nodes, and the traffic of models and Ingresses.",
+        subcommands: [
+            TopPodsCommand.self, TopNodesCommand.self, TopModelsCommand.self,
+            TopIngressesCommand.self,
+        ])
 
     package init() {}
 }
@@ -74,7 +77,7 @@ struct TopModelsCommand: ClusterCommand {
 }
 
 /// Turns successive readings of the gateways' counters into rates.
-private struct TrafficTable {
+struct TrafficTable {
     private typealias Reading = (time: Int64, counts: RequestCounts)
 
     private static let readingsMax: Int = 21
@@ -184,7 +187,7 @@ private struct TrafficTable {
         return cells + [Self.sparkline(rates)]
     }
 
-    private static func decimal(_ value: Double) -> String {
+    static func decimal(_ value: Double) -> String {
         value >= 100 ? "\(Int(min(value, 1e15)))" : "\((value * 10).rounded() / 10)"
     }
 

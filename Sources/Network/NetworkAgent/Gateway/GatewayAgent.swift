@@ -37,6 +37,7 @@ package actor GatewayAgent {
     private var lastHeard: ContinuousClock.Instant = .now
     private nonisolated let probes: Wakeups = Wakeups()
     private var published: [String: (report: RouteReport, next: MonotonicInstant)] = [:]
+    private var backends = BackendReports()
     /// The listeners on the bridge. Those of the last run count from the start, so that the rules
     /// of a restarted server lead to the gateway without a gap.
     private let fronts: Mutex<[GatewayListener.Target: GatewayListener]>
@@ -152,6 +153,10 @@ package actor GatewayAgent {
     {
         let isFirst: Bool = caches[kind] == nil
         let changed: [ObjectCache.Change] = caches[kind, default: ObjectCache()].take(news)
+        for change in changed where kind == IngressContract.ingress {
+            backends.note(
+                change, services: caches[.service] ?? ObjectCache(), on: node, at: clockwork.wall())
+        }
         if isFirst || changed.contains(where: matters) { await refresh(services) }
     }
 
@@ -271,6 +276,9 @@ package actor GatewayAgent {
             let old: [String: String] = configuration.ingress?.certificates ?? [:]
             routes.configuration.ingress?.certificates.merge(old) { new, _ in new }
         }
+        if all[IngressContract.service]?.annotation("keelson.dev/access-log") == "true" {
+            routes.configuration.logsRequests = true
+        }
         routes.addCallees(among: all, on: node)
         if let network, !served.isEmpty {
             routes.configuration.peers = PeerNetwork(
@@ -362,6 +370,13 @@ package actor GatewayAgent {
     // MARK: Reports
 
     private func publish() async {
+        let leases: [Resource] = backends.due(
+            status?.routes ?? [:], configuration, services: caches[.service] ?? ObjectCache(),
+            on: node, at: clockwork.wall())
+        for lease in leases {
+            // A report that is not written stays due.
+            if (try? await write(lease)) != nil { backends.noteWritten(lease) }
+        }
         published = published.filter { configuration.routes[$0.key] != nil }
         for (key, report) in status?.routes ?? [:] {
             let before: RouteReport = published[key]?.report ?? RouteReport()
