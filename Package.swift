@@ -238,13 +238,18 @@ let api: [Module] = [
 
 let cluster: [Module] = [
     module(.cluster, "Joining", .library, "APIClient HTTPClient VolumeProtocol", release: "-Osize"),
-    module(.cluster, "ClusterPlanning", .pure, "Authorization Kinds Messages ServiceModel", release: "-Onone"),
+    module(.cluster, "ClusterPlanning", .pure, "Authorization Diagnosis Messages ServiceModel", release: "-Onone"),
     module(.cluster, "ClusterPlanningTests", .tests, "ClusterPlanning"),
+    module(.cluster, "ProblemPlanning", .pure, "ClusterPlanning MachineChecks ModelPlanning SyncPlanning", release: "-Onone"),
+    module(.cluster, "ProblemPlanningTests", .tests, "ProblemPlanning"),
+    module(
+        .cluster, "HealthChecks", .library, "BackupPolicies ClusterConnection DiagnosisClient ProblemPlanning Reconciliation VolumeProtocol",
+        release: "-Onone"),
     module(.cluster, "MembershipAPI", .library, "HistoryAPI Joining Streaming", release: "-Onone"),
     module(.cluster, "ChildProcesses", .library, "APIClient NIOCore NIOPosix", release: "-Osize"),
     module(.cluster, "CUpgradeGuard", .c, exclude: ["guard.sh"]),
     module(
-        .cluster, "ClusterHost", .library, "CUpgradeGuard ChildProcesses ClusterPlanning Containerd Controllers EtcdClient MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
+        .cluster, "ClusterHost", .library, "CUpgradeGuard ChildProcesses ClusterPlanning Containerd Controllers EtcdClient HealthChecks MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
         release: "-Onone"),
     module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
@@ -256,7 +261,7 @@ let controllers: [Module] = [
     module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
     module(.controllers, "ControllerHost", .library, "APIClient NIOCore NIOHTTP1 NIOPosix"),
     module(.controllers, "Diagnosis", .pure, "Planning", release: "-Osize"),
-    module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis", release: "-Onone"),
+    module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis Messages", release: "-Onone"),
     module(.controllers, "SyncPlanning", .pure, "CustomResources Diagnosis Messages Patching", release: "-Osize"),
     module(
         .controllers, "Sync", .library, "DiagnosisClient Manifests Reconciliation SyncPlanning Transport",
@@ -396,13 +401,13 @@ let cli: [Module] = [
         release: "-Onone"),
     module(.cli, "Commands", .library, "BackupCommands ClusterCommands Kubectl ModelCommands", release: "-Onone"),
     module(
-        .cli, "CommandSupport", .library, "ArgumentParser Backups ClusterAccess Describing DiagnosisClient MachineChecks ModelPlanning ObjectHistory Printing SyncPlanning",
+        .cli, "CommandSupport", .library, "ArgumentParser Backups ClusterAccess Describing DiagnosisClient ObjectHistory Printing ProblemPlanning",
         release: "-Onone"),
     module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
     module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
-    module(.cli, "ClusterCommands", .library, "BackupSource ClusterPlanning Containerd DashboardServer Sync", release: "-Onone"),
+    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer HealthChecks Sync", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",

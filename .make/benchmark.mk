@@ -37,6 +37,9 @@ benchmark-instructions: $(if $(KEELSON),,keelson) ## Counts the instructions of 
 benchmark-status: $(if $(KEELSON),,keelson) ## Times keelson status beside get pods -A (FLAGS=--pods=10000)
 	$(API_BENCHMARK)/status.py '$(PROGRAM)' $(FLAGS)
 
+benchmark-problems: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Measures the cost of keeping Problems, beside a release without them (FLAGS=--pods=10000)
+	$(API_BENCHMARK)/problems.py '$(PROGRAM)' '$(abspath $(PREVIOUS))' $(FLAGS)
+
 benchmark-memory: tools $(if $(KEELSON),,keelson) ## Measures memory through a restart, beside kube-controller-manager (FLAGS=)
 	@$(call install,nghttp2-client)
 	$(API_BENCHMARK)/memory.py '$(PROGRAM)' $(FLAGS)

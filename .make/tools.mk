@@ -89,6 +89,8 @@ tools: test-deps clients ## Fetches etcd, Kubernetes and their clients for the e
 	@[ -x $(TOOLS)/promtool/usr/bin/promtool ] || (cd $(TOOLS) \
 	    && { apt-get download promtool 2> /dev/null || apt-get download prometheus; } \
 	    && dpkg-deb -x prom*.deb promtool && rm prom*.deb)
+	@[ -d $(TOOLS)/alertmanager ] || (cd $(TOOLS) && apt-get download prometheus-alertmanager \
+	    && dpkg-deb -x prometheus-alertmanager*.deb alertmanager && rm prometheus-alertmanager*.deb)
 	@[ -d $(TOOLS)/playwright ] || $(PINNED_PIP) --target $(TOOLS)/playwright $(PLAYWRIGHT)
 	@[ -s $(TOOLS)/cri.proto ] || $(MACHINE)/debian.py trixie golang-github-kubernetes-cri-api \
 	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'

@@ -16,6 +16,34 @@ groups:
     annotations:
       summary: "The server {{ $labels.instance }} reports {{ $labels.reason }}."
       description: "keelson status names the cause and the remedy."
+  - alert: KeelsonOutage
+    expr: max by (kind, namespace, name, reason) (keelson_problem_open{severity="Outage", silenced="false"})
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is broken: {{ $labels.reason }}."
+      description: "keelson status names the cause, the changes before it and their undo."
+  - alert: KeelsonAtRisk
+    expr: max by (kind, namespace, name, reason) (keelson_problem_open{severity="AtRisk", silenced="false"})
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is at risk: {{ $labels.reason }}."
+      description: "keelson status names the cause and the remedy."
+  - alert: KeelsonProblemsNotScraped
+    expr: absent(keelson_problems)
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: "No server reports the cluster's problems, so no alert about them can fire."
+      description: "Run keelson status, and check Prometheus's targets."
+  - alert: KeelsonTargetVanished
+    expr: up{job=~"kube-apiserver|kubelet"} offset 30m unless on (job, instance) up
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.job }} at {{ $labels.instance }} is no longer discovered."
+      description: "Unless you have removed that machine, run keelson status."
   - alert: KeelsonCAExpiring
     expr: keelson_ca_expiration_timestamp_seconds - time() < 30 * 86400
     labels: {severity: critical}

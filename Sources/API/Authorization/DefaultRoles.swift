@@ -185,6 +185,8 @@ extension DefaultRoles {
         let others = [
             PolicyRule(verbs: reading, apiGroups: [""], resources: ["secrets"] + ways),
             PolicyRule(verbs: writing, apiGroups: [""], resources: ways),
+            // A Problem can name the keys of a Secret, so `view` does not include it.
+            PolicyRule(verbs: reading, apiGroups: ["keelson.dev"], resources: ["problems"]),
             // `debug` gives no more than creating a pod and `exec` do.
             PolicyRule(verbs: ["patch", "update"], apiGroups: [""], resources: ["pods/ephemeralcontainers"]),
             PolicyRule(
@@ -220,7 +222,7 @@ extension DefaultRoles {
     ) -> [PolicyRule] {
         var rules: [PolicyRule] = []
         for kind in kinds where kind.isNamespaced && kind.group != AccessPolicy.group {
-            if withheld.contains(kind.resource) { continue }
+            if withheld.contains(kind.resource) || kind.group == "keelson.dev" { continue }
             var resources = [kind.resource]
             if withStatus, kind.hasStatus { resources.append(kind.resource + "/status") }
             if kind.scale != nil { resources.append(kind.resource + "/scale") }

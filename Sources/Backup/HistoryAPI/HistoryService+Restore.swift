@@ -109,7 +109,7 @@ extension HistoryService {
         }
         let served: [ServedResource] = reader.registry.contents.resources.filter {
             !$0.isVirtual && !$0.isComponentStatuses && !$0.isCustom
-                && !["events", "leases"].contains($0.kind.resource)
+                && !["events", "leases"].contains($0.kind.resource) && $0.kind.kind != "Problem"
         }
         let builtIn: [KeyValue] = try await read(served.map(\.keys))
         let definitions: Bytes =

@@ -137,7 +137,9 @@ package final class HistoryService: APIRoutes {
         var scope: HistoryScope = HistoryScope()
         let born: Revision = try await birth(of: namespace)
         for resource in stored
-        where !["events", "leases.coordination.k8s.io"].contains(Self.name(of: resource)) {
+        where !["events", "leases.coordination.k8s.io", "problems.keelson.dev"].contains(
+            Self.name(of: resource))
+        {
             let isItself: Bool =
                 resource.isNamespace && namespace != nil && (name == nil || name == namespace)
             guard namespace == nil || resource.kind.isNamespaced || isItself else { continue }

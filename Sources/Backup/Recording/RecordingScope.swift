@@ -66,7 +66,7 @@ package struct RecordingScope: Sendable, Equatable {
     static let key: String = RecordKey.recordingScope
     /// They change all the time, and say nothing that a restore could use.
     private static let neverRecorded: [String] = [
-        "events", "events.events.k8s.io", "leases.coordination.k8s.io",
+        "events", "events.events.k8s.io", "leases.coordination.k8s.io", "problems.keelson.dev",
     ]
 
     /// That of the namespace `kube-system`; empty if it may not be read.

@@ -18,7 +18,7 @@ package enum ClusterCommands {
         RestoreCommand.self, HistoryCommand.self, BackupCommand.self, VolumeCommand.self,
     ]
     package static let overview: [any ParsableCommand.Type] = [
-        StatusCommand.self, DashboardCommand.self, PlanCommand.self, DriftCommand.self,
+        StatusCommand.self, ProblemCommand.self, DashboardCommand.self, PlanCommand.self, DriftCommand.self,
         SyncCommand.self, TreeCommand.self,
     ]
     package static let machines: [any ParsableCommand.Type] = [

@@ -123,6 +123,7 @@ extension ClusterService {
             keelson_ca_expiration_timestamp_seconds \(await authorityExpiry(cluster))
 
             """
+        text += await cluster.hooks.problemMetrics()
         if let store = await cluster.hooks.storeMetrics?() { return text + store }
         return text + """
             # HELP keelson_log_dropped_lines_total Log lines that could not be written in time.

@@ -76,6 +76,7 @@ package struct ClusterHooks: Sendable {
     package var serversWithoutKey: @Sendable () -> [String] = { [] }
     /// The embedded member's page for Prometheus, which has the process's own series too.
     package var storeMetrics: (@Sendable () async -> String)?
+    package var problemMetrics: @Sendable () async -> String = { "" }
     /// The name of this server's store member.
     package var memberName: String?
     /// The continuous backup; nil with an external store.

@@ -19,6 +19,8 @@ package struct ControllerService: Sendable {
     package var addedPlanners: [any Planner] = []
     /// Their kinds, which the garbage collector watches too.
     package var addedKinds: [KindDefinition] = []
+    /// The names of the kinds that `addedWork` reads from the caches.
+    package var addedReads: Set<String> = []
     /// The planner of nodes, which a subject above this one may configure.
     package var nodeLifecycle = NodeLifecyclePlanner()
     /// Runs beside the planners while this process leads.
@@ -61,7 +63,7 @@ package struct ControllerService: Sendable {
             onLoop(loop)
             defer { onLoop(nil) }
             await loop.filterCaches(
-                unread: Set(Self.watched(in: release)).subtracting(allPlanners(release).flatMap { type(of: $0).reads }))
+                unread: Set(Self.watched(in: release).filter { !addedReads.contains($0.kind) }).subtracting(allPlanners(release).flatMap { type(of: $0).reads }))
             await loop.showRefusals(inStatusOf: Self.kindsWithConditions)
             let autoscaler: AutoscalerController = AutoscalerController(
                 client, instance: instance, clockwork: clockwork, log: log,

@@ -16,6 +16,8 @@ final class Analyzer {
     /// The nodes that are not ready.
     var lostNodes: Set<String> = []
     private(set) lazy var labelIndex = LabelIndex(workloads)
+    /// The failing requests to the Services of Ingresses, by Service.
+    private(set) lazy var failingBackends: [ObjectID: Finding] = readFailingBackends()
 
     private var objects: [ObjectID: Resource] = [:]
     /// By kind and namespace, with an empty name.
@@ -74,6 +76,8 @@ final class Analyzer {
         }
         findings[index].pods += finding.pods
         findings[index].isLatent = findings[index].isLatent && finding.isLatent
+        findings[index].isNote = findings[index].isNote && finding.isNote
+        findings[index].isHarmlessAlone = findings[index].isHarmlessAlone && finding.isHarmlessAlone
         let isNew: Bool =
             finding.message != findings[index].message
             && !findings[index].evidence.contains(finding.message)

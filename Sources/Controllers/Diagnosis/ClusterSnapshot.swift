@@ -50,6 +50,10 @@ package struct ClusterSnapshot: Sendable {
     package var lists: [String: [Resource]] = [:]
     package var pods: [PodGroup] = []
     package var events: [CoreV1.Event] = []
+    /// The gateways' reports of failing Ingress backends.
+    package var backendReports: [Resource] = []
+    /// Whether to connect to the pods behind an Ingress although nothing points to a wrong port.
+    package var triesEveryBackend: Bool = true
     package var answers: [Query: Answer] = [:]
     /// By Secret. One that holds no readable certificate has no entry.
     package var certificates: [ObjectID: Certificate] = [:]

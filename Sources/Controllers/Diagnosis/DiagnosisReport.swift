@@ -5,6 +5,8 @@
 package struct DiagnosisReport: Sendable {
     /// Outages come first, and among them the one that affects most.
     package var findings: [Finding]
+    /// What is only untidy.
+    package var notes: [Finding] = []
     package let graph: DependencyGraph
     /// The caller adds the answers to the snapshot and diagnoses again, until none is left.
     package let queries: Set<ClusterSnapshot.Query>
@@ -16,6 +18,8 @@ package struct DiagnosisReport: Sendable {
         analyzer.checkClaims()
         analyzer.checkIngresses()
         analyzer.checkServices()
+        analyzer.checkFailingBackends()
+        analyzer.checkDeletedIngresses()
         analyzer.checkAutoscalers()
         analyzer.checkBudgets()
         analyzer.checkAPIExtensions()
@@ -24,18 +28,24 @@ package struct DiagnosisReport: Sendable {
         queries = analyzer.queries
         findings = Self.causes(among: snapshot.reported + analyzer.findings, analyzer.graph)
         let namespace: String = snapshot.namespace
+        defer {
+            notes = findings.filter(\.isNote)
+            findings.removeAll(where: \.isNote)
+        }
         guard !namespace.isEmpty else { return }
         findings.removeAll { finding in
-            !([finding.object] + finding.affects).contains {
-                $0.namespace == namespace || $0 == ObjectID("Namespace", "", namespace)
-            }
+            !finding.namespaces.contains(namespace)
+                && !([finding.object] + finding.affects).contains {
+                    $0.namespace == namespace || $0 == ObjectID("Namespace", "", namespace)
+                }
         }
     }
 
-    /// The findings of some objects, and of all that they need.
+    /// The findings of some objects, and of all that they need. A caller that names an object needs it,
+    /// so the notes count too.
     package func findings(about objects: [ObjectID]) -> [Finding] {
         let relevant = Set(graph.closure(of: objects))
-        return findings.filter {
+        return (findings + notes).filter {
             relevant.contains($0.object) || $0.pods.contains(where: relevant.contains)
         }
     }
@@ -54,7 +64,12 @@ package struct DiagnosisReport: Sendable {
                 continue
             }
             remaining[symptom.object]?.removeAll { $0 == index }
-            findings[cause].evidence.append("\(symptom.object.shortName): \(symptom.message)")
+            let line: String = "\(symptom.object.shortName): \(symptom.message)"
+            findings[cause].evidence.append(line)
+            if symptom.object.namespace != findings[cause].object.namespace {
+                findings[cause].outsideEvidence.insert(line)
+            }
+            findings[cause].isNote = findings[cause].isNote && symptom.isNote
             findings[cause].pods += symptom.pods
         }
         let causes: [Finding] = remaining.values.joined().sorted().map { index in
@@ -62,6 +77,7 @@ package struct DiagnosisReport: Sendable {
             let impact = graph.impact(of: finding.object)
             finding.affects = impact.affected
             finding.path = impact.path
+            if finding.isHarmlessAlone, impact.affected.isEmpty { finding.isNote = true }
             return finding
         }
         return causes.sorted {

@@ -3,6 +3,15 @@ package import ResourceModel
 
 /// One cause of trouble, with everything that it affects.
 package struct Finding: Sendable {
+    package enum Severity: String, CaseIterable, Sendable {
+        /// Users are affected now.
+        case outage = "Outage"
+        /// Everything still runs, but a later restart, drain, restore or rise in load will fail.
+        case atRisk = "AtRisk"
+        /// It is only untidy.
+        case note = "Note"
+    }
+
     /// An object whose change may have begun the trouble.
     package struct Suspect: Sendable {
         package let object: ObjectID
@@ -37,6 +46,8 @@ package struct Finding: Sendable {
     package var affects: [ObjectID] = []
     /// One chain of needs, from the outermost affected object to `object`.
     package var path: [ObjectID] = []
+    /// The namespaces that a cluster-scoped object writes to.
+    package var namespaces: Set<String> = []
     package var pods: [ObjectID] = []
     /// When it began, if the objects tell.
     package var since: WallTime?
@@ -47,6 +58,16 @@ package struct Finding: Sendable {
     package var mayBeTransient: Bool = false
     /// Whether everything still runs, and only a later restart, drain or rise in load will fail.
     package var isLatent: Bool = false
+    /// Whether it is only untidy, unless another object needs this one.
+    package var isHarmlessAlone: Bool = false
+    /// Whether it is only untidy.
+    package var isNote: Bool = false
+    /// The lines of `evidence` that come from outside the object's namespace.
+    package var outsideEvidence: Set<String> = []
+    /// False if the message names what it is about.
+    package var needsSubject: Bool = true
+    /// When a request last succeeded, for a finding about failing requests.
+    package var lastSuccess: WallTime?
     package var logSource: LogSource?
 
     // The caller adds these to the findings that it prints.
@@ -61,12 +82,28 @@ package struct Finding: Sendable {
         suspects = [Suspect(object)]
     }
 
-    package var headline: String { "\(object): \(message)" }
+    /// A finding about a server, the store or the backups, which is a single line.
+    package init(_ object: ObjectID, _ reason: String, line: String, isLatent: Bool = true) {
+        self.init(object, reason, line)
+        self.isLatent = isLatent
+        needsSubject = false
+        nextCommand = "keelson status"
+        suspects = []
+    }
+
+    package var headline: String { needsSubject ? "\(object): \(message)" : message }
+    package var severity: Severity { isNote ? .note : isLatent ? .atRisk : .outage }
+    /// What stays the same while the problem lasts. The text is no part of it.
+    package var key: String { Self.key(object, reason) }
+
+    package static func key(_ object: ObjectID, _ reason: String) -> String {
+        [object.kind, object.namespace, object.name, reason].joined(separator: "/")
+    }
 
     package var json: JSON {
         var json: JSON = [
             "object": object.json, "reason": .string(reason), "message": .string(message),
-            "nextCommand": .string(nextCommand),
+            "nextCommand": .string(nextCommand), "severity": .string(severity.rawValue),
         ]
         json[strings: "evidence"] = evidence
         json[strings: "log"] = logLines

@@ -56,6 +56,25 @@ package struct PodGroup: Sendable {
         return (healthy, others)
     }
 
+    /// Groups pods that have been read whole, which are sorted by name.
+    package static func read(pods: [Resource]) -> [PodGroup] {
+        var groups: [PodGroup] = []
+        var previous: (owner: String?, labels: JSON?)?
+        for pod in pods.lazy.map({ Pod($0) }) {
+            let isHealthy: Bool =
+                pod.isReady && pod.isActive
+                && pod.status.containerStatuses.allSatisfy { $0.restartCount == 0 }
+            let owner: String? = pod.controller?.uid
+            if isHealthy, owner != nil, owner == previous?.owner, pod.labels == previous?.labels {
+                groups[groups.count - 1].nodes.append(pod.spec.nodeName)
+            } else {
+                groups.append(PodGroup(pod))
+                previous = isHealthy ? (owner, pod.labels) : nil
+            }
+        }
+        return groups
+    }
+
     private static let readyStatus: JSON = [
         "phase": "Running", "conditions": [["type": "Ready", "status": "True"]],
     ]

@@ -8,7 +8,7 @@ package struct PrecedingChange: Sendable {
     }
 
     /// The kinds whose mere existence can break something else.
-    private static let restrictingKinds: Set<String> = [
+    static let restrictingKinds: Set<String> = [
         "NetworkPolicy", "ResourceQuota", "LimitRange", "MutatingWebhookConfiguration",
         "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy", "HorizontalPodAutoscaler",
         "PodDisruptionBudget",
@@ -22,7 +22,12 @@ package struct PrecedingChange: Sendable {
     package var revision: Int64?
     package var user: String?
     package var manager: String?
-    /// The command line that takes it back.
+    /// The other objects on the path that have changed since its last good state.
+    package var others: [PrecedingChange] = []
+    /// The ManifestSet that declares a changed object, and the commit that it enforces.
+    package var manifestSet: String?
+    package var commit: String?
+    /// The command line that takes all of them back.
     package var undo: String?
 
     /// - Parameters:
@@ -88,6 +93,14 @@ package struct PrecedingChange: Sendable {
         action != .created || Self.restrictingKinds.contains(object.kind)
     }
 
+    /// Who did what and when, without any value.
+    package var summary: String {
+        let author: String = user.map { " by " + $0 } ?? manager.map { " with " + $0 } ?? ""
+        let source: String = manifestSet.map { ", under manifestset/" + $0 } ?? ""
+        let version: String = commit.map { " at commit \($0.prefix(8))" } ?? ""
+        return "\(object.shortName) was \(action.rawValue)\(author) at \(time)\(source)\(version)"
+    }
+
     package var json: JSON {
         var json: JSON = [
             "object": object.json, "action": .string(action.rawValue), "time": .string(time),
@@ -101,6 +114,9 @@ package struct PrecedingChange: Sendable {
         json["revision"] = revision.map(JSON.integer)
         json[stringOrNil: "user"] = user
         json[stringOrNil: "manager"] = manager
+        json[items: "others"] = others.map(\.json)
+        json[stringOrNil: "manifestSet"] = manifestSet
+        json[stringOrNil: "commit"] = commit
         json[stringOrNil: "undo"] = undo
         return json
     }

@@ -27,11 +27,11 @@ package struct ClusterDiagnosis: Sendable {
         self = try await Self(
             once: transport, namespace: namespace, home: home, about: objects, rules: rules)
         // Two different passing states, one after the other, are a rollout that makes progress.
-        let repeated = Set(earlier.map { $0.reason + $0.object.description })
+        let repeated = Set(earlier.map(\.key))
         let broken = Set(earlier.filter { !$0.mayBeTransient }.flatMap { [$0.object] + $0.affects })
         report.findings.removeAll {
             $0.mayBeTransient && !broken.contains($0.object)
-                && !repeated.contains($0.reason + $0.object.description)
+                && !repeated.contains($0.key)
         }
     }
 
@@ -40,12 +40,31 @@ package struct ClusterDiagnosis: Sendable {
         once transport: any APITransport, namespace: String, home: String,
         about objects: [ObjectID]?, rules: DiagnosisRules
     ) async throws {
-        reader = try await SnapshotReader(transport, namespace: namespace, home: home, rules: rules)
-        report = DiagnosisReport(reader.snapshot)
+        let reader = try await SnapshotReader(
+            transport, namespace: namespace, home: home, rules: rules)
+        try await self.init(reader) { DiagnosisReport($0) }
+        guard let objects else { return }
+        report.findings = report.findings(about: objects)
+        report.notes = []
+    }
+
+    /// Diagnoses lists that the caller has read, and asks the API only for what they lack.
+    /// - Parameter diagnose: Runs the pure diagnosis.
+    package init(
+        _ snapshot: ClusterSnapshot, _ transport: any APITransport, rules: DiagnosisRules,
+        diagnose: @Sendable (ClusterSnapshot) -> DiagnosisReport
+    ) async throws {
+        try await self.init(SnapshotReader(transport, snapshot, rules: rules), diagnose: diagnose)
+    }
+
+    private init(_ first: SnapshotReader, diagnose: @Sendable (ClusterSnapshot) -> DiagnosisReport)
+        async throws
+    {
+        reader = first
+        report = diagnose(reader.snapshot)
         for _ in 0..<Self.roundsMax where !report.queries.isEmpty {
             try await reader.answer(report.queries)
-            report = DiagnosisReport(reader.snapshot)
+            report = diagnose(reader.snapshot)
         }
-        if let objects { report.findings = report.findings(about: objects) }
     }
 }

@@ -54,17 +54,33 @@ extension SnapshotReader {
                 response[items: "rows"].compactMap { $0["cells"][0].stringValue })
             return
         }
-        snapshot.answers[query] = .object(Resource(response))
-        let data: StringMap = CoreV1.Secret(response).data
+        var object: JSON = response
+        if id.kind == "Secret" { snapshot.certificates[id] = Self.certificate(in: response) }
+        if ["Secret", "ConfigMap"].contains(id.kind) {
+            // The controller keeps its answers, and the rules read only keys and the start of a setting.
+            object["metadata"]["annotations"] = nil
+            object["metadata"]["managedFields"] = nil
+            for field in ["data", "binaryData"] {
+                for (key, value) in StringMap(response[field] ?? .null).entries {
+                    object[field][key] = .string(
+                        id.kind == "Secret" ? "" : String(value.prefix(1_000)))
+                }
+            }
+        }
+        snapshot.answers[query] = .object(Resource(object))
+    }
+
+    /// The diagnosis reports a TLS Secret without a readable certificate.
+    static func certificate(in secret: JSON) -> ClusterSnapshot.Certificate? {
+        let data: StringMap = CoreV1.Secret(secret).data
         func text(_ key: String) -> String {
             String(decoding: data[key].flatMap { Base64.decode($0) } ?? [], as: UTF8.self)
         }
-        // The diagnosis reports a TLS Secret without a readable certificate.
-        guard id.kind == "Secret",
+        guard
             let summary = try? CertificateSummary(
                 .init(certificate: text("tls.crt"), key: text("tls.key")))
-        else { return }
-        snapshot.certificates[id] = ClusterSnapshot.Certificate(
+        else { return nil }
+        return ClusterSnapshot.Certificate(
             notBefore: WallTime(seconds: summary.notBefore),
             notAfter: WallTime(seconds: summary.notAfter),
             names: summary.names, matchesKey: summary.matchesKey)

@@ -3,6 +3,7 @@ package import Diagnosis
 internal import HostSystem
 internal import Kinds
 internal import Objects
+internal import Planning
 internal import ResourceModel
 
 /// Lists what the diagnosis needs from any Kubernetes API, and notes what it could not read.
@@ -16,18 +17,26 @@ package struct SnapshotReader: Sendable {
 
     let transport: any APITransport
     let client: ObjectClient
-    package internal(set) var snapshot = ClusterSnapshot(
-        now: WallTime(seconds: HostClock.unixSeconds))
+    let rules: DiagnosisRules
+    package internal(set) var snapshot: ClusterSnapshot
     /// What the user may not read.
     package internal(set) var forbidden: Set<String> = []
     /// What could not be read for another reason, each with that reason.
     package private(set) var failures: [String: String] = [:]
 
+    /// Takes lists that the caller has read.
+    init(_ transport: any APITransport, _ snapshot: ClusterSnapshot, rules: DiagnosisRules) {
+        self.transport = transport
+        self.rules = rules
+        self.snapshot = snapshot
+        client = ObjectClient(transport, manager: "keelson")
+    }
+
     init(_ transport: any APITransport, namespace: String, home: String, rules: DiagnosisRules)
         async throws
     {
-        self.transport = transport
-        client = ObjectClient(transport, manager: "keelson")
+        self.init(
+            transport, ClusterSnapshot(now: WallTime(seconds: HostClock.unixSeconds)), rules: rules)
         snapshot.namespace = namespace
         snapshot.isStockKubernetes = try await !client.call(APIRequest("GET", "/version"))[
             string: "gitVersion"
@@ -38,8 +47,7 @@ package struct SnapshotReader: Sendable {
             snapshot.namespace = home
             try await readPods()
         }
-        try await readLists(
-            adding: rules.kinds.filter { $0.isNamespaced || snapshot.namespace.isEmpty })
+        try await readLists(adding: rules.kinds)
         await tryAdmission(in: snapshot.namespace.isEmpty ? home : snapshot.namespace)
         snapshot.reported = rules.findings(snapshot)
     }
@@ -86,6 +94,11 @@ package struct SnapshotReader: Sendable {
         for fields in ["type=Warning", "reason=Pulling", "reason=Killing"] {
             lists.append((.coreEvent, Self.page + "&fieldSelector=" + ObjectClient.escaped(fields)))
         }
+        if !snapshot.isStockKubernetes, let leases = Self.kinds["Lease"] {
+            lists.append(
+                (leases, Self.page + "&labelSelector=" + ObjectClient.escaped(BackendFailure.label))
+            )
+        }
         let results = await lists.concurrentMap(width: Self.width) {
             [client, namespace = snapshot.namespace] in
             try await client.list(
@@ -102,6 +115,7 @@ package struct SnapshotReader: Sendable {
         }
         snapshot.events = snapshot.all(CoreV1.Event.self)
         snapshot.lists["Event"] = nil
+        snapshot.backendReports = snapshot.lists.removeValue(forKey: "Lease") ?? []
     }
 
     /// Creates a pod as a dry run. A webhook that cannot be called refuses every pod, and nothing else

@@ -91,6 +91,11 @@ public actor ControllerLoop {
     /// Caches no more than `CacheFilter` keeps. Call it before `run`.
     package func filterCaches(unread: Set<GroupVersionKind> = []) { unreadKinds = unread }
 
+    /// Reads the caches; nil until every kind has been listed.
+    package func read<Value: Sendable>(_ body: @Sendable (Observed) -> Value) -> Value? {
+        unlisted.isEmpty ? body(observed) : nil
+    }
+
     /// Runs until the task is cancelled.
     public func run() async {
         await withDiscardingTaskGroup { group in

@@ -59,6 +59,9 @@ static const unsigned char models_js[] = {
 static const unsigned char rollout_js[] = {
 #embed "Page/rollout.js"
 };
+static const unsigned char summary_js[] = {
+#embed "Page/summary.js"
+};
 static const unsigned char sync_js[] = {
 #embed "Page/sync.js"
 };
@@ -106,6 +109,7 @@ static const struct {
     ENTRY(object, js),
     ENTRY(models, js),
     ENTRY(rollout, js),
+    ENTRY(summary, js),
     ENTRY(sync, js),
     ENTRY(traffic, js),
     ENTRY(problem, js),

@@ -32,7 +32,7 @@ struct PageCommand: Equatable, Sendable {
             arguments =
                 ["status", "-o", "json"] + (object.isEmpty ? ["--brief"] : object) + namespace
             changesCluster = false
-        case let verb where ["promote", "abort", "undo"].contains(verb):
+        case let verb where ["promote", "abort", "undo", "restart"].contains(verb):
             guard resource != nil, name != nil else {
                 throw .badRequest("\(verb) needs a resource and a name")
             }
@@ -44,6 +44,19 @@ struct PageCommand: Equatable, Sendable {
             arguments =
                 ["history"] + object + namespace + ["--restore", moment]
                 + (changesCluster ? [] : ["--dry-run"])
+        case "suspend":
+            guard let name else { throw .badRequest("suspend needs a name") }
+            arguments = ["sync", "suspend", name]
+        case "revert":
+            let objects: [String] = (try word("objects") ?? "").split(separator: " ").map(
+                String.init)
+            guard let moment = try word("at"), !objects.isEmpty,
+                objects.allSatisfy({ $0.utf8.first != UInt8(ascii: "-") })
+            else { throw .badRequest("revert needs a moment and objects") }
+            changesCluster = request["dryRun"] != true
+            arguments =
+                ["restore"] + objects + namespace + ["--to", moment]
+                + (changesCluster ? ["--yes", "--no-wait"] : ["--dry-run"])
         case let other: throw .badRequest("unknown action \(GoText.quoted(other))")
         }
     }

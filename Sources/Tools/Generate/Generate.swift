@@ -39,7 +39,7 @@ enum Generate {
                 // Generated from the schemas by `make views`. Do not edit.
                 // swift-format-ignore-file
 
-                \(isPublic || isOfModels ? access : "internal") import \(base)
+                \(isPublic || directory != objects ? access : "internal") import \(base)
                 \(access) import ResourceModel
 
                 \(access) enum \(namespace) {

@@ -8,6 +8,7 @@ enum Released: String, CaseIterable {
     case third = "a6afa5f"
     case fourth = "7364003"
     case fifth = "5a81f3e4"
+    case sixth = "cbfe913c"
 
     func path(_ name: String) -> String {
         Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name

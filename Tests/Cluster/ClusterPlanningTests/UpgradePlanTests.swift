@@ -1,4 +1,5 @@
 import ClusterPlanning
+import Diagnosis
 import Messages
 import Objects
 import ResourceModel
@@ -22,7 +23,8 @@ private struct Fleet {
             name: $0, isServer: $0.hasPrefix("s"), isUp: true,
             release: .init(version: "1", architecture: "amd64", format: "Archive"))
     }
-    var health = ClusterHealth(storeProblems: [], problems: ["pod/old has restarted 3 times"])
+    var health = ClusterHealth(
+        storeProblems: [], problems: [crash("web-1", "has restarted 3 times")])
     var broken: Set<String> = []
     /// The machines that have restarted together.
     var restarts: [[String]] = []
@@ -118,10 +120,13 @@ private struct Fleet {
         var fleet = Fleet()
         fleet.run(rounds: 2)
         fleet.health = ClusterHealth(
-            storeProblems: [], problems: ["pod/old has restarted 14 times", "pod/web crashes"])
+            storeProblems: [],
+            problems: [crash("web-1", "keeps exiting"), crash("web-2", "has restarted 3 times")])
         fleet.run()
         #expect(fleet.restarts == [["s1"]])
-        #expect(fleet.upgrade.status.message == "waiting for keelson status: pod/web crashes")
+        #expect(
+            fleet.upgrade.status.message
+                == "waiting for keelson status: pod/web-2 in shop: has restarted 3 times")
         fleet.upgrade.spec.ignoreStatus = true
         fleet.run(rounds: 1)
         fleet.health = ClusterHealth(storeProblems: ["server s1: unreachable"], problems: [])
@@ -237,4 +242,8 @@ private struct Fleet {
         #expect(errors(confirmed, after: fleet.upgrade) == 0)
         #expect(errors(fleet.upgrade, after: confirmed) == 1)
     }
+}
+
+private func crash(_ pod: String, _ message: String) -> Finding {
+    Finding(ObjectID("Pod", "shop", pod), "CrashLoop", message)
 }

@@ -65,8 +65,8 @@ struct Site {
         return result
     }
 
-    func diagnose() -> DiagnosisReport {
-        let all: [Resource] = (objects.objectValue?.members ?? []).map { member in
+    var all: [Resource] {
+        (objects.objectValue?.members ?? []).map { member in
             let words = member.name.split(separator: "/").map(String.init)
             let isGlobal =
                 ["Node", "PersistentVolume"].contains(words[0]) || words[0].hasSuffix("Class")
@@ -78,6 +78,13 @@ struct Site {
             return Resource(
                 Self.merge(["kind": .string(words[0]), "metadata": metadata], into: member.value))
         }
+    }
+
+    func diagnose() -> DiagnosisReport { DiagnosisReport(snapshot) }
+
+    /// With the answers to all queries.
+    var snapshot: ClusterSnapshot {
+        let all = all
         let byKind = Dictionary(grouping: all) { ObjectID($0).kind }
         var snapshot = ClusterSnapshot(now: WallTime(seconds: 3_600))
         for kind in ClusterSnapshot.listedKinds where kind != "Pod" && !unreadable.contains(kind) {
@@ -85,10 +92,11 @@ struct Site {
         }
         snapshot.pods = (byKind["Pod"] ?? []).map { PodGroup(Pod($0)) }
         snapshot.events = (byKind["Event"] ?? []).map { CoreV1.Event($0.json) }
+        snapshot.backendReports = byKind["Lease"] ?? []
         snapshot.certificates[ObjectID("Secret", "shop", "login")] = certificate
         while true {
             let report = DiagnosisReport(snapshot)
-            if report.queries.isEmpty { return report }
+            if report.queries.isEmpty { return snapshot }
             for query in report.queries {
                 let answer: ClusterSnapshot.Answer =
                     switch query {

@@ -2,6 +2,7 @@
 robusta-dev/kubernetes-demos; the last group is ours. The expected causes are model-labelled."""
 
 import collections
+import time
 
 from shop import PASSWORD, encoded, pod, thing
 
@@ -158,3 +159,21 @@ add("config-host", "`bd` does not exist; `db`", merge("configmap/settings", data
 add("db-scaled-down", "statefulset/db.*scaled to zero", run("scale statefulset db --replicas 0"))
 add("db-service-deleted", "Service `db` does not exist", run("delete service db"))
 add("db-target-port", "service/db.*`5433`", merge("service/db", spec={"ports": [{"port": 5432, "targetPort": 5433}]}))
+
+
+def pause(_):
+    """Separates two edits, which would otherwise count as one release."""
+    time.sleep(4)
+
+
+# Several changes: releases, and failed attempts at repair.
+BAD_MODE = merge("configmap/settings", data={"MODE": "prod"})
+CHECKSUM = merge("deployment/web", spec={"template": {"metadata": {"annotations": {"checksum/config": "2"}}}})
+ROLLING = merge("deployment/web", spec={"strategy": {"type": "RollingUpdate"}})
+add("several-release", "deployment/web.*code 2", BAD_MODE, CHECKSUM)
+add("several-release-behind-an-old-pod", "deployment/web.*code 2", ROLLING, pause, BAD_MODE, pause, CHECKSUM, is_outage=False)
+add("several-configurations", "deployment/web.*code 2", merge("secret/login", data={"password": encoded("other")}), pause, BAD_MODE, RESTART)
+add("several-selectors", "app=www", merge("service/web", spec={"selector": {"app": "wep"}}), pause, merge("service/web", spec={"selector": {"app": "www"}}))
+add("several-images", "hello:3", container(image="localhost/hello:2"), pause, container(image="localhost/hello:3"))
+add("several-wrong-repair", "hello:2", BAD_MODE, RESTART, pause, container(image="localhost/hello:2"))
+add("several-secret-names", "`lgoin`", password(name="logni"), pause, password(name="lgoin"))

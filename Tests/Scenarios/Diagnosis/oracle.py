@@ -52,8 +52,10 @@ def is_well(shop):
     return True
 
 
-def first_finding(shop, breakages, user):
+def first_finding(shop, breakages, user, may_be_repaired):
     report = status(shop, *user, *RECORDING)
+    if may_be_repaired and not report["problems"] and shop.serves():
+        return None, None
     assert 0 < len(report["problems"]) <= len(breakages), report["problems"] or "All is well"
     named = [one for one in breakages if re.search(one.cause, report["problems"][0])]
     assert named, report["problems"]
@@ -69,8 +71,12 @@ def trial(shop, breakages, as_tenant):
             step(shop)
     if any(one.is_outage for one in breakages):
         until("the outage", lambda: not shop.serves(), pause=0.5)
+    change = {}
     while breakages:
-        breakage, finding = eventually("the cause", lambda: first_finding(shop, breakages, user))
+        # An undo line that takes back several objects may repair both breakages of a pair.
+        breakage, finding = eventually("the cause", lambda: first_finding(shop, breakages, user, change.get("others")))
+        if not breakage:
+            break
         change = finding.get("change", {})
         print(f"   {breakage.name}: {finding['message']} | {change.get('undo')}", flush=True)
         if "undo" in change:
@@ -83,6 +89,9 @@ def trial(shop, breakages, as_tenant):
             shop.k("delete", breakage.repair, "--wait=false")
         breakages.remove(breakage)
     eventually("the repair", shop.serves)
+    # An old pod can hide a configuration that is still wrong.
+    shop.k("delete", "pods", "-l", "app=web")
+    eventually("the repair with new pods", shop.serves)
     eventually("no finding", lambda: is_well(shop))
 
 

@@ -230,6 +230,12 @@ invitation() { eventually create_token "$@" >&2; cut -d' ' -f2- "$T/invitation";
 ready_nodes() { [ "$(k get nodes --no-headers | grep -c ' Ready')" = "$1" ]; }
 # at ADDRESS COMMAND...: with the first server's kubeconfig, at another server.
 at() { k "${@:2}" --server "https://$1:6443"; }
+# receive_problems: the cluster sends its problems here. `messages` prints those after the test message, one a line.
+receive_problems() {
+    python3 -B "$SCENARIOS/Harness/receiver.py" 10.9.0.254 8099 > "$T/messages" & disown
+    eventually k problem notify --format slack --url http://10.9.0.254:8099/
+}
+messages() { sed '/test message/d' "$T/messages"; }
 
 # Tenants
 

@@ -26,4 +26,8 @@ struct BackupScenarioTests {
     @Test func `a released model keeps its lock, and a released restore point applies`() throws {
         try Scenario.run("Upgrades/released-revisions", "5a81f3e4")
     }
+
+    @Test func `a released server keeps its set, settings, upgrade and named backup`() throws {
+        try Scenario.run("Upgrades/released-server", "cbfe913c")
+    }
 }

@@ -9,13 +9,17 @@ struct DiagnosisScenarioTests {
     {
         try Scenario.run(
             "Diagnosis/run", "--pairs=1",
-            "--only=tls-expired|service-target-number|config-password|policy-port|commands")
+            "--only=tls-expired|service-target-number|config-password|policy-port|old-pod|commands")
+    }
+
+    @Test func `the undo line takes back a whole release`() throws {
+        try Scenario.run("Diagnosis/releases")
     }
 }
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullDiagnosisScenarioTests {
-    @Test(arguments: ["Diagnosis/run", "Diagnosis/drain", "Diagnosis/commands"])
+    @Test(arguments: ["Diagnosis/run", "Diagnosis/drain", "Diagnosis/commands", "Diagnosis/alerts"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(

@@ -6,34 +6,9 @@ FORMAT=$2 MACHINES=${*:3}
 ETCD=
 [ "${3:-}" != etcd ] || ETCD=http://10.9.0.9:2379 MACHINES=${*:4}
 : "${MACHINES:=s1 s2 s3 a1 a2}"
-declare -A BOOTS=()
-group=keelson-test-$RANDOM$RANDOM
+. "$HERE/systemd-machines.sh"
 has() { [[ " $MACHINES " = *" $1 "* ]]; }
-inside() { nsenter --all --target "$(pgrep --parent "${BOOTS[$1]}" --exact systemd)" env HOME=/root KUBECONFIG= PATH="/usr/local/bin:$PATH" "${@:2}"; }
-unit() { [[ $1 = s* ]] && echo keelson-server || echo keelson-agent; }
 upgrade() { k upgrade "$@" ${ETCD:+--skip-backup}; }
-boot() {
-    case $1 in s*) plug "$1" 0 "${1#s}" ;; *) plug "$1" "${1#a}" 1 ;; esac
-    mkdir -p "$T/$1"
-    MACHINE=$1 setsid nsenter --net="/run/netns/$1" bash "$SCENARIOS/Harness/systemd-boot.sh" "$T/$1" "$group-$1" >> "$T/$1.boot" 2>&1 &
-    BOOTS[$1]=$!; disown
-    eventually inside "$1" systemctl list-jobs
-}
-cut_power() {
-    # All processes stop first, or one could react to the end of another and still write to the disk.
-    find /sys/fs/cgroup -path "*/$group-$1/*" -name cgroup.procs -exec cat {} + 2> /dev/null | sort -u | grep -vx 0 | xargs -r kill -STOP 2> /dev/null
-    kill -9 "${BOOTS[$1]}"
-    ip link delete "to-$1"; ip netns delete "$1"
-    for _ in $(seq 100); do
-        find /sys/fs/cgroup -depth -type d -path "*/$group-$1*" -exec rmdir {} + 2> /dev/null && break
-        sleep 0.2
-    done
-}
-at_exit 'for name in "${!BOOTS[@]}"; do cut_power $name; done 2> /dev/null'
-diagnose() {
-    k upgrade; k status
-    for name in "${!BOOTS[@]}"; do echo "== $name"; inside "$name" journalctl --unit "$(unit "$name")" --unit "$(unit "$name")-upgrade" --lines 25 --no-pager --output cat; done
-}
 
 step "the releases: the first, the next, and five that must not stay"
 if [ "$FORMAT" = package ]; then
@@ -143,10 +118,18 @@ must not says 'new|previous' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade
 eventually says 'All is well' k status
 
 step "an upgrade outlives its client, and is rolled back"
+receive_problems
 must upgrade "$T/next" --no-wait
 must says 'The cluster is upgraded' upgrade "$T/next"
 all_run "$NEW"
 [ -n "$ETCD" ] || must says 'before-upgrade-' inside s1 sh -c 'keelson get clusterupgrade default -o yaml'
+must not says . messages
+# Neither a refused upgrade nor the loss of the object, as in a restore, takes the way back.
+for file in foreign older; do must fails_with 'nothing was installed' upgrade "$T/$file"; done
+must says 'phase Upgraded' k upgrade
+must k delete clusterupgrade default
+must says 'The cluster is upgraded' upgrade "$T/next"
+must k delete clusterupgrade default
 must says 'rolled back' k upgrade --roll-back
 all_run "$OLD"
 [ "$FORMAT" != package ] || must says "^$(dpkg-deb --field "$first" Version | sed 's/+/./')$" inside s1 dpkg-query --showformat '${Version}' --show keelson

@@ -107,7 +107,9 @@ package struct RestoreSelection: Sendable {
 
     static func isSkipped(value: Bytes, _ name: ObjectName) -> Bool {
         // Leases and events tell of a moment, and hang on leases of the store that are gone.
-        if ["events", "events.events.k8s.io", "leases.coordination.k8s.io"].contains(name.kind) {
+        if ["events", "events.events.k8s.io", "leases.coordination.k8s.io", "problems.keelson.dev"]
+            .contains(name.kind)
+        {
             return true
         }
         // An older location or key would take effect at once.

@@ -8,6 +8,7 @@ internal import HostNetwork
 internal import HostSystem
 internal import MachineChecks
 internal import Objects
+internal import ProblemPlanning
 internal import ResourceModel
 internal import Runtimes
 
@@ -177,7 +178,7 @@ package struct DoctorCommand: ParsableCommand {
         snapshot.reported = MachineFindings.all(in: snapshot)
         let told: [String] = found.map { "node/\(own?.objectName ?? ""): \($0.message)" }
         return servers.store.problems + servers.problems
-            + MachineFindings.sharedAddresses(in: snapshot)
+            + MachineFindings.sharedAddresses(in: snapshot).map(\.headline)
             + DiagnosisReport(snapshot).findings.map(\.headline).filter { !told.contains($0) }
     }
 }

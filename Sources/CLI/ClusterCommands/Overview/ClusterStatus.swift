@@ -1,12 +1,15 @@
 internal import ClusterAccess
+internal import ClusterPlanning
 internal import CommandSupport
 internal import Diagnosis
 internal import DiagnosisClient
 internal import EtcdClient
 internal import FoundationEssentials
+internal import HealthChecks
 internal import HostNetwork
 internal import HostSystem
 internal import Objects
+internal import ProblemPlanning
 internal import ResourceModel
 
 /// All that `keelson status` finds out.
@@ -20,7 +23,11 @@ struct ClusterStatus {
     private(set) var problems: [String] = []
     /// What the user may not read.
     private(set) var forbidden: [String] = []
+    private(set) var backupNotes: [String] = []
     var findings: [Finding] = []
+    private(set) var diagnosis: ClusterDiagnosis?
+    /// The Problems that have ended in the time of `--since`.
+    var ended: [Problem]?
     /// The details of findings that could not be read.
     var omissions: [String] = []
     private var isServersUser: Bool = false
@@ -68,11 +75,18 @@ struct ClusterStatus {
             {
                 problems.append("namespace \(namespace) does not exist")
             }
-            problems += try ClaimVolume.problems(
-                session.client, in: snapshot.namespace.isEmpty ? nil : snapshot.namespace)
+            let survey: BackupSurvey = try session.withClient {
+                try await BackupSurvey($0, namespace: snapshot.namespace)
+            }
+            backupNotes = survey.notes
+            problems += survey.findings.map(\.headline)
             guard namespace.isEmpty else { return }
-            backups = try BackupOverview(session, nowSeconds: Standard.nowSeconds)
-            problems += backups.problems + MachineFindings.sharedAddresses(in: snapshot)
+            backups = BackupOverview(survey, nowSeconds: Standard.nowSeconds)
+            problems += MachineFindings.sharedAddresses(in: snapshot).map(\.headline)
+            // Only the controller knows whether its messages arrive.
+            problems += try RecordedProblems.visible(in: Problem.systemNamespace, session)
+                .filter { $0.isOpen && $0.subject == ProblemController.settings }.map(
+                    \.status.message)
         } catch {
             // What the store has said may be the reason.
             problems.append("API: " + session.text(error).trimmingPrefix("error: "))
@@ -115,6 +129,7 @@ struct ClusterStatus {
     }
 
     private mutating func adopt(_ diagnosis: ClusterDiagnosis) {
+        self.diagnosis = diagnosis
         findings = diagnosis.report.findings
         forbidden += diagnosis.reader.forbidden.sorted()
         problems += diagnosis.reader.failures.map { "API: cannot read \($0.key): \($0.value)" }

@@ -3,6 +3,8 @@ internal import BackupSource
 internal import ClusterAccess
 internal import ClusterConnection
 internal import CommandSupport
+internal import Diagnosis
+internal import DiagnosisClient
 internal import HostSystem
 internal import Printing
 internal import ResourceModel
@@ -17,7 +19,7 @@ package struct StatusCommand: ClusterCommand {
             the next command. Exits with 1 if there is one. With --from, the changes come from a recording.
 
             keelson status
-            keelson status -n shop
+            keelson status -n shop --since 12h
             keelson status ingress/shop -o json
             """)
     @Argument(help: "Check only these objects and what they need, as TYPE/NAME.", completion: Completion.resources(behind: 1))
@@ -26,6 +28,8 @@ package struct StatusCommand: ClusterCommand {
     var endpoints: String?
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
+    @Option(help: "Also list the problems that have ended in this time, such as 12h or 7d.")
+    var since: String?
     @Flag(help: "Skip pod logs and the search for the last change.") var brief: Bool = false
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
@@ -38,6 +42,7 @@ package struct StatusCommand: ClusterCommand {
         }
         guard !brief || backup.flags.isEmpty else { throw CommandFailure("--brief cannot be combined with --from") }
         let recording: Session? = backup.flags.isEmpty ? nil : try backup.session(cluster, needsHistory: true)
+        let period: Int64? = try since.map { try RecordedProblems.seconds($0, flag: "since") }
         var status = ClusterStatus()
         let isWhole: Bool = resources.isEmpty && !session.namespaceIsGiven
         if isWhole || endpoints != nil { try status.checkServers(cluster, endpoints: endpoints, session) }
@@ -47,9 +52,17 @@ package struct StatusCommand: ClusterCommand {
         } else {
             try status.check(try ResourceArguments.places(resources, session), session)
         }
-        if !brief {
-            let details = FindingDetails(session, recording: recording, recordingFlags: backup.flags)
-            status.findings = details.adding(to: status.findings)
+        if let period {
+            let places: [ObjectPlace] = resources.isEmpty ? [] : try ResourceArguments.places(resources, session)
+            do {
+                status.ended = try RecordedProblems.ended(within: period, about: places, in: status.diagnosis?.reader.snapshot.namespace ?? "", session)
+            } catch where !status.problems.isEmpty {
+                Standard.complain("Warning: past problems cannot be read: " + session.text(error))
+            }
+        }
+        if !brief, let diagnosis = status.diagnosis {
+            let details = try session.addingDetails(to: status.findings, of: diagnosis, recording: recording, recordingFlags: backup.flags)
+            status.findings = details.findings
             status.omissions = details.omissions.map { "\($0.key): \($0.value)" }.sorted()
         }
         guard output == nil else { return try StatusDocument.print(status) }
@@ -58,6 +71,10 @@ package struct StatusCommand: ClusterCommand {
             Standard.say("Not checked, for lack of permission: \(status.forbidden.joined(separator: ", ")).")
         }
         Standard.say(status.omissions.map { PlainText.line("Not read: " + $0) })
+        if let ended = status.ended, let since {
+            Standard.say([Colour.bold("Ended in the last \(since): \(ended.count)")] + ended.flatMap(RecordedProblems.lines).map { "  " + PlainText.line($0) } + [""])
+        }
+        defer { Standard.say(Self.shortened((status.diagnosis?.report.notes ?? []).map { PlainText.line("Note: " + $0.headline) })) }
         let count: Int = status.problems.count + status.findings.count
         if count == 0 { Standard.say(Self.shortened((status.overview?.incomplete ?? []).map { "Still starting: " + $0 })) }
         guard count > 0 else { return Standard.say(Colour.green("All is well.")) }
@@ -75,6 +92,7 @@ package struct StatusCommand: ClusterCommand {
         show("Store", ["MEMBER", "ROLE", "ADDRESS", "SIZE", "TERM"], status.store.rows)
         show("Backups", BackupOverview.columns, status.backups.rows)
         if let drill = status.backups.drill { Standard.say("  " + PlainText.line(drill)) }
+        show("Volumes without a backup", ["CLAIM"], status.backupNotes.map { [$0] })
         guard let overview = status.overview else { return }
         show("Nodes", ["NODE", "STATE", "PODS", "VERSION", "ADDRESS"], overview.nodeRows)
         show("Manifest sets", SetTable.columns, overview.sets.map(SetTable.row))

@@ -34,6 +34,10 @@ enum StatusDocument {
                 }),
         ]
         document["findings"] = .array(status.findings.map(\.json))
+        if let notes = status.diagnosis?.report.notes, !notes.isEmpty {
+            document["notes"] = .array(notes.map(\.json))
+        }
+        document["ended"] = status.ended.map { .array($0.map(\.status.json)) }
         document["notChecked"] = .array((status.forbidden + status.omissions).map(JSON.string))
         if !store.problems.isEmpty {
             document["storeProblems"] = .array(store.problems.map(JSON.string))

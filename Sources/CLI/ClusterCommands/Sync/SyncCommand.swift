@@ -104,6 +104,10 @@ struct SyncShowCommand: ClusterCommand {
                 }
             ),
             (
+                "Recent problems of its objects",
+                try RecordedProblems.lines(ofSet: set.name, session)
+            ),
+            (
                 "Restore points",
                 status.restorePoints.map {
                     "\($0.time)  \($0.objects) pruned by \($0.commit.prefix(8)): keelson sync pruned \(name) \($0.number)"

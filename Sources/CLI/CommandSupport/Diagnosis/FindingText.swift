@@ -1,9 +1,10 @@
 package import Diagnosis
+internal import DiagnosisClient
 internal import HostSystem
 
 /// Findings as a terminal shows them.
 package enum FindingText {
-    static let findingsMax: Int = 25
+    private static let findingsMax: Int = FindingDetails.findingsMax
     private static let itemsMax: Int = 5
 
     package static func lines(_ findings: [Finding]) -> [String] {
@@ -23,15 +24,11 @@ package enum FindingText {
             affected.isEmpty ? [] : ["Affects: " + shortened(affected).joined(separator: ", ")]
         lines += shortened(finding.evidence).map { "Evidence: " + $0 }
         lines += finding.logLines.map { "Log: " + $0 }
-        if let change = finding.change {
-            let author: String =
-                change.user.map { " by " + $0 } ?? change.manager.map { " with " + $0 } ?? ""
-            lines.append(
-                "Changed before: \(change.object.shortName) was \(change.action.rawValue)\(author) at \(change.time)"
-            )
+        for change in finding.change.map({ [$0] + $0.others }) ?? [] {
+            lines.append("Changed before: " + change.summary)
             lines += shortened(change.fields.map(\.text)).map { "  " + $0 }
-            if let undo = change.undo { lines.append("Undo: " + undo) }
         }
+        if let undo = finding.change?.undo { lines.append("Undo: " + undo) }
         return lines + ["Next: " + finding.nextCommand]
     }
 

@@ -1,11 +1,10 @@
 internal import ClusterAccess
+internal import ClusterConnection
 package import Diagnosis
 package import DiagnosisClient
 internal import HostSystem
-internal import Kinds
-internal import ModelPlanning
 internal import Objects
-internal import SyncPlanning
+internal import ProblemPlanning
 
 extension Session {
     /// - Parameters:
@@ -14,16 +13,7 @@ extension Session {
     package func diagnose(namespace: String, about objects: [ObjectID]? = nil) throws
         -> ClusterDiagnosis
     {
-        var rules: DiagnosisRules = ModelFindings.rules
-        rules.kinds.append(.manifestSet)
-        rules.findings = { snapshot in
-            // An unhealthy set only repeats the finding of its workload.
-            let ofSets: [Finding] = snapshot.all(ManifestSet.self).flatMap {
-                $0.findings(at: snapshot.now)
-            }
-            .filter { objects != nil || $0.reason != SyncFailure.Reason.unhealthy.rawValue }
-            return MachineFindings.all(in: snapshot) + ModelFindings.all(in: snapshot) + ofSets
-        }
+        let rules: DiagnosisRules = .all(repeatsWorkloads: objects != nil)
         return try withTransport { [rules, home = self.namespace] in
             try await ClusterDiagnosis(
                 $0, namespace: namespace, home: home, about: objects, rules: rules)
@@ -40,10 +30,33 @@ extension Session {
 
     /// After a wait has failed, prints why the objects are not ready.
     package func explain(_ places: [ObjectPlace]) {
-        // The failure itself is reported already, also if the cluster cannot be read any more.
-        guard let found = try? findings(about: places.map(\.id)), !found.isEmpty else { return }
-        let findings: [Finding] = FindingDetails(self).adding(to: found)
-        Standard.complain(FindingText.lines(findings).joined(separator: "\n"))
+        for namespace in Set(places.map(\.id.namespace)).subtracting([""]).sorted() {
+            // The failure itself is reported already, also if the cluster cannot be read any more.
+            guard let diagnosis = try? diagnose(namespace: namespace, about: places.map(\.id)),
+                let findings = try? addingDetails(to: diagnosis.report.findings, of: diagnosis)
+                    .findings, !findings.isEmpty
+            else { continue }
+            Standard.complain(FindingText.lines(findings).joined(separator: "\n"))
+        }
+    }
+
+    /// Adds log lines and the preceding changes.
+    /// - Parameters:
+    ///   - recording: Serves the history in place of the cluster.
+    ///   - recordingFlags: Name that recording to `keelson restore`.
+    package func addingDetails(
+        to findings: [Finding], of diagnosis: ClusterDiagnosis, recording: Session? = nil,
+        recordingFlags: [String] = []
+    ) throws -> (findings: [Finding], omissions: [String: String]) {
+        var details = FindingDetails(
+            ClusterTransport(
+                client.endpoint, accept: "application/json, */*",
+                timeout: client.requestTimeout ?? .seconds(5)),
+            recording: recording.map { ClusterTransport($0.client.endpoint) })
+        details.flags.restore = recordingFlags
+        details.flags.cluster = clusterFlags
+        return try withTransport { [details] _ in await details.adding(to: findings, of: diagnosis)
+        }
     }
 
     /// Nil if the server has no such kind.

@@ -40,6 +40,7 @@ package struct PrunePlan {
         let kinds: [ResourceKind] = try session.directory.preferred().filter {
             isNamespace
                 ? $0.isNamespaced && $0.verbs.contains("delete") && $0.resource != "events"
+                    && $0.group != "keelson.dev"
                 : $0.printedResource == place.name
         }
         let found = try session.listReadable(kinds, namespace: isNamespace ? place.name : "")

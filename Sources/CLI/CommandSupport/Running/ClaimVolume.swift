@@ -57,20 +57,6 @@ package struct ClaimVolume {
         }
     }
 
-    /// For `keelson status`.
-    package static func problems(_ client: ClusterClient, in namespace: String?) throws -> [String]
-    {
-        do {
-            let report: KeelsonV1.ClaimList = try list(client, in: namespace)
-            // Those of a BackupPolicy are shown with it.
-            let recorders: [String] =
-                report.policy[optional: \.remarks] == nil ? [] : report.policy.problems
-            return recorders + problems(in: report.items)
-        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
-            return []
-        }
-    }
-
     package static func problems(in rows: [KeelsonV1.ClaimStatus]) -> [String] {
         rows.compactMap { row in
             row.problem.map {

@@ -16,6 +16,7 @@ internal import ModelPlanning
 internal import ModelStorage
 internal import NIOCore
 internal import Planning
+internal import ProblemPlanning
 internal import ResourceModel
 internal import Restoring
 internal import ServiceModel
@@ -106,6 +107,18 @@ struct APIHost: Sendable {
             try await upgrades.respond(to: call, transport)
         }
         hooks.upgradeOrder = { upgrades.order(for: $0, $1) }
+        hooks.problemMetrics = {
+            let keys = RegistryKeys(group: "keelson.dev", resource: "problems", isNamespaced: true)
+            // Without the store the series vanish, and a shipped rule alerts on that.
+            guard
+                let read = try? await overrides.store.range(
+                    RangeRequest(keys.range(namespace: nil)), isSerializable: true)
+            else { return "" }
+            let problems: [Problem] = read.answer.keyValues.compactMap {
+                try? Problem(JSON(parsing: $0.value))
+            }
+            return Problem.metrics(of: problems, at: WallTime(seconds: HostClock.unixSeconds))
+        }
         hooks.upgradeProblem = { upgrades.problem }
         hooks.registryMirrors = { shared.registryMirrors }
         hooks.unmetSettings = { shared.unmet }
@@ -269,7 +282,10 @@ struct APIHost: Sendable {
     private static var kindExtension: KindExtension {
         var added: KindExtension = ModelAPI.serverExtension
         added.kinds += ClusterKinds.all
-        added.isGatewayReport = { GatewayContract.isReport($0, of: $1, on: $2) }
+        added.isGatewayReport = {
+            GatewayContract.isReport($0, of: $1, on: $2)
+                || BackendFailure.isReport($0, of: $1, on: $2)
+        }
         return added
     }
 }

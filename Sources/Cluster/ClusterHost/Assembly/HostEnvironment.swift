@@ -37,7 +37,7 @@ package protocol HostEnvironment: Sendable {
     ) async throws -> String
 
     func installation(_ directory: UpgradeDirectory) -> any Installation
-    /// Runs `keelson status`.
+    /// Makes the checks of `keelson status`.
     func health(kubeconfig: String) async throws -> ClusterHealth
 
     /// - Returns: whether a node whose data directory is gone had left any.

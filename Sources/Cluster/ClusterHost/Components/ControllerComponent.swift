@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ClusterPlanning
 internal import Controllers
+internal import HealthChecks
 internal import HostSystem
 internal import Logging
 internal import ModelControllers
@@ -40,7 +41,8 @@ final class ControllerComponent: ComponentWork {
             runsImages: network.network.mode == .pod, pinsSources: true)
         serving.pythonModules = PythonServer.modules
         controllers.addedPlanners = [ModelDeploymentPlanner(serving), ModelPlanner(serving)]
-        controllers.addedKinds = ModelAPI.kinds + [.clusterUpgrade]
+        controllers.addedKinds = ModelAPI.kinds + ClusterKinds.all
+        controllers.addedReads = ProblemController.kinds
         controllers.nodeLifecycle.evictionDelays = { observed in
             observed[ClusterUpgrade.groupVersionKind].all.first.map {
                 ClusterUpgrade($0.json).evictionDelays
@@ -59,6 +61,7 @@ final class ControllerComponent: ComponentWork {
         }
         controllers.addedWork = { mayWrite in
             async let sync: Void = self.followManifests(mayWrite)
+            async let problems: Void = self.recordProblems(mayWrite)
             async let kserve: Void = KServeController(
                 api, instance: instance, clockwork: clockwork, log: log
             ).run(mayWrite: mayWrite)
@@ -69,10 +72,20 @@ final class ControllerComponent: ComponentWork {
             await kserve
             await replicas
             await sync
+            await problems
         }
         let directory = ManifestsDirectory(api, server: context.machine.nodeName, log: log)
         async let _: Void = directory.publish(context.machine.manifests)
         await controllers.run(until: stop)
+    }
+
+    private func recordProblems(_ mayWrite: @escaping @Sendable () -> Bool) async {
+        guard let loop = loop.withLock({ $0 }) else { return }
+        var controller = ProblemController(
+            context.api, loop: loop, kubeconfig: context.dataDirectory + "/kubeconfig",
+            instance: context.machine.instance, log: context.log, mayWrite: mayWrite)
+        controller.notifies = !context.isRehearsal
+        await controller.run()
     }
 
     /// In a rehearsal a set would take back the changes that keep the copy away from production.

@@ -6,6 +6,7 @@ internal import Dispatch
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
+internal import HealthChecks
 package import HostSystem
 package import Logging
 package import NodeAgent
@@ -57,23 +58,7 @@ package struct LinuxHost: HostEnvironment {
     }
 
     package func health(kubeconfig: String) async throws -> ClusterHealth {
-        let output: String = try await offPoolUntilCancelled {
-            try HostProgram(Machine.program)?.run([
-                "status", "--brief", "-o", "json", "--kubeconfig", kubeconfig,
-            ]).output ?? ""
-        }
-        // Its warnings come first.
-        let lines: [Substring] = output.split(separator: "\n")
-        guard
-            let document = try? JSON(
-                parsing: lines.drop { !$0.hasPrefix("{") }.joined(separator: "\n"))
-        else {
-            throw LifecycleError("it cannot be run: \(lines.last ?? "no output")")
-        }
-        func list(_ name: String) -> [String] {
-            (document[name].arrayValue ?? []).compactMap(\.stringValue)
-        }
-        return ClusterHealth(storeProblems: list("storeProblems"), problems: list("problems"))
+        try await .survey(kubeconfig: kubeconfig)
     }
 
     package func removeOrphanedPods(nodeDirectory: String) async throws -> Bool {

@@ -53,6 +53,12 @@ struct RestoredCluster {
         // An upgrade takes a backup while it runs, and must not go on from there.
         operations.append(.delete(KindDefinition.clusterUpgrade.singletonKey))
         operations.append(.delete(RecordKey.epochs))
+        // Problems describe the cluster that was backed up. Only their silences stay.
+        let problems: String = "/registry/keelson.dev/problems/"
+        for (name, problem) in try await client.records(problems)
+        where !Problem(problem).spec.silenced {
+            operations.append(.delete(problems + name))
+        }
         let reports: String = "/registry/core/configmaps/kube-system/keelson-backup-"
         for (name, report) in try await client.records(reports)
         where Resource(report).labels["keelson.dev/backup-status"] != nil {

@@ -1,7 +1,7 @@
 // Generated from the schemas by `make views`. Do not edit.
 // swift-format-ignore-file
 
-internal import KeelsonObjectModel
+package import KeelsonObjectModel
 package import ResourceModel
 
 package enum ClusterV1alpha1 {
@@ -28,6 +28,8 @@ package enum ClusterV1alpha1 {
         package var encryptionKeys: [String] { get { json[strings: "encryptionKeys"] } set { json[strings: "encryptionKeys"] = newValue } }
         /// By registry, the URLs that all nodes try first.
         package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
+        /// Where problems are sent.
+        package var notifications: ClusterV1alpha1.Notifications { get { json[view: "notifications"] } set { json[view: "notifications"] = newValue } }
     }
 
     package struct ClusterSettingsStatus: JSONView {
@@ -111,6 +113,84 @@ package enum ClusterV1alpha1 {
         package var serviceCIDR: String { get { json[string: "serviceCIDR"] } set { json[string: "serviceCIDR"] = newValue } }
         /// The prefix length of each node's subnet.
         package var nodeCIDRMaskSize: Int { get { json[int: "nodeCIDRMaskSize"] } set { json[int: "nodeCIDRMaskSize"] = newValue } }
+    }
+
+    package struct Notifications: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// A Secret in kube-system with the keys url, heartbeatURL or both.
+        package var secretName: String { get { json[string: "secretName"] } set { json[string: "secretName"] = newValue } }
+        /// The form of the messages.
+        package var format: String { get { json[string: "format"] } set { json[string: "format"] = newValue } }
+        /// Adds a failing container's last lines to the messages.
+        package var includeLogs: Bool { get { json[bool: "includeLogs"] } set { json[bool: "includeLogs"] = newValue } }
+        /// Names this cluster in the messages.
+        package var clusterName: String { get { json[string: "clusterName"] } set { json[string: "clusterName"] = newValue } }
+    }
+
+    package struct Problem: JSONView, BuiltInKind {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package static var groupVersionKind: GroupVersionKind { GroupVersionKind("keelson.dev/v1alpha1", "Problem") }
+        /// What an administrator asks for.
+        package var spec: ClusterV1alpha1.ProblemSpec { get { json[view: "spec"] } set { json[view: "spec"] = newValue } }
+        /// What the controller has found.
+        package var status: ClusterV1alpha1.ProblemStatus { get { json[view: "status"] } set { json[view: "status"] = newValue } }
+    }
+
+    package struct ProblemObject: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Its kind.
+        package var kind: String { get { json[string: "kind"] } set { json[string: "kind"] = newValue } }
+        /// Empty if it is cluster-scoped.
+        package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
+        /// Its name.
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+    }
+
+    package struct ProblemSpec: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Sends no message about it, for good.
+        package var silenced: Bool { get { json[bool: "silenced"] } set { json[bool: "silenced"] = newValue } }
+        /// Sends no message about it before this time.
+        package var silencedUntil: WallTime? { get { json[time: "silencedUntil"] } set { json[time: "silencedUntil"] = newValue } }
+        /// Asks for a test message.
+        package var test: Bool { get { json[bool: "test"] } set { json[bool: "test"] = newValue } }
+    }
+
+    package struct ProblemStatus: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// What is broken or missing.
+        package var object: ClusterV1alpha1.ProblemObject { get { json[view: "object"] } set { json[view: "object"] = newValue } }
+        /// A word for programs, such as OOMKilled.
+        package var reason: String { get { json[string: "reason"] } set { json[string: "reason"] = newValue } }
+        /// The highest severity that it has had.
+        package var severity: String { get { json[string: "severity"] } set { json[string: "severity"] = newValue } }
+        /// One line for people.
+        package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        /// When it was first seen.
+        package var startTime: WallTime? { get { json[time: "startTime"] } set { json[time: "startTime"] = newValue } }
+        /// When it was last seen; absent while it is open.
+        package var endTime: WallTime? { get { json[time: "endTime"] } set { json[time: "endTime"] = newValue } }
+        /// How often it has returned shortly after its end.
+        package var recurrences: Int { get { json[int: "recurrences"] } set { json[int: "recurrences"] = newValue } }
+        /// The objects that need the broken one.
+        package var affects: [String] { get { json[strings: "affects"] } set { json[strings: "affects"] = newValue } }
+        /// Further observations.
+        package var evidence: [String] { get { json[strings: "evidence"] } set { json[strings: "evidence"] = newValue } }
+        /// The last lines of a failing container.
+        package var log: [String] { get { json[strings: "log"] } set { json[strings: "log"] = newValue } }
+        /// The changes since the last good state.
+        package var changes: [String] { get { json[strings: "changes"] } set { json[strings: "changes"] = newValue } }
+        /// The command line that takes those changes back.
+        package var undo: String { get { json[string: "undo"] } set { json[string: "undo"] = newValue } }
+        /// The ManifestSet that declares the object.
+        package var manifestSet: String { get { json[string: "manifestSet"] } set { json[string: "manifestSet"] = newValue } }
+        /// What the receiver has been told.
+        package var notification: String { get { json[string: "notification"] } set { json[string: "notification"] = newValue } }
     }
 
     package struct ReleaseFile: JSONView {

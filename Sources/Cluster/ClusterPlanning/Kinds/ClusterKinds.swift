@@ -1,9 +1,9 @@
 internal import Kinds
 package import ResourceModel
 
-/// The kinds with which a cluster of servers is run. Each has one object, named `default`.
+/// The kinds with which a cluster of servers is run. All but Problem have one object, named `default`.
 package enum ClusterKinds {
-    package static let all: [KindDefinition] = [.clusterSettings, .clusterUpgrade]
+    package static let all: [KindDefinition] = [.clusterSettings, .clusterUpgrade, .problem]
     package static let objectName: String = "default"
 
     static let schemaPrefix: String = "dev.keelson.cluster.v1alpha1."

@@ -1,6 +1,6 @@
 internal import Authorization
-internal import Kinds
 internal import KeelsonObjectModel
+internal import Kinds
 internal import Objects
 package import ResourceModel
 internal import ServiceModel
@@ -38,6 +38,13 @@ extension Findings {
         }
         range("spec.network.nodeCIDRMaskSize", spec.network[raw: \.nodeCIDRMaskSize], 8...30)
         networkRanges(spec.network)
+        if !spec.notifications.isAbsent,
+            !NameRule.dns1123Subdomain.allows(spec.notifications.secretName)
+        {
+            invalid(
+                "spec.notifications.secretName", .string(spec.notifications.secretName),
+                "must be the name of a Secret in kube-system")
+        }
         for (index, name) in spec.encryptionKeys.enumerated() {
             let path: String = "spec.encryptionKeys[\(index)]"
             if name.isEmpty { required(path) }
@@ -131,6 +138,21 @@ private enum ClusterSettingsSchema {
             Field(
                 5, "registryMirrors", .map(of: .list(.text)),
                 "By registry, the URLs that all nodes try first."),
+            Field(6, "notifications", .object(notifications), "Where problems are sent."),
+        ])
+
+    private static let notifications = ObjectSchema(
+        ClusterKinds.schemaPrefix + "Notifications", "The receiver of problems.",
+        [
+            Field(
+                1, "secretName", .text,
+                "A Secret in kube-system with the keys url, heartbeatURL or both."),
+            Field(
+                2, "format", .oneOf("alertmanager", "slack", "ntfy"), "The form of the messages."),
+            Field(
+                3, "includeLogs", .boolean, "Adds a failing container's last lines to the messages."
+            ),
+            Field(4, "clusterName", .text, "Names this cluster in the messages."),
         ])
 
     private static let network = ObjectSchema(

@@ -1,5 +1,6 @@
-package import Messages
+package import Diagnosis
 internal import KeelsonObjectModel
+package import Messages
 internal import Objects
 internal import ResourceModel
 
@@ -7,16 +8,11 @@ internal import ResourceModel
 package struct ClusterHealth: Sendable {
     /// No server is restarted while the store has any.
     let storeProblems: [String]
-    let problems: [String]
+    let problems: [Finding]
 
-    package init(storeProblems: [String], problems: [String]) {
+    package init(storeProblems: [String], problems: [Finding]) {
         self.storeProblems = storeProblems
         self.problems = problems
-    }
-
-    /// The part of a problem's text that stays the same while it lasts.
-    static func identity(of problem: String) -> String {
-        String(problem.filter { !$0.isNumber }.prefix(120))
     }
 }
 
@@ -134,7 +130,7 @@ package struct UpgradePlan {
                 need = .backup
                 return
             }
-            status.knownProblems = Set(health.problems.map(ClusterHealth.identity)).sorted()
+            status.knownProblems = HealthBaseline(health.problems).entries
             phase = .upgrading
         }
         guard isOver(restarting: .install, from: .staged) else { return }
@@ -223,10 +219,10 @@ package struct UpgradePlan {
             need = .health
             return nil
         }
-        let known: Set<String> = Set(status.knownProblems)
+        let known = HealthBaseline(entries: status.knownProblems)
         let new: [String] =
             phase == .upgrading && !spec.ignoreStatus
-            ? health.problems.filter { !known.contains(ClusterHealth.identity(of: $0)) } : []
+            ? known.worse(among: health.problems).map(\.headline) : []
         guard let problem = (health.storeProblems + new).first else { return health }
         status.message = "waiting for keelson status: " + problem
         return nil

@@ -20,6 +20,10 @@ extension Analyzer {
                     ))
             } else if claim.status.phase != "Bound" {
                 checkPending(claim)
+            } else if let node = claim.annotation("volume.kubernetes.io/selected-node"),
+                isMissing(ObjectID("Node", "", node)), !graph.impact(of: id).affected.isEmpty
+            {
+                checkNode(ofClaim: id)
             }
         }
     }

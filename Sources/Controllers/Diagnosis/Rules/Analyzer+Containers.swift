@@ -110,12 +110,16 @@ extension Analyzer {
                 "the postStart hook of \(subject) fails".detailed(hook.message))
         } else if pod.isFinished {
             finding = Finding(workload.id, "Failed", "\(subject) exited with code \(end.exitCode)")
+            // An interactive pod ends with the code of its user's last command.
+            finding.isHarmlessAlone = workload.id.kind == "Pod" && container.stdin
         } else {
             finding = Finding(
                 workload.id, "CrashLoop", "\(subject) keeps exiting with code \(end.exitCode)")
             if end.exitCode == 0 {
                 finding.evidence.append(
                     "its command finishes, but the pod is meant to keep running")
+                // Some workers exit after a batch, in order to be restarted.
+                finding.isHarmlessAlone = age(end.startedAt) - age(end.finishedAt) >= 5
             }
         }
         finding = withLogs(finding, status, of: pod)
@@ -129,7 +133,7 @@ extension Analyzer {
         let container: Container = pod.spec.container(status.name)
         guard let probe = container.readinessProbe else { return nil }
         let probed: Int = age(start) - probe.initialDelaySeconds.count
-        let finding: Finding = probeFailure("Readiness", probe, status, of: pod, workload)
+        var finding: Finding = probeFailure("Readiness", probe, status, of: pod, workload)
         // Waiting does not help a wrong path or port, and a pod that was ready is no longer starting.
         let wasReady: Bool =
             pod.condition("Ready", is: "False")?.lastTransitionTime.map { age($0) + 1 < probed }
@@ -139,6 +143,15 @@ extension Analyzer {
         let attempts: Int = max(5, probe.failureThreshold * probe.periodSeconds.count)
         guard wasReady || probed > (isMisdirected ? attempts : max(attempts, Grace.readiness))
         else { return nil }
+        // A standby declines on purpose, beside a ready pod of the same template.
+        let version: String = "controller-revision-hash"
+        finding.isNote =
+            !wasReady && workload.id.kind == "StatefulSet"
+            && !finding.message.contains(#/refused|timeout|timed out|deadline|statuscode: 500/#)
+            && workload.activePods.contains {
+                $0.isReady && $0.controller == pod.controller
+                    && $0.labels[version] == pod.labels[version]
+            }
         return withLogs(finding, status, of: pod)
     }
 

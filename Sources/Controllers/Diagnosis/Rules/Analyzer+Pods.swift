@@ -142,6 +142,7 @@ extension Analyzer {
             finding.evidence.append(
                 "node \(node.name) "
                     + (node.spec.unschedulable ? "is cordoned" : "has the taints " + taints))
+            finding.outsideEvidence.formUnion(finding.evidence.suffix(1))
             finding.suspects.append(Suspect(ObjectID(node), ["unschedulable", "taints"]))
             guard closed.count == nodes.count else { continue }
             graph.link(workload.id, needs: ObjectID(node))

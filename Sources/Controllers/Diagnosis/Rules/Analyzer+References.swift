@@ -187,12 +187,7 @@ extension Analyzer {
                 || backend.activePods.contains { age($0.creation) < Grace.readiness }
                     && podFindings(of: backend).isEmpty
             guard backends.allSatisfy({ $0.workload.replicas?.desired == 0 }) else { continue }
-            var finding = Finding(
-                backend.id, "ScaledToZero",
-                "is scaled to zero, but \(workload.id.shortName) calls it and fails")
-            finding.suspects = [Suspect(backend.id, ["replicas"])]
-            finding.nextCommand = "keelson scale \(backend.id.arguments) --replicas 1"
-            report(finding)
+            reportScaledToZero(backend, but: "\(workload.id.shortName) calls it and fails")
         }
         for var failure in failures {
             if mayBeSymptom(failure) {

@@ -43,7 +43,10 @@ extension Analyzer {
                 // An operator may keep a Service for pods that it does not need at present.
                 graph.link(id, needs: id.sibling(owner.kind?.kind ?? "", owner.name))
             } else if !selector.isEmpty, backends.isEmpty {
-                report(selectsNothing(id, selector))
+                report(
+                    selectsNothing(
+                        id, selector,
+                        mayBeUnused: !["LoadBalancer", "NodePort"].contains(service.spec.type)))
             } else if ingressPorts[id] != nil, let workload = backends.first?.workload,
                 backends.allSatisfy({ $0.workload.id.kind == "DaemonSet" && $0.workload.isIdle })
             {
@@ -77,7 +80,9 @@ extension Analyzer {
     }
 
     /// For a Service or a PodDisruptionBudget.
-    func selectsNothing(_ id: ObjectID, _ selector: StringMap) -> Finding {
+    /// - Parameter mayBeUnused: Whether it is only untidy if no workload resembles the selector.
+    func selectsNothing(_ id: ObjectID, _ selector: StringMap, mayBeUnused: Bool = false) -> Finding
+    {
         func text(_ labels: StringMap) -> String {
             labels.entries.map { "\($0.key)=\($0.value)" }.joined(separator: ",")
         }
@@ -112,6 +117,8 @@ extension Analyzer {
             if !names.contains(nearest.workload.id.name) {
                 finding.suspects.append(Suspect(nearest.workload.id, ["labels"]))
             }
+        } else {
+            finding.isHarmlessAlone = mayBeUnused
         }
         return finding
     }
@@ -156,7 +163,9 @@ extension Analyzer {
                 !specs.contains { $0.declares(port) } && (number == nil || !known.isEmpty)
             var isAccepted: Bool?
             if let number, port.transport == "TCP", !specs[0].probedPorts.contains(number),
-                isMismatch || isRouted && age(pod.creation) > Grace.retry,
+                isMismatch
+                    || isRouted && age(pod.creation) > Grace.retry
+                        && (snapshot.triesEveryBackend || failingBackends[id] != nil),
                 case .connection(let result) = answer(
                     to: .connection(pod: ObjectID(pod), port: number))
             {

@@ -7,12 +7,14 @@ extension Analyzer {
         for workload in workloads {
             let services: [ObjectID] = workload.isIdle ? [] : checkReferences(of: workload)
             let failures: [Finding] = podFindings(of: workload)
-            checkCalls(from: workload, to: services, failures: failures)
+            checkCalls(
+                from: workload, to: services, failures: failures + trafficFindings(of: workload))
             guard workload.id.kind != "Pod" else { continue }
             checkLastJob(of: workload)
             guard !workload.isIdle else { continue }
             checkPodCreation(of: workload)
             checkReplicas(of: workload)
+            checkBlockedSchedule(of: workload)
         }
     }
 
@@ -124,6 +126,28 @@ extension Analyzer {
             require(needed, for: id, fields: ["serviceAccount", "ClassName"])
             finding.explainedBy.append(needed)
         }
+        report(finding)
+    }
+
+    /// With `Forbid`, a Job that hangs keeps every later one from starting.
+    private func checkBlockedSchedule(of workload: Workload) {
+        let spec: BatchV1.CronJobSpec = CronJob(workload.object.json).spec
+        guard workload.id.kind == "CronJob", spec.concurrencyPolicy == "Forbid",
+            let job = workload.children.first(where: { !$0.hasEnded }),
+            age(job.creation) > Grace.initialization,
+            let schedule = CronSchedule(spec.schedule),
+            // In UTC the third start is at least the second in the CronJob's own time zone.
+            let third = schedule.next(after: job.creation.seconds).flatMap(schedule.next).flatMap(
+                schedule.next),
+            third < snapshot.now.seconds
+        else { return }
+        var finding = Finding(
+            workload.id, "ScheduleBlocked",
+            "job \(job.name) has run since \(job.creation.text), and concurrencyPolicy Forbid has skipped the runs since"
+        )
+        finding.nextCommand = "keelson logs " + ObjectID(job).arguments
+        finding.explainedBy = [workload.id]
+        finding.suspects = []
         report(finding)
     }
 

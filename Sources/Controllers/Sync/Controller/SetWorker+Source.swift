@@ -126,6 +126,7 @@ extension SetWorker {
                 try await noteWriter()
                 commit.adopted.formUnion(enforced.commit.adopted)
             }
+            await noteKnownProblems()
             var status: SyncV1alpha1.ManifestSetStatus = set.status
             status.accept(revision)
             do {

@@ -63,7 +63,9 @@ extension SetWorker {
             !hasPods || .now >= since + set.spec.settlingTime,
             let due = enforced.trial.nextDiagnosis, .now >= due
         else { return }
-        if let finding = try await findings().first {
+        if let finding = HealthBaseline(entries: knownProblems).worse(among: try await findings())
+            .first
+        {
             enforced.trial.obstacle = finding.headline
             enforced.trial.nextDiagnosis = state == .progressing ? .now + .seconds(2) : nil
             if isLate, state == .progressing { try await fail(because: finding.headline) }
@@ -108,6 +110,13 @@ extension SetWorker {
         enforced.trial.problems = found.filter { !$0.mayBeTransient }.map {
             SyncFailure(.unhealthy, $0.headline)
         }
+    }
+
+    /// Going back cannot cure what was wrong before a commit, so that does not count against it.
+    func noteKnownProblems() async {
+        guard set.status.currentRevision?.state == .ready else { return }
+        // Without a diagnosis, every finding counts.
+        knownProblems = HealthBaseline((try? await findings()) ?? []).entries
     }
 
     private func findings() async throws -> [Finding] {

@@ -45,6 +45,8 @@ actor SetWorker {
     /// With the status as it will be saved next.
     var set: ManifestSet
     var enforced = Enforcement()
+    /// The entries of a `HealthBaseline`: what was wrong while the last Ready commit was enforced.
+    var knownProblems: [String] = []
     var watchPlan: WatchPlan?
     var observed: [MemberID: Observation] = [:]
     var pendingPoll: Poll?

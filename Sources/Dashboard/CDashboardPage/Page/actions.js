@@ -3,13 +3,13 @@
 import { asFailure, post, session } from "./api.js";
 import { byID, h, updateChildren } from "./dom.js";
 
-/** @typedef {{action: string, resource?: string, namespace?: string, name?: string, at?: string}} Action */
+/** @typedef {{action: string, resource?: string, namespace?: string, name?: string, objects?: string, at?: string}} Action */
 
 /** Counts the dialogs, so that a late response does not draw into the next one. */
 let opened = 0;
 
-/** @type {(title: string, effect: string, action: Action) => Promise<void>} */
-async function confirm(title, effect, action) {
+/** @type {(title: string, effect: string, actions: Action[]) => Promise<void>} runs them in turn, until one fails */
+async function confirm(title, effect, actions) {
   const dialog = /** @type {HTMLDialogElement} */ (byID("dialog"));
   const own = ++opened;
   let state = { phase: "preparing", command: "", label: "", output: "" };
@@ -35,7 +35,12 @@ async function confirm(title, effect, action) {
     byID("dismiss").focus();
     draw({ phase: "running", label: "Running…" });
     try {
-      const { output, exitCode } = await post("/run", action);
+      let [output, exitCode] = ["", 0];
+      for (const action of actions) {
+        const result = await post("/run", action);
+        [output, exitCode] = [output + result.output, result.exitCode];
+        if (exitCode) break;
+      }
       draw({ phase: exitCode ? "failed" : "done", label: exitCode ? "It failed" : "Done", output });
     } catch (error) {
       draw({ phase: "failed", label: "Its outcome is unknown", output: asFailure(error).message });
@@ -45,8 +50,9 @@ async function confirm(title, effect, action) {
   draw({});
   dialog.showModal();
   try {
-    const { command } = await post("/command", action);
-    if (action.action !== "restore") return draw({ phase: "asking", command });
+    const command = (await Promise.all(actions.map((one) => post("/command", one)))).map((one) => one.command).join(" && ");
+    const action = actions.find((one) => ["restore", "revert"].includes(one.action));
+    if (!action) return draw({ phase: "asking", command });
     draw({ command, label: "Preparing the preview…" });
     const { output, exitCode } = await post("/run", { ...action, dryRun: true });
     // A preview with errors may still have objects that can be restored.
@@ -60,11 +66,22 @@ async function confirm(title, effect, action) {
  * A button that asks before it acts; nothing with --read-only.
  * @param {string} text
  * @param {string} effect
- * @param {Action} action
+ * @param {...Action} actions
  */
-export const actionButton = (text, effect, action) => !session.isReadOnly && h("button", { onclick: () => confirm(text, effect, action) }, text + "…");
+export const actionButton = (text, effect, ...actions) => !session.isReadOnly && h("button", { onclick: () => confirm(text, effect, actions) }, text + "…");
 
 /** @type {(text: string, target: {resource?: string, namespace?: string, name?: string}, at: string) => import("./dom.js").Child} */
 export const restoreButton = (text, { resource, namespace, name }, at) =>
   actionButton(text, `Writes ${name || (resource ? `the ${resource} of ${namespace}` : `the objects of ${namespace}`)} back as of ${at}, with your permissions. Nothing is deleted.`,
     { action: "restore", resource, namespace, name, at });
+
+/** @type {(line: string) => import("./dom.js").Child} nothing for an undo line that deletes or patches, which the page may not do */
+export function undoButton(line) {
+  const actions = line.split(" && ").map((command) => {
+    const [, objects, namespace, at] = /^keelson restore ([\w./ -]+) -n ([\w-]+) --to (r\d+)/.exec(command) || [];
+    const [, resource, name, home] = /^keelson rollout restart (\w+)\/([\w.-]+) -n ([\w-]+)/.exec(command) || [];
+    const [, set] = /^keelson sync suspend ([\w.-]+)/.exec(command) || [];
+    return at ? { action: "revert", objects, namespace, at } : name ? { action: "restart", resource, name, namespace: home } : { action: set ? "suspend" : "", name: set };
+  });
+  return actions.every((one) => one.action) && actionButton("Undo", "Takes the changed objects back to their last good state, with your permissions.", ...actions);
+}

@@ -87,13 +87,14 @@ export function momentView(scope) {
 
 /** @type {import("./live.js").View} */
 export function compareView(scope) {
-  const { from, to } = scope.params;
+  const { from, to, set } = scope.params;
   const reach = once(scope, () => read(HISTORY, {}, scope.signal));
   const secrets = secretSwitch(scope.redraw);
   const state = from && once(scope, async () => {
     const [before, after] = await Promise.all([objectsAt(scope, from), objectsAt(scope, to)]);
     const pairs = [...new Map([...before.saved, ...after.saved]).values()]
       .map((one) => ({ one, old: get(before.saved.get(one.id), "object"), fresh: get(after.saved.get(one.id), "object") }))
+      .filter(({ one }) => !set || (one.object.metadata.annotations || {})["keelson.dev/manifest-set"] === set)
       .filter(({ old, fresh }) => get(old, "metadata.resourceVersion") !== get(fresh, "metadata.resourceVersion"));
     return { pairs, at: `r${before.revision}`, until: `r${after.revision}` };
   });

@@ -46,9 +46,6 @@ export function historyFrame({ params: { kind = "", name = "" } }, page, respons
 /** @param {Json} change */
 const idOf = ({ revision, resource, namespace = "", name }) => [revision, resource, namespace, name].join("/");
 
-/** @param {Json} change */
-const isStatusUpdate = (change) => list(change, "fields").length > 0 && list(change, "fields").every((path) => /^status(\.|$)/.test(path));
-
 /** @type {(change: Json, isChosen: boolean, showsNamespace: boolean) => Element} */
 const entry = (change, isChosen, showsNamespace) =>
   h("li", { "data-key": idOf(change) },
@@ -115,7 +112,7 @@ export function timelineView(scope) {
   const detail = changeDetail(scope);
   function timeline() {
     const { change, status } = scope.params;
-    const shown = state.changes.filter((one) => status || !isStatusUpdate(one));
+    const shown = state.changes.filter((one) => status || !one.byController);
     return h("div.split", null,
       h("div.card.flush", null,
         shown.length ? h("ol.timeline", { "aria-label": "Changes" }, shown.map((one) => entry(one, idOf(one) === change, !scope.namespace))) :
@@ -128,7 +125,7 @@ export function timelineView(scope) {
 
   return () => [
     historyFrame(scope, "history", latest.value,
-      h("label.check", null, h("input", { id: "status", type: "checkbox", checked: Boolean(scope.params.status), onchange: () => go({ status: scope.params.status ? "" : "true" }) }), "Status updates")),
+      h("label.check", null, h("input", { id: "status", type: "checkbox", checked: Boolean(scope.params.status), onchange: () => go({ status: scope.params.status ? "" : "true" }) }), "Controllers' writes")),
     loaded(latest, "history", timeline),
   ];
 }

@@ -1,4 +1,4 @@
-// One object: its YAML, its events, and a pod's log.
+// One object: its YAML, its events, a workload's summary and a pod's log.
 
 import { asFailure, href, hrefWith, objectHref, pathOf, queryText, readText, send, session } from "./api.js";
 import { h } from "./dom.js";
@@ -6,6 +6,7 @@ import { age, compare, get, list } from "./format.js";
 import { podHealth } from "./health.js";
 import { Collection, follow, sleep, whileVisible } from "./live.js";
 import { badge, empty, facts, failed, field, go, heading, pending, select, table, tabs } from "./parts.js";
+import { SUMMARIZED, followSummary } from "./summary.js";
 import { secretSwitch, yaml } from "./yaml.js";
 
 /** @typedef {import("./format.js").Json} Json */
@@ -84,29 +85,32 @@ const owners = (object) => list(object, "metadata.ownerReferences").map((owner) 
 
 /** @type {import("./live.js").View} */
 export function objectView(scope) {
-  const { kind = "", in: namespace = "", name = "", tab = "yaml" } = scope.params;
+  const { kind = "", in: namespace = "", name = "" } = scope.params;
+  const hasSummary = SUMMARIZED.includes(kind) && !session.isBackup;
+  const tab = scope.params.tab || (hasSummary ? "summary" : "yaml");
   const [objects, events] = [oneObject(kind, namespace, name), eventsOf(kind, namespace, name)];
   follow(scope, tab === "events" ? [objects, events] : [objects]);
   const { kind: title = kind, root = "" } = session.kinds.get(kind) || {};
   const secrets = secretSwitch(scope.redraw);
   const past = href("history", { ns: namespace || "*", kind, name });
   /** @type {(() => Element) | undefined} */
-  let log;
+  let live;
 
   /** @param {Json} listed */
   function content(listed) {
     const object = { apiVersion: root.replace(/^\/apis?\//, ""), kind: title, ...listed };
     const health = kind === "pods" && podHealth(object);
     const labels = Object.entries(object.metadata.labels || {}).map((pair) => h("span.chip", null, pair.join("=")));
-    if (tab === "logs" && health) log = log || followLog(scope, object);
+    if (tab === "logs" && health) live = live || followLog(scope, object);
+    if (tab === "summary" && hasSummary) live = live || followSummary(scope, kind, object);
     /** @type {(text: string) => [string, string, boolean]} */
     const link = (text) => [text, hrefWith({ tab: text.toLowerCase() }), tab === text.toLowerCase()];
     return h("div", null,
       h("div.card", null,
         facts([["State", health && badge(health.tone, health.state)], ["Namespace", namespace], ["Age", age(object.metadata.creationTimestamp)], ["Node", health && object.spec.nodeName],
           ["Owner", owners(object).length > 0 && owners(object)], ["Labels", labels.length > 0 && labels]])),
-      h("div.toolbar", null, tabs("Object views", ["YAML", "Events", ...(health ? ["Logs"] : [])].map(link)), tab === "yaml" && secrets.button("", object)),
-      log ? log() : tab === "events" ? h("div.card.flush", null, eventTable(events)) : yaml(object, secrets.isOn("")));
+      h("div.toolbar", null, tabs("Object views", [...(hasSummary ? ["Summary"] : []), "YAML", "Events", ...(health ? ["Logs"] : [])].map(link)), tab === "yaml" && secrets.button("", object)),
+      live ? live() : tab === "events" ? h("div.card.flush", null, eventTable(events)) : yaml(object, secrets.isOn("")));
   }
 
   return () => [

@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { bytes, condition, decimal, get, list, plural, quantity } from "./format.js";
 import { Collection, follow, poll } from "./live.js";
 import { badge, card, code, empty, facts, heading, loaded, meter, pending, table } from "./parts.js";
-import { followStatus, problemHref } from "./problem.js";
+import { followStatus, problemHref, recordedProblems, timeline } from "./problem.js";
 
 /** @typedef {import("./format.js").Json} Json */
 /** @typedef {import("./dom.js").Child} Child */
@@ -75,13 +75,17 @@ const nodeTable = (nodes, usage) =>
     };
   }));
 
-/** @type {import("./live.js").View} for a user who may not read the whole cluster */
+/** @type {import("./live.js").View} for a chosen namespace, or a user who may not read the whole cluster */
 function namespaceOverview(scope) {
   const status = followStatus(scope, { namespace: scope.namespace });
+  const recorded = recordedProblems(scope.namespace);
+  follow(scope, recorded);
   return () => [
     heading("Overview"),
     loaded(status, "the namespace's status", (value) => problemCard(value, `The objects in ${scope.namespace} were checked.`)),
-    card("Cluster", empty("Members, nodes and backups are hidden", "They need permission to read the whole cluster. Ask an administrator for a ClusterRoleBinding.")),
+    timeline(recorded[0]),
+    card("Cluster", empty("Members, nodes and backups are hidden",
+      session.seesCluster ? "Choose all namespaces to see them." : "They need permission to read the whole cluster. Ask an administrator for a ClusterRoleBinding.")),
   ];
 }
 
@@ -90,9 +94,10 @@ export function overviewView(scope) {
   if (session.isBackup) {
     return () => [heading("Overview"), card("Backup", empty(session.server, "The pages show its last state and its history. Bring objects back with ", code("keelson restore --from"), "."))];
   }
-  if (!session.seesCluster) return namespaceOverview(scope);
+  if (!session.seesCluster || scope.namespace) return namespaceOverview(scope);
   const nodes = new Collection("nodes", "", (node) => node);
-  follow(scope, [nodes]);
+  const recorded = recordedProblems("");
+  follow(scope, [nodes, ...recorded]);
   // Without metrics the rest of the page is still right.
   const usage = poll(scope, 10000, () => read("/apis/metrics.k8s.io/v1beta1/nodes", {}, scope.signal).catch(() => ({})));
   const status = followStatus(scope, {});
@@ -102,6 +107,7 @@ export function overviewView(scope) {
       problemCard(value, "The store, backups, nodes, workloads, Services and Ingresses of all namespaces were checked."),
       h("div", null, list(value, "warnings").map((warning) => h("p.note.warning", null, warning))),
       h("div.columns", null, card("Store", members(value)), card("Backups", backups(value))))),
+    timeline(recorded[0]),
     card("Nodes", pending(nodes, "nodes") || (nodes.items.size ? nodeTable(nodes.all, list(usage.value, "items")) : empty("No nodes", "Add one with ", code("keelson token create"), "."))),
   ];
 }

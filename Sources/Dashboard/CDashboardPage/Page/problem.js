@@ -1,14 +1,17 @@
 // A finding of `keelson status`: its path as a picture, with its pods, its log and the change before it.
 
+import { undoButton } from "./actions.js";
 import { Failure, href, objectHref, post, session } from "./api.js";
 import { h } from "./dom.js";
-import { list } from "./format.js";
-import { poll } from "./live.js";
-import { badge, card, code, empty, facts, heading, loaded, table } from "./parts.js";
+import { clock, compare, list } from "./format.js";
+import { Collection, poll } from "./live.js";
+import { badge, card, code, empty, facts, heading, loaded, pending, table } from "./parts.js";
 
 /** @typedef {import("./format.js").Json} Json */
 
 const PODS_MAX = 10;
+const TIMELINE_MAX = 50;
+const PROBLEMS = "problems.keelson.dev";
 
 /**
  * Runs `keelson status` every few seconds.
@@ -54,16 +57,38 @@ function picture(finding) {
 function changeDetails(change) {
   if (!change) return empty("No change is known", "History has no change on this path in the day before the problem.");
   /** @param {Json} value */
-  const text = (value) => (value === undefined ? "nothing" : code(JSON.stringify(value)));
+  const text = (value) => (value === undefined ? "nothing" : h("span.wraps", null, code(JSON.stringify(value))));
   return h("div", null,
-    facts([["Object", `${change.object.kind} ${change.object.name} was ${change.action}`], ["User", change.user], ["Program", change.manager], ["Time", change.time]]),
-    change.fields.length > 0 && table("Changed fields", ["Field", "Before", "After"],
-      list(change, "fields").map(({ path, before, after }) => ({ key: path, cells: [path, text(before), text(after)] }))),
-    change.undo && h("p.note", null, "To take it back, run ", code(change.undo)));
+    h("div", null, [change, ...list(change, "others")].map((one, index) => h("div", null,
+      facts([["Object", `${one.object.kind} ${one.object.name} was ${one.action}`], ["User", one.user], ["Program", one.manager], ["Time", one.time], ["Commit", one.commit]]),
+      one.fields.length > 0 && table(index ? `Changes of ${one.object.kind} ${one.object.name}` : "Changed fields", ["Field", "Before", "After"],
+        list(one, "fields").map(({ path, before, after }) => ({ key: path, cells: [path, text(before), text(after)] })))))),
+    change.undo && h("p.note", null, "To take it back, run ", code(change.undo)),
+    change.undo && undoButton(change.undo));
+}
+
+/** @type {(namespace: string) => Collection<Json>[]} none if the cluster keeps no Problems */
+export const recordedProblems = (namespace) => (session.kinds.has(PROBLEMS) ? [new Collection(PROBLEMS, namespace, (problem) => problem)] : []);
+
+/** @type {(problems: Collection<Json> | undefined, isWanted?: (object: Json) => boolean) => import("./dom.js").Child} */
+export function timeline(problems, isWanted = () => true) {
+  if (!problems) return null;
+  const rows = problems.all.filter(({ status }) => status && status.object && isWanted(status.object))
+    .sort((left, right) => compare(right.status.startTime, left.status.startTime)).slice(0, TIMELINE_MAX)
+    .map(({ metadata, status }) => ({
+      key: metadata.uid,
+      cells: [
+        h("a", { href: objectHref(PROBLEMS, metadata.namespace, metadata.name) }, clock(status.startTime)), status.endTime ? clock(status.endTime) : "open",
+        badge(status.endTime || status.severity === "Note" ? "idle" : status.severity === "Outage" ? "bad" : "warn", status.severity),
+        h("span.wraps", null, status.message), h("span.wraps", null, list(status, "log").slice(-1)),
+      ],
+    }));
+  return card("Timeline", pending(problems, "past problems") ||
+    (rows.length ? table("Timeline of problems", ["Start", "End", "Severity", "Problem", "Last log line"], rows) : empty("Nothing is recorded", "Problems are kept for seven days.")));
 }
 
 /** @param {Json} finding */
-const details = (finding) => h("div", { "data-key": finding.reason },
+export const details = (finding) => h("div", { "data-key": finding.reason },
   card("Cause", picture(finding), h("p.reason", null, finding.message),
     h("ul.problems", null, list(finding, "evidence").map((line) => h("li", null, line))),
     h("p.note", null, "Next, run ", code(finding.nextCommand))),

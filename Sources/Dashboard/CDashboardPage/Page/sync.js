@@ -1,10 +1,10 @@
-// The ManifestSets, each with its commit, drift and history.
+// The ManifestSets, each with its commit, objects, drift and history.
 
-import { objectHref, session } from "./api.js";
+import { TABLE, href, objectHref, pathOf, read, session } from "./api.js";
 import { h } from "./dom.js";
-import { clock, condition, get, list } from "./format.js";
-import { Collection, follow } from "./live.js";
-import { badge, card, code, empty, facts, heading, pending, table } from "./parts.js";
+import { annotation, clock, condition, get, list } from "./format.js";
+import { Collection, follow, poll } from "./live.js";
+import { badge, card, code, empty, facts, heading, loaded, pending, table } from "./parts.js";
 
 /** @typedef {import("./format.js").Json} Json */
 
@@ -26,8 +26,21 @@ function driftTable(set) {
   })));
 }
 
-/** @param {Json} set */
-function setCard(set) {
+/** @type {(set: Json, signal: AbortSignal) => Promise<Json[]>} the first 200 of each kind */
+async function members(set, signal) {
+  const names = (annotation(set, "applyset.kubernetes.io/contains-group-kinds") || "").split(",");
+  const kinds = [...session.kinds.values()].filter(({ kind, group }) => names.includes(group ? `${kind}.${group}` : kind));
+  const labelSelector = `applyset.kubernetes.io/part-of=${(set.metadata.labels || {})["applyset.kubernetes.io/id"]}`;
+  const tables = await Promise.all(kinds.map(({ id }) => read(pathOf(id, ""), { labelSelector, limit: 200 }, signal, TABLE)));
+  return tables.flatMap((one, index) => list(one, "rows").map((row) => ({ ...kinds[index], ...row.object.metadata })));
+}
+
+/** @type {(set: string, objects: Json[]) => Element} */
+const memberTable = (set, objects) => table(`Objects of ${set}`, ["Kind", "Namespace", "Name"], objects.map(({ id, kind, namespace, name, uid }) =>
+  ({ key: uid, cells: [kind, namespace, h("a", { href: objectHref(id, namespace, name) }, name)] })));
+
+/** @type {(set: Json, objects: import("./dom.js").Child) => Element} */
+function setCard(set, objects) {
   const { name } = set.metadata;
   const [ready, history, problems] = [condition(set, "Ready"), list(set, "status.history"), list(set, "status.problems")];
   const commit = get(set, "status.commit");
@@ -39,9 +52,13 @@ function setCard(set) {
     !problems.length && h("p.note", null, ready.message),
     h("div", null, [...problems.map((problem) => problem.message), ...list(set, "status.warnings")].map((text) => h("p.note.warning", null, text))),
     driftTable(set),
-    history.length > 0 && table(`History of ${name}`, ["Commit", "Result", "When", "Subject", "Cause"], history.map((one) => ({
+    objects || h("p", null, h("a", { href: href("sync", { set: name }) }, `Show the objects of ${name}`)),
+    history.length > 0 && table(`History of ${name}`, ["Commit", "Result", "When", "Subject", "Cause", "Diff"], history.map((one, index) => ({
       key: String(one.number),
-      cells: [code(one.commit.slice(0, 8)), stateBadge(one.phase), clock(one.time), one.subject, one.message],
+      cells: [
+        code(one.commit.slice(0, 8)), stateBadge(one.phase), clock(one.time), one.subject, one.message,
+        h("a", { href: href("compare", { ns: "*", set: name, from: one.time, to: index ? history[index - 1].time : "" }) }, "Compare"),
+      ],
     }))));
 }
 
@@ -50,8 +67,12 @@ export function syncView(scope) {
   if (!session.kinds.has(SETS)) return () => [heading("Sync"), empty("This cluster has no ManifestSets", "Start their controller with ", code("keelson sync run"), ".")];
   const sets = new Collection(SETS, "", (set) => set);
   follow(scope, [sets]);
+  const chosen = scope.params.set;
+  const objects = chosen && poll(scope, 10000, async () => members(await read(pathOf(SETS, "", chosen), {}, scope.signal), scope.signal));
+  /** @param {Json} set */
+  const show = (set) => setCard(set, objects && set.metadata.name === chosen && loaded(objects, "its objects", (value) => memberTable(set.metadata.name, value)));
   return () => [
     heading("Sync"),
-    pending(sets, "the ManifestSets") || (sets.items.size ? h("div", null, sets.all.map(setCard)) : empty("No ManifestSets", "Follow a repository with ", code("keelson sync add NAME --git URL"), ".")),
+    pending(sets, "the ManifestSets") || (sets.items.size ? h("div", null, sets.all.map(show)) : empty("No ManifestSets", "Follow a repository with ", code("keelson sync add NAME --git URL"), ".")),
   ];
 }

@@ -139,7 +139,8 @@ final class Workstation {
     /// What `keelson status` prints in place of "All is well."
     func problems() throws -> [String] {
         // Pod logs would need a real connection.
-        let (isSuccess, lines): (Bool, [String]) = try run("status --brief")
+        let (isSuccess, printed): (Bool, [String]) = try run("status --brief")
+        let lines: [String] = printed.filter { !$0.hasPrefix("Note: ") }
         if isSuccess != (lines.last == "All is well.") {
             cluster.story.fail("status", "its exit code contradicts its last line")
         }

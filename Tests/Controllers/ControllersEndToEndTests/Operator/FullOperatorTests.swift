@@ -35,6 +35,16 @@ struct FullOperatorTests {
         try files.copyItem(
             atPath: origin + "/Sources/Tools/websites/Websites.swift",
             toPath: package + "/Sources/outside/Websites.swift")
+        // A user's own targets may have common names, and those of the program's modules.
+        let own = [
+            "Types", "Messages", "Webhooks", "ObjectModel", "Sync", "Diagnosis", "Benchmarks",
+        ]
+        for name in own {
+            try files.createDirectory(
+                atPath: package + "/Sources/" + name, withIntermediateDirectories: true)
+            try "".write(
+                toFile: package + "/Sources/\(name)/Own.swift", atomically: true, encoding: .utf8)
+        }
         try """
         // swift-tools-version: 6.2
         import PackageDescription
@@ -43,7 +53,8 @@ struct FullOperatorTests {
         let package = Package(
             name: "outside",
             dependencies: [.package(url: "file://\(origin)", from: "99.0.0")],
-            targets: [.executableTarget(name: "outside", dependencies: [library])])
+            targets: [.executableTarget(name: "outside", dependencies: [library] + \(own))]
+                + \(own).map { .target(name: $0) })
         """.write(toFile: package + "/Package.swift", atomically: true, encoding: .utf8)
         _ = try run("swift", "build", "--package-path", package, "--product", "outside")
         let built = try files.contentsOfDirectory(atPath: package + "/.build/debug/Modules")

@@ -52,7 +52,8 @@ let importRules: [Rule] = [
         good: ["let a: PodModel.Pod // Model", "let a = \"keelson.dev\""],
         bad: ["let a = ModelVolume()", "f(.servingRuntime)", "let a = \"models.keelson.dev/x\""],
         inFile: { file in
-            let isAbove = ["Models", "Cluster/ClusterHost", "CLI", "Tools"].contains {
+            let above = ["Models", "Cluster/ClusterHost", "Cluster/ProblemPlanning", "CLI", "Tools"]
+            let isAbove = above.contains {
                 file.path.hasPrefix("Sources/\($0)/")
             }
             guard file.path.hasPrefix("Sources/"), !isAbove,

@@ -16,8 +16,10 @@ package enum MachineFindings {
     }
 
     /// These are about several nodes at once.
-    package static func sharedAddresses(in snapshot: ClusterSnapshot) -> [String] {
-        SharedAddresses.problems(among: nodesInContact(snapshot).map(\.json))
+    package static func sharedAddresses(in snapshot: ClusterSnapshot) -> [Finding] {
+        SharedAddresses.problems(among: nodesInContact(snapshot).map(\.json)).map {
+            Finding(.cluster, "SharedAddress", line: $0, isLatent: false)
+        }
     }
 
     /// What a silent node reported last may be out of date.

@@ -1,0 +1,190 @@
+internal import ArgumentParser
+internal import ClusterAccess
+internal import ClusterPlanning
+internal import CommandSupport
+internal import Diagnosis
+internal import HostSystem
+internal import Objects
+internal import ProblemPlanning
+internal import ResourceModel
+
+/// `keelson problem`.
+package struct ProblemCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "problem", abstract: "Send problems to a webhook, or silence one.",
+        subcommands: [
+            ProblemNotifyCommand.self, ProblemTestCommand.self, ProblemSilenceCommand.self,
+        ])
+
+    package init() {}
+}
+
+struct ProblemNotifyCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "notify",
+        abstract: "Set the receiver of problems, and send it a test message.",
+        discussion: """
+            The URLs go into a Secret in kube-system, and the rest into ClusterSettings. The command replaces the earlier setting.
+
+            keelson problem notify --format ntfy --url https://ntfy.example.org/shop
+            keelson problem notify --format alertmanager --url http://10.0.0.5:9093/api/v2/alerts
+            keelson problem notify --off
+            """)
+    private static let secretName: String = "keelson-notifications"
+
+    @Option(help: "The webhook that gets the openings and endings of problems.") var url: String?
+    @Option(help: "The form of its messages: alertmanager, slack or ntfy.") var format: String?
+    @Option(
+        name: .customLong("heartbeat-url"), help: "Gets a GET every minute while the cluster works."
+    ) var heartbeatURL: String?
+    @Option(help: "Names this cluster in the messages.") var clusterName: String?
+    @Flag(help: "Add a failing container's last lines to the messages.") var includeLogs: Bool =
+        false
+    @Flag(help: "Send nothing any more.") var off: Bool = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        try checkFlags()
+        guard
+            try session.client.callIfFound(
+                "GET", RecordedProblems.path(in: Problem.systemNamespace)) != nil
+        else {
+            throw CommandFailure("this server keeps no Problems: it is not Keelson 0.5.0 or later")
+        }
+        let settings = ObjectPlace(
+            try session.directory.kind(named: "clustersettings"), namespace: "",
+            name: ClusterKinds.objectName)
+        let secrets: String = "/api/v1/namespaces/\(Problem.systemNamespace)/secrets"
+        guard !off else {
+            _ = try session.patch(
+                settings, ["spec": ["notifications": .null]], type: .merge, manager: "keelson")
+            _ = try session.client.callIfFound("DELETE", secrets + "/" + Self.secretName)
+            return Standard.say("Notifications are off.")
+        }
+        let secret: CoreV1.Secret = .with {
+            $0.metadata.name = Self.secretName
+            $0.stringData["url"] = url
+            $0.stringData["heartbeatURL"] = heartbeatURL
+        }
+        do {
+            _ = try session.client.call("POST", secrets, secret.json)
+        } catch let failure as APIFailure where failure.reason == .alreadyExists {
+            _ = try session.client.call("PUT", secrets + "/" + Self.secretName, secret.json)
+        }
+        let notifications: JSON = [
+            "secretName": .string(Self.secretName), "format": format.map(JSON.string) ?? .null,
+            "clusterName": clusterName.map(JSON.string) ?? .null, "includeLogs": .bool(includeLogs),
+        ]
+        _ = try session.patch(
+            settings, ["spec": ["notifications": notifications]], type: .merge, manager: "keelson")
+        Standard.say("The setting is saved.")
+        if url != nil { try ProblemTestCommand.send(session) }
+    }
+
+    private func checkFlags() throws {
+        guard off == (url == nil && heartbeatURL == nil) else {
+            throw CommandFailure("give --url, --heartbeat-url or both, or else --off")
+        }
+        guard url != nil || format == nil && clusterName == nil && !includeLogs else {
+            throw CommandFailure("--format, --cluster-name and --include-logs need --url")
+        }
+        guard url == nil || ProblemMessage.Format(rawValue: format ?? "") != nil else {
+            throw CommandFailure("--url needs --format alertmanager, slack or ntfy")
+        }
+        guard
+            [url, heartbeatURL].allSatisfy({
+                $0 == nil || $0?.wholeMatch(of: #/https?://\S+/#) != nil
+            })
+        else {
+            throw CommandFailure("a URL must begin with http:// or https://, and contain no space")
+        }
+    }
+}
+
+struct ProblemTestCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "test", abstract: "Have the cluster send a test message to its receiver.",
+        discussion: "keelson problem test")
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws { try Self.send(session) }
+
+    static func send(_ session: Session) throws {
+        var test: Problem = .with {
+            $0.metadata.generateName = "test-"
+            $0.spec.test = true
+        }
+        test = Problem(
+            try session.client.call(
+                "POST", RecordedProblems.path(in: Problem.systemNamespace), test.json))
+        let place = ObjectPlace(
+            try session.directory.kind(named: "problems.keelson.dev"), namespace: test.namespace,
+            name: test.name)
+        _ = try Waiting(session, timeout: .seconds(90)).follow(place) { object in
+            test = Problem(object ?? test.json)
+            return !test.isOpen
+        }
+        try session.delete(place)
+        guard test.notification == .ended else {
+            throw CommandFailure(
+                "the test message was not delivered: "
+                    + (test.status.evidence.first
+                        ?? "no controller has acted on it; see keelson status"))
+        }
+        Standard.say("The receiver has accepted a test message.")
+    }
+}
+
+struct ProblemSilenceCommand: ClusterCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "silence",
+        abstract: "Send no messages or alerts about a problem, also if it returns.",
+        discussion: """
+            The problem is still recorded, and keelson status still reports it.
+
+            keelson problem silence deployment/web -n shop --for 2h
+            """)
+    @Argument(
+        help: "A name from keelson get problems, or TYPE/NAME for the problems of that object.")
+    var name: String
+    @Option(name: .customLong("for"), help: "How long, such as 2h or 7d (default: for good).")
+    var duration: String?
+    @Flag(help: "End the silence.") var off: Bool = false
+    @OptionGroup(title: "Connection") var cluster: ClusterOptions
+
+    func run(_ session: Session) throws {
+        guard !off || duration == nil else {
+            throw CommandFailure("--off cannot be combined with --for")
+        }
+        let now = WallTime(seconds: Standard.nowSeconds)
+        let end: JSON? = try duration.map {
+            WallTime(seconds: now.seconds + (try RecordedProblems.seconds($0, flag: "for"))).json
+        }
+        let all: [Problem] =
+            try RecordedProblems.all(in: session.namespace, session)
+            + RecordedProblems.visible(in: Problem.systemNamespace, session).filter(
+                \.subject.namespace.isEmpty)
+        let meant = Set(
+            all.filter {
+                $0.name == name
+                    || $0.subject.shortName == name && (off ? $0.isSilenced(at: now) : $0.isOpen)
+            }.map(\.identity))
+        guard !meant.isEmpty else {
+            throw CommandFailure(
+                "\(GoText.quoted(name)) has no \(off ? "silenced" : "open") problem in namespace \(session.namespace); see keelson get problems -A"
+            )
+        }
+        let patch: JSON = [
+            "spec": ["silenced": !off && end == nil ? true : .null, "silencedUntil": end ?? .null]
+        ]
+        // The latest Problem of each identity carries the silence.
+        for identity in meant.sorted() {
+            guard let problem = all.last(where: { $0.identity == identity }) else { continue }
+            let place = ObjectPlace(
+                try session.directory.kind(named: "problems.keelson.dev"),
+                namespace: problem.namespace, name: problem.name)
+            _ = try session.patch(place, patch, type: .merge, manager: "keelson")
+            Standard.say("problem/\(problem.name) " + (off ? "is no longer silenced" : "silenced"))
+        }
+    }
+}

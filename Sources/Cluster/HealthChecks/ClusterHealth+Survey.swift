@@ -1,0 +1,31 @@
+internal import APIClient
+internal import ClusterConnection
+package import ClusterPlanning
+internal import Diagnosis
+internal import DiagnosisClient
+internal import ProblemPlanning
+internal import ResourceModel
+
+extension ClusterHealth {
+    /// Makes the checks of `keelson status` now. The recorded Problems would lag behind a restart.
+    package static func survey(kubeconfig: String) async throws -> ClusterHealth {
+        let endpoint: ClusterEndpoint = try .ofServer(kubeconfig: kubeconfig)
+        let transport = ClusterTransport(endpoint)
+        let servers = ServerFindings(try await ServerSurvey.read(transport) { endpoint })
+        let diagnosis = try await ClusterDiagnosis(
+            transport, namespace: "", home: "default", about: nil, rules: .all())
+        let backups = try await BackupSurvey(
+            ObjectClient(transport, manager: "keelson"), namespace: "")
+        let unread: [Finding] = diagnosis.reader.failures.map {
+            Finding(
+                ObjectID("Resource", "", $0.key), "Unreadable",
+                line: "API: cannot read \($0.key): \($0.value)")
+        }
+        let addresses: [Finding] = MachineFindings.sharedAddresses(in: diagnosis.reader.snapshot)
+        return ClusterHealth(
+            storeProblems: servers.ofStore.map(\.headline),
+            problems: Array(
+                [servers.others, unread, backups.findings, addresses, diagnosis.report.findings]
+                    .joined()))
+    }
+}

@@ -1,0 +1,107 @@
+package import ClusterPlanning
+package import Diagnosis
+package import Objects
+internal import Primitives
+internal import ResourceModel
+
+extension Problem {
+    /// What the receiver has been told.
+    package enum Notification: String, Sendable {
+        /// A message was due, and could not be delivered.
+        case pending = "Pending"
+        case opened = "Opened"
+        case ended = "Ended"
+    }
+
+    /// Holds the problems of cluster-scoped objects, servers and backups, and the receiver's Secret.
+    package static let systemNamespace: String = "kube-system"
+    private static let linesMax: Int = 8
+
+    package var subject: ObjectID {
+        ObjectID(status.object.kind, status.object.namespace, status.object.name)
+    }
+    package var identity: String { Finding.key(subject, status.reason) }
+    package var isOpen: Bool { status.endTime == nil }
+    package var start: WallTime { status.startTime ?? creation }
+    package var severity: Finding.Severity { Finding.Severity(rawValue: status.severity) ?? .note }
+    package var notification: Notification? {
+        get { Notification(rawValue: status.notification) }
+        set { status[optional: \.notification] = newValue?.rawValue }
+    }
+
+    package func isSilenced(at now: WallTime) -> Bool {
+        spec.silenced || now < spec.silencedUntil ?? now
+    }
+
+    init(opening finding: Finding, at start: WallTime) {
+        var digest = Digest()
+        digest.update(Bytes("\(finding.key) \(start.seconds)".utf8))
+        // A missing object can have any text as its name.
+        let readable: String = finding.object.shortName.lowercased().split {
+            !$0.isASCII || !$0.isLetter && !$0.isNumber
+        }.joined(separator: "-")
+        self = .with {
+            $0.metadata.name = "\(readable.prefix(50))-\(digest.text.suffix(8))"
+            $0.metadata.namespace = finding.problemNamespace
+            $0.status.object.kind = finding.object.kind
+            $0.status.object.namespace = finding.object.namespace
+            $0.status.object.name = finding.object.name
+            $0.status.reason = finding.reason
+            $0.status.startTime = start
+        }
+    }
+
+    /// Takes the facts of a finding, each cut to a bound. Details that it lacks stay as they were.
+    package mutating func record(_ finding: Finding) {
+        func cut(_ text: String, _ count: Int) -> String {
+            String(decoding: text.utf8.prefix(count), as: UTF8.self)
+        }
+        func bounded(_ lines: [String]) -> [String] {
+            lines.prefix(Self.linesMax).map { cut($0, 300) }
+        }
+        // The further lines of a message quote a program's output.
+        let lines: [String] = finding.headline.split(separator: "\n").map(String.init)
+        if severity != .outage, finding.severity != .note || status.severity.isEmpty {
+            status.severity = finding.severity.rawValue
+        }
+        status.message = cut(lines.first ?? "", 1_000)
+        status.affects = bounded(
+            finding.affects.map {
+                $0.namespace == finding.object.namespace ? $0.shortName : $0.description
+            })
+        status.evidence = bounded(finding.evidence + lines.dropFirst())
+        if !finding.logLines.isEmpty { status.log = bounded(finding.logLines) }
+        guard let change = finding.change else { return }
+        status.changes = bounded(
+            ([change] + change.others).map {
+                $0.summary + ($0.fields.isEmpty ? "" : ": ")
+                    + $0.fields.map(\.path).joined(separator: ", ")
+            })
+        status[optional: \.undo] = change.undo.flatMap { $0.utf8.count <= 2_000 ? $0 : nil }
+    }
+}
+
+extension Finding {
+    package var problemNamespace: String {
+        object.namespace.isEmpty ? Problem.systemNamespace : object.namespace
+    }
+
+    /// The finding without what a tenant of its object's namespace could not read.
+    package var confined: Finding {
+        let home: String = object.namespace
+        guard !home.isEmpty else { return self }
+        var finding: Finding = self
+        let own = Set(([object] + affects).filter { $0.namespace == home }.map(\.shortName))
+        let foreign: [String] = affects.map(\.shortName).filter { !own.contains($0) }
+        finding.message = foreign.reduce(message) {
+            $0.replacing($1, with: "an object outside this namespace")
+        }
+        finding.evidence.removeAll { line in
+            outsideEvidence.contains(line) || foreign.contains { line.contains($0) }
+        }
+        finding.affects.removeAll { $0.namespace != home }
+        finding.path.removeAll { $0.namespace != home }
+        finding.suspects.removeAll { $0.object.namespace != home }
+        return finding
+    }
+}

@@ -1,0 +1,133 @@
+package import ClusterPlanning
+package import Diagnosis
+package import Objects
+internal import ResourceModel
+
+/// Decides when a finding becomes a Problem, and when that ends, is announced and is deleted.
+package struct ProblemPlanner: Sendable {
+    package enum Step: Sendable {
+        /// Record the finding in the Problem, which is new, has returned or has become more severe.
+        case open(Problem, Finding)
+        case end(Problem)
+        case delete(Problem)
+    }
+
+    package static let countMax: Int = 1_000
+    package static let countMaxInNamespace: Int = 100
+    package static let stepsMax: Int = 10
+    private static let retentionSeconds: Int64 = 7 * 86_400
+    /// A problem that returns within this time is the same problem.
+    private static let recurrenceSeconds: Int64 = 600
+    private static let quietSeconds: Int64 = 20
+    /// A message waits this long, for the problem to pass or for related ones to open.
+    private static let announcementSeconds: Int64 = 20
+
+    /// When the findings were first and last seen, by key. A new controller starts without them.
+    private var sightings: [String: (first: WallTime, last: WallTime)] = [:]
+    private var present: [Finding] = []
+
+    package init() {}
+
+    package mutating func observe(_ findings: [Finding], stored: [Problem], at now: WallTime) {
+        var seen: Set<String> = []
+        // No object can have a longer name, and a Problem's size is bounded.
+        present = findings.filter { $0.key.utf8.count <= 1_000 && seen.insert($0.key).inserted }
+        let open = Set(stored.filter(\.isOpen).map(\.identity))
+        sightings = sightings.filter {
+            open.contains($0.key) || seen.contains($0.key)
+                || now.seconds(since: $0.value.last) <= Self.quietSeconds
+        }
+        for key in seen { sightings[key] = (min(sightings[key]?.first ?? now, now), now) }
+        for key in open where sightings[key] == nil { sightings[key] = (now, now) }
+    }
+
+    package func steps(stored: [Problem], at now: WallTime) -> [Step] {
+        let latest = Dictionary(stored.map { ($0.identity, $0) }) { $0.start < $1.start ? $1 : $0 }
+        var counts = Dictionary(stored.map { ($0.namespace, 1) }, uniquingKeysWith: +)
+        var total: Int = stored.count
+        // The latest Problem of each identity carries its silence.
+        var removable: [Problem] = stored.filter {
+            !$0.isOpen && !($0.isSilenced(at: now) && latest[$0.identity]?.name == $0.name)
+        }.sorted { $0.status.endTime ?? now < $1.status.endTime ?? now }
+        var steps: [Step] = endings(stored, at: now)
+        for finding in present where steps.count < Self.stepsMax {
+            guard let first = sightings[finding.key]?.first,
+                now.seconds(since: first) >= Self.delay(of: finding)
+            else { continue }
+            if var last = latest[finding.key],
+                now.seconds(since: last.status.endTime ?? now) <= Self.recurrenceSeconds
+            {
+                let isWorse: Bool =
+                    finding.severity != last.severity && finding.severity != .note
+                    && last.severity != .outage
+                guard isWorse || !last.isOpen else { continue }
+                if !last.isOpen { last.status.recurrences += 1 }
+                if isWorse || last.notification == .ended {
+                    last.notification = last.notification == .opened ? .pending : nil
+                }
+                last.status.endTime = nil
+                removable.removeAll { $0.name == last.name }
+                steps.append(.open(last, finding))
+                continue
+            }
+            var problem = Problem(opening: finding, at: first)
+            if let last = latest[finding.key], last.isSilenced(at: now) { problem.spec = last.spec }
+            let count: Int = counts[problem.namespace, default: 0]
+            // Notes leave half of the room to what matters.
+            let share: Int = finding.severity == .note ? 2 : 1
+            let isNamespaceFull: Bool = count * share >= Self.countMaxInNamespace
+            // Tenants cannot crowd out the cluster's own problems.
+            if isNamespaceFull
+                || total * share >= Self.countMax && problem.namespace != Problem.systemNamespace
+            {
+                guard share == 1,
+                    let index = removable.firstIndex(where: {
+                        !isNamespaceFull || $0.namespace == problem.namespace
+                    })
+                else { continue }
+                steps.append(.delete(removable.remove(at: index)))
+            }
+            counts[problem.namespace] = count + 1
+            total += 1
+            steps.append(.open(problem, finding))
+        }
+        steps += removable.filter {
+            now.seconds(since: $0.status.endTime ?? now) > Self.retentionSeconds
+        }.map(Step.delete)
+        return Array(steps.prefix(Self.stepsMax))
+    }
+
+    /// Each recurrence doubles the time that a problem must stay away, so one that flaps stays open.
+    private func endings(_ stored: [Problem], at now: WallTime) -> [Step] {
+        stored.filter(\.isOpen).compactMap { problem in
+            let quiet: Int64 = Self.quietSeconds << min(max(0, problem.status.recurrences), 5)
+            guard let last = sightings[problem.identity]?.last, now.seconds(since: last) > quiet
+            else { return nil }
+            var ended: Problem = problem
+            ended.status.endTime = last
+            return .end(ended)
+        }
+    }
+
+    /// How long a finding must last. A crash is recorded early, while its pod still has a log.
+    private static func delay(of finding: Finding) -> Int64 {
+        // A server restarts within this time, as it does in an upgrade.
+        if finding.severity == .note || !finding.needsSubject { return 60 }
+        return finding.mayBeTransient ? 30 : finding.logSource == nil ? 10 : 4
+    }
+
+    /// The problems of the next message, or none if no message is due.
+    package func announcements(stored: [Problem], at now: WallTime) -> [Problem] {
+        let seen = Set(present.map(\.key))
+        let untold: [Problem] = stored.filter { problem in
+            if !problem.isOpen, problem.notification == .opened { return true }
+            guard problem.severity != .note, !problem.isSilenced(at: now) else { return false }
+            return problem.notification == .pending
+                || problem.notification == nil && problem.isOpen && seen.contains(problem.identity)
+        }
+        let due: [Problem] = untold.filter {
+            !$0.isOpen || now.seconds(since: $0.start) >= Self.announcementSeconds
+        }
+        return due.contains(where: \.isOpen) ? untold : due
+    }
+}

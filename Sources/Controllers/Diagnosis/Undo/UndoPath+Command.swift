@@ -1,0 +1,172 @@
+internal import Objects
+internal import ResourceModel
+
+/// What has changed on the path since its last good state, and the command line that takes it back.
+extension UndoPath {
+    package struct Flags: Sendable {
+        /// Name a recording to `keelson restore`.
+        package var restore: [String] = []
+        /// Name the cluster to every command.
+        package var cluster: [String] = []
+
+        package init() {}
+    }
+
+    /// Nil if nothing that the finding suspects differs between the two states.
+    package func change(
+        from good: PastState, to now: PastState, _ writes: [HistoricWrite], flags: Flags
+    ) -> PrecedingChange? {
+        var seen: Set<ObjectID> = []
+        let changes: [PrecedingChange] = writes.filter {
+            $0.revision > good.revision && seen.insert($0.object).inserted
+        }
+        .compactMap { difference(after: $0, good, now) }
+        var steps: [PrecedingChange] = changes.filter(\.isReversible)
+        if admitsNewerObject(restoring: steps.map(\.object), good, now) {
+            steps.removeAll { Self.isGuard($0.object) }
+        }
+        guard var change = steps.first(where: isSuspected) else {
+            return changes.first(where: isSuspected)
+        }
+        change.others = steps.filter { $0.object != change.object }
+        change.undo = commands(for: steps, good, now, flags).map {
+            (["keelson", $0] + flags.cluster.map(\.shellQuoted)).joined(separator: " ")
+        }.joined(separator: " && ")
+        return change
+    }
+
+    private func difference(after write: HistoricWrite, _ good: PastState, _ now: PastState)
+        -> PrecedingChange?
+    {
+        let (before, after): (Resource?, Resource?) = (
+            good.objects[write.object], now.objects[write.object]
+        )
+        // A controller would write its own object again.
+        guard let object = after ?? before, object.controller == nil || after == nil else {
+            return nil
+        }
+        var change = PrecedingChange(write.object, from: before?.json, to: after?.json)
+        change.time = write.time
+        change.revision = write.revision
+        change.user = write.user
+        change.manager = write.manager
+        change.manifestSet = object.annotation("keelson.dev/manifest-set")
+        if change.action == .created { return objects.contains(write.object) ? change : nil }
+        let hasEffect: Bool = change.fields.contains {
+            !$0.path.hasPrefix("metadata.") && $0.path != "spec.replicas"
+        }
+        return isSuspected(change)
+            || hasEffect && write.object.namespace == namespace
+                && write.object.kind != "PersistentVolumeClaim"
+            ? change : nil
+    }
+
+    private func isSuspected(_ change: PrecedingChange) -> Bool {
+        let id: ObjectID = change.object
+        if finding.suspects.contains(where: {
+            [id, id.sibling(id.kind, "")].contains($0.object) && change.concerns($0)
+        }) {
+            return true
+        }
+        // The custom resource that owns a workload stands for it.
+        return finding.affects.contains(id) && !ClusterSnapshot.listedKinds.contains(id.kind)
+            && change.concerns(Finding.Suspect(id))
+    }
+
+    /// Whether going back on a guard would let something in that the good state did not have.
+    private func admitsNewerObject(
+        restoring restored: [ObjectID], _ good: PastState, _ now: PastState
+    ) -> Bool {
+        now.objects.contains { id, object in
+            // Every workload of the namespace draws on its quota.
+            guard
+                finding.object.kind == "ResourceQuota" || id == finding.object
+                    || finding.affects.contains(id),
+                Workload.kinds.contains(id.kind) || ["Pod", "Ingress"].contains(id.kind),
+                object.controller == nil || finding.path.contains(id),
+                !restored.contains(id)
+            else { return false }
+            return PrecedingChange(id, from: good.objects[id]?.json, to: object.json).concerns(
+                Finding.Suspect(id))
+        }
+    }
+
+    private func commands(
+        for steps: [PrecedingChange], _ good: PastState, _ now: PastState, _ flags: Flags
+    ) -> [String] {
+        // The set would apply its commit again at once.
+        var commands: [String] = Set(steps.compactMap(\.manifestSet)).sorted().map {
+            "sync suspend " + $0.shellQuoted
+        }
+        var restored: [ObjectID] = []
+        for step in steps {
+            let id: ObjectID = step.object
+            if step.action == .created {
+                commands.append("delete " + id.arguments)
+            } else if ["Node", "Namespace"].contains(id.kind), let before = good.objects[id],
+                let after = now.objects[id]
+            {
+                let patch: JSON = Self.mergePatch(
+                    from: Self.settings(of: after), to: Self.settings(of: before))
+                commands.append(
+                    "patch \(id.arguments) --type merge -p \(patch.encodedText.shellQuoted)")
+            } else {
+                restored.append(id)
+            }
+        }
+        let restarts: [String] = restarts(after: steps, good)
+        for group in Dictionary(grouping: restored.sorted(), by: \.namespace).sorted(by: {
+            $0.key < $1.key
+        }).map(\.value) {
+            let names: String = group.map(\.shortName.shellQuoted).joined(separator: " ")
+            let waitsInVain: Bool =
+                !restarts.isEmpty && group.contains { Self.rollingKinds.contains($0.kind) }
+            let options: [String] =
+                flags.restore.map(\.shellQuoted) + (waitsInVain ? ["--no-wait"] : [])
+            commands.append(
+                (["restore \(names)\(group[0].namespaceFlag) --to r\(good.revision)"] + options)
+                    .joined(separator: " "))
+        }
+        return commands + restarts
+    }
+
+    /// Pods read their configuration once, and a StatefulSet does not replace a pod that is not ready.
+    private func restarts(after steps: [PrecedingChange], _ good: PastState) -> [String] {
+        let changed: Set<ObjectID> = Set(steps.filter { $0.action == .changed }.map(\.object))
+        return finding.path.filter { Self.rollingKinds.contains($0.kind) && !finding.pods.isEmpty }
+            .compactMap { id in
+                guard let workload = good.objects[id], workload.controller == nil else {
+                    return nil
+                }
+                let isStale: Bool =
+                    finding.reason != "KeyNotFound"
+                    && Workload.template(of: workload).spec.references(in: id.namespace).contains {
+                        changed.contains($0.object)
+                    }
+                guard id.kind == "StatefulSet", finding.reason != Analyzer.requestsFail else {
+                    return isStale ? "rollout restart " + id.arguments : nil
+                }
+                let pods: [String] = Set(finding.pods.map(\.name)).sorted().filter {
+                    $0.wholeMatch(of: #/(.*)-\d+/#)?.1 == id.name[...]
+                }
+                return !pods.isEmpty && (isStale || changed.contains(id))
+                    ? "delete pod " + pods.joined(separator: " ") + id.namespaceFlag : nil
+            }
+    }
+
+    /// What a user sets on a Node or a Namespace.
+    private static func settings(of object: Resource) -> JSON {
+        ["metadata": ["labels": object.labels ?? [:]], "spec": object.json["spec"] ?? [:]]
+    }
+
+    private static func mergePatch(from present: JSON?, to wanted: JSON?) -> JSON {
+        guard let old = present.objectValue, let new = wanted.objectValue else {
+            return wanted ?? .null
+        }
+        var patch: JSON = [:]
+        for name in (old.members + new.members).map(\.name) where old[name] != new[name] {
+            patch[name] = mergePatch(from: old[name], to: new[name])
+        }
+        return patch
+    }
+}

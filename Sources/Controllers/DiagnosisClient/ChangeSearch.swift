@@ -1,0 +1,159 @@
+internal import APIClient
+internal import Diagnosis
+internal import Kinds
+internal import Messages
+internal import Objects
+internal import ResourceModel
+
+/// Reads the history that `UndoPath` needs to find the last good state of a finding's path.
+struct ChangeSearch {
+    /// How many past states are diagnosed for one finding.
+    private static let statesMax: Int = 20
+
+    let client: ObjectClient
+    let history: ObjectClient
+    let diagnosis: ClusterDiagnosis
+    /// How far before the finding to look, in turn.
+    let windowsSeconds: [Int64]
+    let flags: UndoPath.Flags
+    let deadline: ContinuousClock.Instant
+
+    func change(before finding: Finding) async throws(APIFailure) -> PrecedingChange? {
+        guard !finding.suspects.isEmpty else { return nil }
+        let snapshot: ClusterSnapshot = diagnosis.reader.snapshot
+        let onset: Int64 = min(finding.since ?? snapshot.now, snapshot.now).seconds
+        guard let newest = try await get("", [:])["revision"].integerValue else {
+            return await lastManager(of: finding, until: onset + 2)
+        }
+        let path = UndoPath(finding, in: diagnosis.report, of: snapshot)
+        var writes: [HistoricWrite] = []
+        var latest: PrecedingChange?
+        for window in windowsSeconds {
+            let known: Int = writes.count
+            writes = try await self.writes(on: path, after: onset - window)
+            guard writes.count > known,
+                let now = try await state(of: path, at: "r\(newest)", snapshot.now.seconds, writes)
+            else { continue }
+            for moment in path.candidates(writes).prefix(Self.statesMax) {
+                guard .now < deadline else {
+                    throw .serviceUnavailable("it takes too long; name one object")
+                }
+                let point: String =
+                    moment.revision.map { "r\($0)" } ?? Timestamp.text(seconds: moment.seconds)
+                guard let past = try await state(of: path, at: point, moment.seconds, writes) else {
+                    break
+                }
+                let change: PrecedingChange? = path.change(
+                    from: past, to: now, writes, flags: flags)
+                latest = latest ?? change
+                guard path.isGood(past, writes) else { continue }
+                if let change { return await addingCommit(to: change) }
+                if path.mayFailUnchanged { break }
+            }
+        }
+        // Without a good state, the last change is still worth knowing.
+        latest?.undo = nil
+        return latest
+    }
+
+    private func writes(on path: UndoPath, after seconds: Int64) async throws(APIFailure)
+        -> [HistoricWrite]
+    {
+        var writes: [Int64: HistoricWrite] = [:]
+        for id in path.objects {
+            guard var query = scope(of: id) else { continue }
+            query["after"] = Timestamp.text(seconds: seconds)
+            query["limit"] = "1000"
+            for item in KeelsonV1.ChangeList(try await get("/changes", query) ?? .null).items
+            where !item.byController {
+                var write = HistoricWrite(
+                    ObjectID(id.kind, id.namespace, item.name),
+                    item.type == "ADDED" ? .created : item.type == "DELETED" ? .deleted : .changed,
+                    revision: item.revision, time: item.time)
+                write.user = item.user
+                write.manager = item.manager
+                writes[item.revision] = write
+            }
+        }
+        return writes.values.sorted { $0.revision > $1.revision }
+    }
+
+    /// Nil if history does not reach that far.
+    private func state(
+        of path: UndoPath, at point: String, _ seconds: Int64, _ writes: [HistoricWrite]
+    ) async throws(APIFailure) -> PastState? {
+        let outside: Set<ObjectID> = Set(
+            writes.map(\.object).filter { $0.namespace.isEmpty || $0.namespace != path.namespace })
+        var objects: [Resource] = []
+        var revision: Int64 = 0
+        for var query in (path.namespace.isEmpty ? [] : [["namespace": path.namespace]])
+            + outside.compactMap(scope)
+        {
+            query["at"] = point
+            guard let list = try await get("/objects", query) else { return nil }
+            revision = list["revision"].integerValue ?? 0
+            // A custom kind may have the name of a built-in one.
+            objects += KeelsonV1.HistoryObjectList(list).items.map { Resource($0.object.json) }
+                .filter { kind(named: $0.kind.kind)?.group == $0.kind.group }
+        }
+        var state = PastState(
+            revision: revision, time: WallTime(seconds: seconds), objects: objects)
+        for (id, object) in state.objects where id.kind == "Secret" {
+            state.certificates[id] = SnapshotReader.certificate(in: object.json)
+        }
+        return state
+    }
+
+    /// A tenant may not read the set, and learns only its name.
+    private func addingCommit(to given: PrecedingChange) async -> PrecedingChange {
+        guard let name = given.manifestSet else { return given }
+        var change: PrecedingChange = given
+        let set: JSON? = try? await client.call(
+            APIRequest("GET", SnapshotReader.path(.manifestSet, "", name)))
+        change.commit = set.map { SyncV1alpha1.ManifestSet($0).status.commit }
+        return change
+    }
+
+    private func lastManager(of finding: Finding, until end: Int64) async -> PrecedingChange? {
+        var written: [PrecedingChange] = []
+        for suspect in finding.suspects where !suspect.object.name.isEmpty {
+            // What cannot be read has no known manager.
+            guard let kind = kind(named: suspect.object.kind),
+                let object = try? await client.call(
+                    APIRequest(
+                        "GET",
+                        SnapshotReader.path(kind, suspect.object.namespace, suspect.object.name))),
+                let change = PrecedingChange(lastManagerOf: object, suspect)
+            else { continue }
+            written.append(change)
+        }
+        return written.filter { Timestamp.seconds($0.time) ?? 0 <= end }.max { $0.time < $1.time }
+    }
+
+    private func kind(named name: String) -> KindDefinition? {
+        SnapshotReader.kinds[name] ?? diagnosis.reader.rules.kinds.first { $0.kind == name }
+    }
+
+    private func scope(of id: ObjectID) -> [String: String]? {
+        kind(named: id.kind).map {
+            [
+                "resource": $0.resource + ($0.group.isEmpty ? "" : "." + $0.group),
+                "namespace": id.namespace, "name": id.name,
+            ]
+        }
+    }
+
+    /// Nil for what the user may not read, or history does not have.
+    private func get(_ route: String, _ query: [String: String]) async throws(APIFailure) -> JSON? {
+        let text: String = query.filter { !$0.value.isEmpty }.map {
+            $0.key + "=" + ObjectClient.escaped($0.value)
+        }.sorted().joined(separator: "&")
+        do throws(APIFailure) {
+            return try await history.call(
+                APIRequest("GET", "/keelson/v1/history" + route + (text.isEmpty ? "" : "?" + text)))
+        } catch {
+            guard [400, 403, 404, 410].contains(error.code) else { throw error }
+            return nil
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package import APIClient
+package import Diagnosis
+internal import Kinds
+internal import Objects
+internal import Primitives
+internal import ResourceModel
+
+/// Adds log lines and the preceding changes to findings.
+package struct FindingDetails: Sendable {
+    package static let findingsMax: Int = 25
+    private static let logLineCount: Int = 5
+    private static let timeMax: Duration = .seconds(10)
+
+    /// The store answers for the last minutes at once. A backup is read only if that finds nothing.
+    package var windowsSeconds: [Int64] = [240, 86_400]
+    package var flags = UndoPath.Flags()
+    private let client: ObjectClient
+    private let history: ObjectClient
+
+    /// - Parameter recording: Serves the history in place of the cluster.
+    package init(_ transport: any APITransport, recording: (any APITransport)? = nil) {
+        client = ObjectClient(transport, manager: "keelson")
+        history = ObjectClient(recording ?? transport, manager: "keelson")
+    }
+
+    /// - Returns: Also what could not be read, each with the reason.
+    package func adding(to given: [Finding], of diagnosis: ClusterDiagnosis) async -> (
+        findings: [Finding], omissions: [String: String]
+    ) {
+        var findings: [Finding] = given
+        var omissions: [String: String] = [:]
+        let search = ChangeSearch(
+            client: client, history: history, diagnosis: diagnosis, windowsSeconds: windowsSeconds,
+            flags: flags, deadline: .now + Self.timeMax)
+        for index in findings.indices.prefix(Self.findingsMax) {
+            guard .now < search.deadline else {
+                omissions["logs and history of later problems"] =
+                    "it takes too long; name one object"
+                break
+            }
+            do throws(APIFailure) {
+                if let source = findings[index].logSource {
+                    findings[index].logLines = try await lastLines(source)
+                }
+            } catch {
+                omissions["logs"] = error.message
+            }
+            do throws(APIFailure) {
+                findings[index].change = try await search.change(before: given[index])
+            } catch {
+                omissions["history"] = error.message
+            }
+        }
+        return (findings, omissions)
+    }
+
+    private func lastLines(_ source: Finding.LogSource) async throws(APIFailure) -> [String] {
+        var text: String = source.terminationMessage
+        if text.isEmpty {
+            let query: String =
+                "container=\(ObjectClient.escaped(source.container))&previous=\(source.isPrevious)&tailLines=\(Self.logLineCount)&limitBytes=65536"
+            let target: String =
+                SnapshotReader.path(.pod, source.pod.namespace, source.pod.name) + "/log?" + query
+            text = String(decoding: try await client.stream(target).body(), as: UTF8.self)
+        }
+        let secrets: [String] = await secretValues(of: source.secrets)
+        return text.split(whereSeparator: \.isNewline).suffix(Self.logLineCount).map { line in
+            String(secrets.reduce(String(line)) { $0.replacing($1, with: "***") }.prefix(300))
+        }
+    }
+
+    /// Applications print their connection strings when they crash. The longest value comes first.
+    private func secretValues(of secrets: [ObjectID]) async -> [String] {
+        // A user who may not read a Secret sees no more than `keelson logs` shows.
+        let objects: [JSON] = await secrets.concurrentMap(width: SnapshotReader.width) { [client] in
+            try await client.call(
+                APIRequest("GET", SnapshotReader.path(.secret, $0.namespace, $0.name)))
+        }.compactMap { try? $0.get() }
+        return objects.flatMap { CoreV1.Secret($0).data.entries }.compactMap {
+            Base64.decode($0.value)
+        }
+        .flatMap { String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isNewline) }
+        .filter { $0.count >= 4 }.map(String.init).sorted { $0.count > $1.count }
+    }
+}

@@ -1,0 +1,168 @@
+import ClusterPlanning
+import Diagnosis
+import Objects
+import ProblemPlanning
+import ResourceModel
+import Testing
+
+private func finding(
+    _ name: String = "web", in namespace: String = "shop", _ message: String = "crashes"
+) -> Finding {
+    Finding(ObjectID("Deployment", namespace, name), "CrashLoop", message)
+}
+
+/// Performs a planner's steps and messages every two seconds, as the controller does.
+private struct Cluster {
+    var planner = ProblemPlanner()
+    var stored: [Problem] = []
+    var messages: [[String]] = []
+    var writes = 0
+    var receives = true
+    var now = WallTime(seconds: 1_000)
+
+    mutating func run(_ findings: [Finding], for seconds: Int) {
+        for _ in 0..<seconds / 2 {
+            now = WallTime(seconds: now.seconds + 2)
+            planner.observe(findings, stored: stored, at: now)
+            let due = planner.announcements(stored: stored, at: now)
+            if receives, !due.isEmpty {
+                messages.append(due.map { ($0.isOpen ? "+" : "-") + $0.subject.name }.sorted())
+            }
+            for var problem in due where receives || problem.notification == nil {
+                problem.notification = !receives ? .pending : problem.isOpen ? .opened : .ended
+                save(problem)
+            }
+            for step in planner.steps(stored: stored, at: now) {
+                switch step {
+                case .open(var problem, let finding):
+                    problem.record(finding)
+                    save(problem)
+                case .end(let problem): save(problem)
+                case .delete(let problem): stored.removeAll { $0.name == problem.name }
+                }
+            }
+        }
+    }
+
+    private mutating func save(_ problem: Problem) {
+        writes += 1
+        stored = stored.filter { $0.name != problem.name } + [problem]
+    }
+}
+
+@Suite struct ProblemPlannerTests {
+    @Test(arguments: [(6, 0, 0), (14, 1, 0), (600, 1, 2)])
+    func `a finding is recorded and announced only if it lasts`(
+        seconds: Int, records: Int, messages: Int
+    ) {
+        var cluster = Cluster()
+        cluster.run([finding()], for: seconds)
+        cluster.run([], for: 60)
+        #expect(cluster.stored.map(\.isOpen) == Array(repeating: false, count: records))
+        #expect(cluster.messages.count == messages)
+    }
+
+    @Test func `a new text and a new leader write nothing`() {
+        var cluster = Cluster()
+        cluster.run([finding()], for: 60)
+        cluster.planner = ProblemPlanner()
+        cluster.run([finding("web", "crashes again")], for: 60)
+        #expect(cluster.writes == 2)
+        cluster.planner = ProblemPlanner()
+        cluster.run([], for: 60)
+        #expect(cluster.messages == [["+web"], ["-web"]])
+    }
+
+    @Test func `a problem that flaps stays one, and falls silent`() {
+        var cluster = Cluster()
+        for _ in 0..<20 {
+            cluster.run([finding()], for: 30)
+            cluster.run([], for: 60)
+        }
+        #expect(cluster.stored.map(\.isOpen) == [true])
+        #expect(cluster.messages.count == 5)
+    }
+
+    @Test func `problems that begin together are one message`() {
+        var cluster = Cluster()
+        cluster.run([finding("a")], for: 6)
+        cluster.run([finding("a"), finding("b")], for: 60)
+        cluster.run([], for: 60)
+        #expect(cluster.messages == [["+a", "+b"], ["-a", "-b"]])
+    }
+
+    @Test func `an outage that ends while the receiver is away is still told`() {
+        var cluster = Cluster(receives: false)
+        cluster.run([finding()], for: 60)
+        cluster.run([], for: 60)
+        cluster.receives = true
+        cluster.run([], for: 10)
+        #expect(cluster.messages == [["-web"]])
+    }
+
+    @Test func `a silence outlasts the retention, and a timed one ends`() {
+        var cluster = Cluster()
+        cluster.run([finding()], for: 14)
+        cluster.stored[0].spec.silencedUntil = WallTime(seconds: 30 * 86_400)
+        cluster.run([], for: 60)
+        cluster.now = WallTime(seconds: 20 * 86_400)
+        cluster.run([], for: 10)
+        cluster.run([finding()], for: 60)
+        #expect(cluster.messages == [])
+        #expect(cluster.stored.map(\.isOpen) == [true])
+        cluster.now = WallTime(seconds: 30 * 86_400)
+        cluster.run([finding()], for: 10)
+        #expect(cluster.messages == [["+web"]])
+    }
+
+    @Test func `one namespace cannot crowd out another, and ended problems make room`() {
+        var cluster = Cluster()
+        cluster.run((0..<130).map { finding("w\($0)") } + [finding(in: "other")], for: 40)
+        #expect(
+            cluster.stored.count { $0.namespace == "shop" } == ProblemPlanner.countMaxInNamespace)
+        #expect(cluster.stored.count { $0.namespace == "other" } == 1)
+        cluster.run([finding("late")], for: 50)
+        #expect(cluster.stored.filter(\.isOpen).map(\.subject.name) == ["late"])
+        #expect(cluster.stored.count == ProblemPlanner.countMaxInNamespace + 1)
+    }
+
+    @Test func `a tenant's problem names nothing outside its namespace`() {
+        var shared = finding("db", "is scaled to zero, but deployment/billing calls it")
+        shared.affects = [
+            ObjectID("Service", "shop", "db"), ObjectID("Deployment", "other", "billing"),
+        ]
+        shared.evidence = ["deployment/billing refers to it", "node gpu-1 is cordoned", "own"]
+        shared.outsideEvidence = ["node gpu-1 is cordoned"]
+        var cluster = Cluster()
+        cluster.run([shared.confined], for: 20)
+        #expect(cluster.stored[0].status.evidence == ["own"])
+        #expect(!cluster.stored[0].json.encodedText.contains("billing"))
+    }
+
+    @Test(arguments: ProblemMessage.Format.allCases)
+    func `a message has no log line unless asked, and stays text`(format: ProblemMessage.Format) {
+        var odd = finding("a\"\\b", "<!channel> failed\nprivate output")
+        odd.logLines = ["private " + String(repeating: "é", count: 9_000)]
+        var cluster = Cluster()
+        cluster.run([odd], for: 20)
+        func body(_ problems: [Problem], logs: Bool) -> String {
+            String(
+                decoding: ProblemMessage(
+                    problems, as: format, .with { $0.includeLogs = logs }, at: cluster.now
+                ).body, as: UTF8.self)
+        }
+        #expect(!body(cluster.stored, logs: false).contains("private"))
+        #expect(body(cluster.stored, logs: true).contains("Log: private"))
+        let sent = body(cluster.stored, logs: false)
+        let json = try? JSON(parsing: sent)
+        let text = json["text"].stringValue ?? json[0]["annotations"]["summary"].stringValue ?? sent
+        #expect(text.contains(format == .slack ? "&lt;!channel&gt;" : "<!channel>"))
+        #expect(
+            format != .ntfy
+                || body(Array(repeating: cluster.stored[0], count: 99), logs: true).utf8.count
+                    <= 4_096
+        )
+        #expect(NameRule.dns1123Subdomain.allows(cluster.stored[0].name))
+        #expect(Problem.metrics(of: cluster.stored, at: cluster.now).contains(#"name="a\"\\b""#))
+    }
+}

@@ -1,0 +1,158 @@
+import Diagnosis
+import Objects
+import ResourceModel
+import Testing
+
+private let owned = """
+    ReplicaSet/web-1: {metadata: {ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, uid: Deployment/web, controller: true}]}}
+    Pod/web: {metadata: {ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web-1, uid: ReplicaSet/web-1, controller: true}]}}
+    """
+private let crashes =
+    "\nPod/web: {status: {conditions: [{type: Ready, status: 'False', lastTransitionTime: NEW}], containerStatuses: [{name: c, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}}]}}"
+private let isRefused =
+    "\nReplicaSet/web-1: {status: {conditions: [{type: ReplicaFailure, status: 'True', message: 'exceeded quota: q, requested'}]}}"
+private let newPod = "\nPod/web: {metadata: {creationTimestamp: NEW, resourceVersion: '999'}}"
+private let password = "Secret/login: {data: {password: eQ==}}"
+private let template =
+    "Deployment/web: {spec: {template: {metadata: {annotations: {checksum: b}}}}}"
+private let quota = "ResourceQuota/q: {spec: {hard: {pods: '1'}}}"
+private let requestsFail = """
+    Lease/web: {metadata: {labels: {keelson.dev/ingress-backend: web}, annotations: {keelson.dev/backend-failure:
+      '{"status": 500, "since": "1970-01-01T00:59:50Z", "lastFailure": "1970-01-01T00:59:58Z"}'}}}
+    """
+
+private func selector(_ app: String) -> String { "Service/web: {spec: {selector: {app: \(app)}}}" }
+
+/// The first object of each edit is a user's write, at the revisions 10, 20 and so on.
+private let stories: [([String], String?)] = [
+    ([selector("wbe"), selector("wep")], "restore service/web -n shop --to r9"),
+    ([selector("wbe"), selector("web"), selector("wep")], "restore service/web -n shop --to r29"),
+    (
+        [password, template + crashes],
+        "restore deployment/web secret/login -n shop --to r9 --no-wait && keelson rollout restart deployment/web -n shop"
+    ),
+    ([password + newPod, template + crashes], "restore deployment/web -n shop --to r19"),
+    ([password + newPod, "Node/n: {}" + crashes], nil),
+    ([quota + isRefused], "delete resourcequota/q -n shop"),
+    (
+        [quota, "Deployment/web: {spec: {replicas: 9}}" + isRefused],
+        "restore deployment/web -n shop --to r19"
+    ),
+    ([quota, "Deployment/big: {spec: {replicas: 0}}" + isRefused], nil),
+    (
+        ["Service/db: {spec: {ports: [{port: 5433}]}}\n" + requestsFail],
+        "restore service/db -n shop --to r9"
+    ),
+    (
+        [
+            "Service/web: {metadata: {annotations: {keelson.dev/manifest-set: shop}}, spec: {selector: {app: wbe}}}"
+        ],
+        "sync suspend shop && keelson restore service/web -n shop --to r9"
+    ),
+]
+
+@Suite struct UndoTests {
+    @Test(arguments: stories)
+    func `the undo goes to the last good state`(edits: [String], command: String?) throws {
+        let sites = try (0...edits.count).map { try Site([owned] + edits.prefix($0)) }
+        func state(_ count: Int) -> PastState {
+            PastState(
+                revision: Int64(count * 10 + 9), time: WallTime(seconds: 3_600),
+                objects: sites[count].all)
+        }
+        let report = sites[edits.count].diagnose()
+        let path = UndoPath(
+            try #require(report.findings.first), in: report, of: sites[edits.count].snapshot)
+        let writes: [HistoricWrite] = edits.enumerated().map { index, edit in
+            let words = edit.split { "/:".contains($0) }.map(String.init)
+            let id = ObjectID(words[0], "shop", words[1])
+            return HistoricWrite(
+                id, state(index).objects[id] == nil ? .created : .changed,
+                revision: Int64(index * 10 + 10),
+                time: WallTime(seconds: Int64(index * 100 + 100)).text)
+        }.filter { path.contains($0.object) }.reversed()
+        let states: [PastState] = path.candidates(writes).map {
+            state(Int($0.revision.map { $0 / 10 } ?? $0.seconds / 100))
+        }
+        let good = try #require(states.first { path.isGood($0, writes) })
+        #expect(
+            path.change(from: good, to: state(edits.count), writes, flags: .init())?.undo
+                == command.map { "keelson " + $0 })
+    }
+
+    @Test(arguments: [
+        ("{}", "Deployment/shop/web/RequestsFail"),
+        (
+            "{StatefulSet/db: {spec: {replicas: 0}}, Pod/db: null, EndpointSlice/db: null}",
+            "StatefulSet/shop/db/ScaledToZero"
+        ),
+        (
+            "{Deployment/web: {spec: {replicas: 0}}, Pod/web: null, EndpointSlice/web: null}",
+            "Deployment/shop/web/ScaledToZero"
+        ),
+        (
+            "NetworkPolicy/p: {spec: {podSelector: {matchLabels: {app: db}}, policyTypes: [Ingress], ingress: [{from: [{podSelector: {matchLabels: {app: wbe}}}]}]}}",
+            "NetworkPolicy/shop/p/TrafficDenied"
+        ),
+    ])
+    func `failing requests start the search along the path`(edit: String, key: String) throws {
+        #expect(try Site([edit]).diagnose().findings.map(\.key) == [])
+        #expect(try Site([edit, requestsFail]).diagnose().findings.map(\.key) == [key])
+    }
+
+    @Test(arguments: [
+        ("Ingress/shop: null", ["DeletedInUse"]), ("{}", []),
+        ("{Ingress/shop: null, Ingress/new: {spec: {rules: [{host: shop.test}]}}}", []),
+    ])
+    func `an Ingress that had traffic is missed`(edit: String, reasons: [String]) throws {
+        let lease =
+            "Lease/web: {metadata: {labels: {keelson.dev/ingress-backend: web}, annotations: {keelson.dev/deleted-ingress: shop shop.test}}}"
+        #expect(try Site([lease, edit]).diagnose().findings.map(\.reason) == reasons)
+    }
+
+    @Test(arguments: [("True", true), ("False", false)])
+    func `a standby is a note while another pod is ready`(otherIsReady: String, isNote: Bool) throws
+    {
+        let report = try Site([
+            "Pod/db: {status: {conditions: [{type: Ready, status: '\(otherIsReady)'}]}}",
+            """
+            Pod/db-1:
+              metadata: {labels: {app: db}, ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: db, controller: true}]}
+              spec: {nodeName: "n", containers: [{name: c, readinessProbe: {exec: {command: [is-primary]}}}]}
+              status: {phase: Running, containerStatuses: [{name: c, state: {running: {startedAt: OLD}}}]}
+            """,
+        ]).diagnose()
+        #expect((isNote ? report.notes : report.findings).map(\.reason) == ["ReadinessProbe"])
+    }
+
+    @Test func `an unused Service is a note, unless it is asked about`() throws {
+        let report = try Site(["Service/legacy: {spec: {selector: {app: retired}}}"]).diagnose()
+        #expect(report.findings.isEmpty)
+        #expect(report.notes.map(\.reason) == ["SelectsNoPods"])
+        #expect(report.findings(about: [ObjectID("Service", "shop", "legacy")]).count == 1)
+    }
+
+    @Test(arguments: [("*/5 * * * *", ["ScheduleBlocked"]), ("0 3 * * *", [])])
+    func `a Job that blocks its schedule is a problem`(schedule: String, reasons: [String]) throws {
+        let site = try Site([
+            "CronJob/c: {spec: {schedule: '\(schedule)', concurrencyPolicy: Forbid}}",
+            "Job/c-1: {metadata: {creationTimestamp: OLD, ownerReferences: [{apiVersion: batch/v1, kind: CronJob, name: c, controller: true}]}}",
+        ])
+        #expect(site.diagnose().findings.map(\.reason) == reasons)
+    }
+
+    @Test func `what is worse is told by object, reason and severity`() {
+        func down(_ name: String, _ text: String = "not ready", isLatent: Bool = false) -> Finding {
+            Finding(
+                ObjectID("Node", "", name), "NodeNotReady", line: "node/\(name): \(text)",
+                isLatent: isLatent)
+        }
+        let baseline = HealthBaseline([down("worker-1"), down("worker-3", isLatent: true)])
+        let now = [down("worker-1", "another text"), down("worker-2"), down("worker-3")]
+        #expect(baseline.worse(among: now).map(\.object.name) == ["worker-2", "worker-3"])
+        #expect(baseline.worse(among: [down("worker-1"), down("worker-1")]).count == 1)
+        #expect(
+            HealthBaseline(entries: ["node/worker-: not ready"]).worse(among: [down("worker-1")])
+                .isEmpty)
+    }
+}

@@ -1,0 +1,50 @@
+# record-server.sh KEELSON FILE: writes the server.tar.xz that released-server.sh opens, once for each release.
+. "$(dirname "$0")/../Harness/machines.sh"
+. "$HERE/systemd-machines.sh"
+PATH=$ROOT/.build/tools/helm/bin:$PATH
+
+step "an upgrade under systemd, which stays unconfirmed"
+COMPRESSION=1 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/first"
+must dpkg-deb --raw-extract "$T"/first/*.deb "$T/tree"
+echo next >> "$T/tree/usr/bin/keelson"
+sed -i 's/^Version: .*/&.next/' "$T/tree/DEBIAN/control"
+must dpkg-deb -Zzstd -z1 --build "$T/tree" "$T/next"
+boot s1
+must inside s1 sh -c 'cat > /tmp/release && dpkg --install /tmp/release' < "$(echo "$T"/first/*.deb)"
+printf 'KEELSON_FLAGS="--api-listen 10.9.0.1:6443 --runtime process"\nETCD_WAL_SEGMENT_BYTES=4194304\n' > "$T/settings"
+must inside s1 sh -c 'cat > /etc/default/keelson-server && systemctl enable --now keelson-server' < "$T/settings"
+export KUBECONFIG=$T/s1/lib/keelson/server/kubeconfig
+eventually says 'All is well' k status
+must says 'The cluster is upgraded' k upgrade "$T/next" --skip-backup
+must inside s1 systemctl stop keelson-server
+mkdir -p /run/fixture/manifests/shop/templates /run/wheels /run/model && cd /run/fixture || exit
+cp -a "$T/s1/lib/keelson/server" server
+
+step "a chart, settings, a model and a named backup"
+printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' > manifests/shop/Chart.yaml
+cat > manifests/shop/templates/all.yaml <<'END'
+{apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {password: "{{ randAlphaNum 16 }}"}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: chart}, data: {version: "{{ .Chart.Version }}"}}
+END
+TRAINED=$(PYTHONPATH=$HERE/../Models python3 -Bc 'import releases; print(releases.TRAINED)')
+must mount --bind "$TRAINED/wheels" /run/wheels
+export PIP_NO_INDEX=1 PIP_FIND_LINKS=/run/wheels KUBECONFIG=/run/fixture/server/kubeconfig
+must k up --data-dir "$PWD/server" --api-listen 127.0.0.1:6443 --runtime process --node-name s1 --backup-dir "$PWD/backups" --manifests "$PWD/manifests"
+eventually k wait --for condition=Ready manifestset/manifests --timeout 1s
+must k patch clustersettings default --type merge -p '{"spec": {"registryMirrors": {"registry.example": ["http://127.0.0.1:5000"]}}}'
+must k create configmap settings --from-literal colour=red
+must k backup now red --keep-for 36500d
+must k patch configmap settings -p '{"data": {"colour": "blue"}}'
+printf 'def predict(rows):\n    return [1] * len(rows)\n' > /run/model/predict.py
+printf 'town,rooms\nHilo,3\nKona,4\n' > "$T/rows.csv"
+must k model serve /run/model --name m --example "$T/rows.csv"
+must says rooms field model/m-1 ..schema
+field model/m-1 ..schema > schema.txt
+field secret/login .data.password > password.txt
+k get controllerrevisions,deployments,replicasets -o name > names.txt
+must k down --purge --data-dir "$PWD/server"
+rm -rf server/node server/sync server/*.log server/upgrade/{new,previous}/*
+find server -type f -size +1M ! -path '*/member/*' -delete
+must tar -cSJf "$2" .
+passed

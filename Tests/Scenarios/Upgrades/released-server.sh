@@ -1,0 +1,30 @@
+# released-server.sh KEELSON COMMIT: the data directory of a released server opens with its set, settings, upgrade, model and
+# named backup. There is no node, since an index may no longer have the model's locked packages.
+. "$(dirname "$0")/../Harness/harness.sh"
+PATH=$ROOT/.build/tools/helm/bin:$PATH
+mkdir /run/fixture && cd /run/fixture || exit
+must tar -xf "$ROOT/Tests/CLI/EndToEndTests/Released/$2/server.tar.xz"
+DATA=$PWD/server
+export KUBECONFIG=$DATA/kubeconfig
+must k up --data-dir "$DATA" --api-listen 127.0.0.1:6443 --node-name s1 --roles store,api,controllers --backup-dir "$PWD/backups" --manifests "$PWD/manifests"
+must says 127.0.0.1:5000 field clustersettings/default .spec.registryMirrors
+
+step "the set follows its chart, and keeps the generated password"
+sed -i s/1.0.0/1.1.0/ manifests/shop/Chart.yaml
+eventually says '^1.1.0$' field configmap/chart .data.version
+eventually k wait --for condition=Ready manifestset/manifests --timeout 1s
+must diff password.txt <(field secret/login .data.password)
+
+step "the model keeps its schema and its revision"
+must k scale modeldeployment/m --replicas 2
+eventually says '^2$' field replicasets ..spec.replicas
+must diff names.txt <(k get controllerrevisions,deployments,replicasets -o name)
+must diff schema.txt <(field model/m-1 ..schema)
+
+step "the named backup restores, and the upgrade can be confirmed"
+must k restore configmap/settings --to red --yes
+must says '^red$' field configmap/settings .data.colour
+must says '^Upgraded$' field clusterupgrade/default .status.phase
+must says confirmed k upgrade --confirm
+must k down --data-dir "$DATA"
+passed
