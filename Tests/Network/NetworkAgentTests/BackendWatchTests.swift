@@ -15,7 +15,9 @@ import Testing
     ])
     func `a backend fails if enough of its recent requests do`(story: String, fails: Bool) {
         var (watch, report, replicas) = (BackendWatch(), RouteReport(), ["old"])
-        for (second, word) in ([""] + story.split(separator: " ")).enumerated() {
+        for (second, word) in (" " + story).split(separator: " ", omittingEmptySubsequences: false)
+            .enumerated()
+        {
             for letter in word {
                 switch letter {
                 case "N": replicas = ["new"]

@@ -8,7 +8,7 @@ private let extensions: Set = [
     "png", "py", "service", "sh", "socket", "svg", "swift", "toml", "txt", "xz", "yaml",
 ]
 
-private let bytesMax = 512 << 10
+private let bytesMax = 1 << 20
 
 /// Rules that keep stray files, such as a profile or a build's output, out of the repository.
 let fileRules: [Rule] = [
