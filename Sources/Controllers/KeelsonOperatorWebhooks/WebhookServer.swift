@@ -1,6 +1,6 @@
 internal import KeelsonOperator
-internal import Primitives
 internal import KeelsonWebhooks
+internal import Primitives
 
 /// Serves an operator's webhooks, and registers them with the API server.
 package final class WebhookServer: WebhookServing {

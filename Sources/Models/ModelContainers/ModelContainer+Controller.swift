@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ClusterConnection
 internal import HealthPages
+internal import KeelsonWebhooks
 internal import Logging
 internal import ModelControllers
 internal import ModelKinds
@@ -11,7 +12,6 @@ internal import Planning
 internal import Reconciliation
 internal import ResourceModel
 internal import StockServing
-internal import KeelsonWebhooks
 
 /// Each replica serves the webhooks, and the leader runs the planners.
 extension ModelContainer {

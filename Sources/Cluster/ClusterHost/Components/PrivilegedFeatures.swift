@@ -104,6 +104,7 @@ package struct PrivilegedFeature: Sendable {
         ),
         PrivilegedFeature(
             name: "volume-backups", power: "the node backs up and restores a claim's files",
-            safeguard: "[a tenant restores only its own namespace's backups](../guides/VOLUME-BACKUPS.md)"),
+            safeguard:
+                "[a tenant restores only its own namespace's backups](../guides/VOLUME-BACKUPS.md)"),
     ]
 }

@@ -1,5 +1,5 @@
-internal import Kinds
 internal import KeelsonObjectModel
+internal import Kinds
 internal import Objects
 package import ResourceModel
 
