@@ -31,6 +31,8 @@ package struct ProblemController: Sendable {
 
     /// False in a rehearsal, whose receiver is that of the real cluster.
     package var notifies: Bool = true
+    /// False in the cluster simulator, where no connection leads to a pod.
+    package var readsLogs: Bool = true
     private let transport: any APITransport
     private let client: ObjectClient
     private let loop: ControllerLoop
@@ -184,7 +186,9 @@ package struct ProblemController: Sendable {
         var details = FindingDetails(transport)
         // Looking further back would unpack a backup for every problem.
         details.windowsSeconds = [240]
-        let (reader, confined): (FindingDetails, Finding) = (details, finding.confined)
+        var visible: Finding = finding.confined
+        if !readsLogs { visible.logSource = nil }
+        let (reader, confined): (FindingDetails, Finding) = (details, visible)
         let detailed: Finding? = await withTaskGroup(of: Finding?.self) { group in
             defer { group.cancelAll() }
             group.addTask { await reader.adding(to: [confined], of: last).findings.first }

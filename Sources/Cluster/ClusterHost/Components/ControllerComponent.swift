@@ -85,6 +85,7 @@ final class ControllerComponent: ComponentWork {
             context.api, loop: loop, kubeconfig: context.dataDirectory + "/kubeconfig",
             instance: context.machine.instance, log: context.log, mayWrite: mayWrite)
         controller.notifies = !context.isRehearsal
+        controller.readsLogs = context.environment.hasDataPlane
         await controller.run()
     }
 
