@@ -5,9 +5,9 @@ cluster s1 s2 s3 a1
 import_hello
 tenant shop
 shop() { as_tenant shop k "$@"; }
-diagnose() { k status --since 1h; k get problems -A -o yaml; alerts; }
+diagnose() { k status --since 1h; k get problems -A -o yaml; alerts cluster=lab; }
 ALERTS=http://10.9.0.254:9093/api/v2/alerts
-alerts() { $CURL --get $ALERTS --data-urlencode 'filter=reason!="Test"' --data-urlencode "filter=${1:-cluster=lab}"; }
+alerts() { $CURL --get $ALERTS --data-urlencode 'filter=reason!="Test"' --data-urlencode "filter=$1"; }
 
 step "a receiver that is away fails the test, and is a problem that does not show its URL"
 mkdir "$T/www"; : > "$T/www/alive"
