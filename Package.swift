@@ -82,6 +82,8 @@ let optimisedInDevelopment: Set<String> = [
     "Gateway", "GatewayModel", "ModelGateway", "ModelRouting",
     // The API server's loops over an object's fields.
     "Admission", "JSONModel", "KeelsonObjectModel", "Manifests", "Patching", "ResourceModel",
+    // The tests spend much of their time in these two.
+    "Kinds", "PodModel",
     // Test code that runs for longer than the optimiser does.
     "SimulatedEnvironment", "Simulator", "TidyTests", "Verification", "VolumeBackupsTests",
 ]

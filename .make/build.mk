@@ -59,7 +59,7 @@ development: ## Puts the development build there, unless the optimised binary is
 	@$(MAKE) --no-print-directory --question .build/optimised || $(MAKE) --no-print-directory --silent .build/development
 
 .build/development: $(PROGRAM_SOURCES)
-	@[ -x $(TESTED)/keelson ] || echo "building keelson: 7 to 17 minutes the first time on two idle cores"
+	@[ -x $(TESTED)/keelson ] || echo "building keelson: 8 to 18 minutes the first time on two idle cores"
 	@$(call build_only,keelson)
 	@rm -f .build/optimised
 	@directory=$$(readlink $(TESTED)) && mkdir -p .build/$$directory && ln -sfn $$directory .build/release
