@@ -7,14 +7,13 @@ package import StoreModel
 package struct AuthorRecordingClient: KeyValueClient {
     package static let key: Bytes = Bytes("/keelson/author".utf8)
     private static let objectPrefix = Bytes("/registry/".utf8)
-    private static let nameBytesMax: Int = 512
 
     private let base: any KeyValueClient
-    private let user: String
+    private let author: WriteAuthor
 
-    package init(_ base: any KeyValueClient, user: String) {
+    package init(_ base: any KeyValueClient, user: String, manager: String? = nil) {
         self.base = base
-        self.user = user
+        author = WriteAuthor(user: user, manager: manager)
     }
 
     /// False for nodes and the control plane, which make most writes.
@@ -28,8 +27,7 @@ package struct AuthorRecordingClient: KeyValueClient {
     > {
         var request: TransactionRequest = given
         if request.success.contains(where: Self.changesObject) {
-            request.success.append(
-                .put(PutRequest(key: Self.key, value: Bytes(user.utf8.prefix(Self.nameBytesMax)))))
+            request.success.append(.put(PutRequest(key: Self.key, value: author.encoded)))
         }
         do throws(KeyValueFailure) {
             return try await base.transaction(request)

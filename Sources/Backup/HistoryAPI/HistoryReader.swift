@@ -175,21 +175,20 @@ final class HistoryReader: Sendable {
 
     /// The users who made some revisions. Controllers' revisions have none.
     func authors(of revisions: Set<Revision>, _ reach: Reach) async throws(APIFailure) -> [Revision:
-        String]
+        WriteAuthor]
     {
         guard let first = revisions.min() else { return [:] }
         let selection = KeySelection(ranges: [KeyRange(key: AuthorRecordingClient.key)]) {
             $0 == AuthorRecordingClient.key && revisions.contains($1)
         }
-        var authors: [Revision: String] = [:]
+        var authors: [Revision: WriteAuthor] = [:]
         var next: Revision? = revisions.max()
         while let last = next, last >= first {
             let page: ChangePage = try await changes(
                 selection, after: Revision(first.rawValue - 1), through: last,
                 limit: revisions.count + 1, reach)
             for change in page.events where change.event.kind != .delete {
-                authors[change.revision] = String(
-                    decoding: change.event.keyValue.value, as: UTF8.self)
+                authors[change.revision] = WriteAuthor(decoding: change.event.keyValue.value)
             }
             next = page.next == last ? nil : page.next
         }

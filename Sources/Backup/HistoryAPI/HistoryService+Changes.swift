@@ -54,7 +54,7 @@ extension HistoryService {
         }
         let page: ChangePage = try await past.changes(
             selection, after: after, through: last, limit: Int(limit), reach)
-        let authors: [Revision: String] = try await past.authors(
+        let authors: [Revision: WriteAuthor] = try await past.authors(
             of: Set(page.events.map(\.revision)), reach)
         // The archive has no previous values, but an earlier change in the page may.
         var earlier: [Bytes: Bytes] = [:]
@@ -104,7 +104,8 @@ extension HistoryService {
     }
 
     private static func item(
-        _ change: DatedEvent, _ previous: Bytes?, by user: String?, resource: String, kind: String
+        _ change: DatedEvent, _ previous: Bytes?, by author: WriteAuthor?, resource: String,
+        kind: String
     )
         -> KeelsonV1.Change
     {
@@ -118,6 +119,7 @@ extension HistoryService {
             type: event.kind == .delete ? "DELETED" : event.isCreate ? "ADDED" : "MODIFIED",
             resource: resource, kind: kind, name: place.last ?? "")
         if place.count > 1 { item.namespace = place.first }
+        let user: String? = author?.user
         item.user = user
         // A deletion has no value, and no manager.
         let before: JSON? = previous.flatMap { try? JSON(parsing: $0) }
@@ -128,7 +130,7 @@ extension HistoryService {
         }
         let summary = ChangeSummary(from: before, to: object)
         item.byController = summary.isByController(user: user, isOwned: isOwned)
-        item.manager = summary.manager
+        item.manager = author?.manager ?? summary.manager
         item.fields = summary.fields
         return item
     }

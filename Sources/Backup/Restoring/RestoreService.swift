@@ -56,7 +56,8 @@ package struct RestoreService: Sendable {
             source = Self.claims(in: source, selection)
         }
         var run: StoreRestoreRun = StoreRestoreRun(
-            source, selection, store: AuthorRecordingClient(store, user: call.user),
+            source, selection,
+            store: AuthorRecordingClient(store, user: call.user, manager: "keelson-restore"),
             overwritesVolumes: options.overwritesVolumes,
             isDryRun: options.isDryRun)
         run.retries = { _ in true }

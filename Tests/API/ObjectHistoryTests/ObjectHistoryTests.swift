@@ -14,6 +14,15 @@ struct ObjectHistoryTests {
         #expect(Moment(text) == nil)
     }
 
+    @Test func `a write's author may have a manager, which a user's name cannot forge`() {
+        let restore = WriteAuthor(user: "jane", manager: "keelson-restore")
+        #expect(WriteAuthor(decoding: restore.encoded) == restore)
+        #expect(
+            WriteAuthor(decoding: Bytes("jane".utf8)) == WriteAuthor(user: "jane", manager: nil))
+        #expect(
+            WriteAuthor(decoding: WriteAuthor(user: "a\0b", manager: nil).encoded).manager == nil)
+    }
+
     @Test func `the clock maps times and revisions, also when the machine's is set back`() {
         var clock = RevisionClock()
         for (revision, time) in [(10, 1_000), (13, 2_000), (13, 2_500), (14, 1_500), (20, 4_000)] {

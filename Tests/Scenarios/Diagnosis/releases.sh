@@ -30,6 +30,7 @@ must helm upgrade shop "$CHART" -n team --set mode=fsat
 eventually fails_with 'keeps exiting' k status -n team
 must helm upgrade shop "$CHART" -n team --set mode=quick
 undo_repairs team 'Undo: keelson restore configmap/settings deployment/web'
+must says 'keelson-restore' k history configmap/settings -n team
 
 step "a commit"
 must k wait --for condition=Ready manifestset/manifests --timeout "${PATIENCE}s"
