@@ -67,7 +67,8 @@ eventually jane status
 must says 'permission: servers, .*nodes, .*namespaces other than shop\.$' jane status
 must not says stranger jane status
 must jane create service clusterip idle --tcp=80
-must fails_with 'service/idle in shop: its selector .app=idle. matches no pod' jane status
+must says '^Note: service/idle in shop: its selector .app=idle. matches no pod' jane status
+must fails_with 'service/idle in shop: its selector .app=idle. matches no pod' jane status service/idle
 
 step "the commands that reach into its pods"
 POD=$(jane get pods -l app=web -o 'jsonpath={.items[0].metadata.name}')
