@@ -30,7 +30,7 @@ benchmark-api: tools $(if $(KEELSON),,keelson) ## Measures the API server beside
 	$(API_BENCHMARK)/reads.py '$(PROGRAM)' --objects $(PODS)
 	$(API_BENCHMARK)/envtest_start.py '$(PROGRAM)'
 
-benchmark-instructions: $(if $(KEELSON),,keelson) ## Counts the instructions of a create, a patch, a put and a get (BESIDE=program FLAGS=)
+benchmark-instructions: $(if $(KEELSON),,keelson) ## Counts the instructions of requests to the API, the store and the gateway (BESIDE=program FLAGS=)
 	@$(call install,nghttp2-client valgrind)
 	$(API_BENCHMARK)/instructions.py $(BESIDE) '$(PROGRAM)' $(FLAGS)
 

@@ -5,11 +5,13 @@ One client sends the requests in turn, so nothing is batched. The kernel's instr
 
 import argparse
 import contextlib
+import http.server
 import json
 import pathlib
 import re
 import shutil
 import subprocess
+import threading
 from collections.abc import Callable, Iterator
 from functools import partial
 
@@ -91,6 +93,36 @@ def measure_store(program: str, counter: Counter) -> None:
         counter.count("store get", COUNT, partial(demand, "Range", key))
 
 
+class Backend(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self) -> None:
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")
+
+
+def measure_gateway(program: str, counter: Counter) -> None:
+    port: int = servers.free_port()
+
+    def call() -> bool:
+        return f"{COUNT} 2xx" in subprocess.run(["h2load", "--h1", f"-n{COUNT}", f"http://127.0.0.1:{port}/"], capture_output=True, text=True).stdout
+
+    def demand() -> None:
+        if not call():
+            raise RuntimeError("a request through the gateway failed")
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Backend) as backend:
+        threading.Thread(target=backend.serve_forever, daemon=True).start()
+        replica: dict[str, object] = {"address": "127.0.0.1", "revision": "", "ports": {"http": backend.server_port}}
+        route: dict[str, object] = {"namespace": "n", "name": "web", "model": "", "mainPort": "http", "http2Ports": [], "shares": {"": 100},
+                                    "replicas": [replica], "queueLimit": 0, "queueSeconds": 120}
+        listener: dict[str, object] = {"address": "127.0.0.1", "port": port, "target": {"route": {"key": "n/web", "port": "http"}}}
+        (counter.directory / "routes.json").write_text(json.dumps({"routes": {"n/web": route}, "listeners": [listener]}))
+        with counter.running(program, "model-gateway", str(counter.directory)) as child:
+            child.until("a response", call, patience=300)
+            counter.count("gateway request", COUNT, demand)
+        backend.shutdown()
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", nargs="+", help="the ratio is of the last to the first")
@@ -102,6 +134,7 @@ def main() -> None:
             counter = Counter(directory, options.profiles)
             measure_api(program, counter)
             measure_store(program, counter)
+            measure_gateway(program, counter)
             results.append(counter.figures)
     print("| request | instructions (allocations) |" + " |" * (len(results) - 1) + " ratio |\n|" + "---|" * (len(results) + 2))
     for what in results[0]:
