@@ -177,3 +177,16 @@ add("several-selectors", "app=www", merge("service/web", spec={"selector": {"app
 add("several-images", "hello:3", container(image="localhost/hello:2"), pause, container(image="localhost/hello:3"))
 add("several-wrong-repair", "hello:2", BAD_MODE, RESTART, pause, container(image="localhost/hello:2"))
 add("several-secret-names", "`lgoin`", password(name="logni"), pause, password(name="lgoin"))
+
+# The web pods stay ready, so only the visitors' requests show these.
+add("ready-db-scaled-down", "statefulset/db.*scaled to zero", run("scale statefulset db --replicas 0"))
+add("ready-db-deleted", "service/db.*matches no pod", run("delete statefulset db"))
+add("ready-db-service-deleted", "Service `db` does not exist", run("delete service db"))
+add("ready-db-port", "deployment/web.*requests through the Ingress", merge("service/db", spec={"ports": [{"port": 5433, "targetPort": 5432}]}))
+add("ready-db-selector", "service/db.*app=bd", merge("service/db", spec={"selector": {"app": "bd"}}))
+add("ready-policy-peer", "networkpolicy/guard.*service/db", policy("db", ingress=[{"from": [{"podSelector": {"matchLabels": {"app": "api"}}}]}]))
+add("ready-policy-egress", "networkpolicy/guard.*service/db", policy("web", policyTypes=["Egress"], egress=[{"ports": [{"port": 443}]}]))
+add("ready-password", "deployment/web.*requests through the Ingress", merge("secret/login", data={"password": encoded("other")}), RESTART)
+add("ready-release", "deployment/web.*requests through the Ingress", ROLLING, pause, BAD_MODE, CHECKSUM)
+add("ready-wrong-repair", "deployment/web.*requests through the Ingress", BAD_MODE, RESTART, pause, pause, merge("configmap/settings", data={"MODE": "live"}), RESTART)
+add("ready-ingress-deleted", "ingress/shop.*deleted while it had traffic", run("delete ingress shop"))

@@ -119,11 +119,12 @@ def commands_explain(shop, *_):
 def run(number, plan):
     check, breakages, as_tenant = plan
     name = (" + ".join(one.name for one in breakages) or check.__name__) + " as a tenant" * as_tenant
-    shop, start = Shop(f"shop-{number}", options.stock), time.monotonic()
+    shop, start = Shop(f"shop-{number}", options.stock, name.startswith("ready-")), time.monotonic()
     try:
         shop.install()
         until("the site", shop.serves, pause=0.5)
-        check(shop, list(breakages), as_tenant)
+        with shop.visited():
+            check(shop, list(breakages), as_tenant)
         print(f"ok {name} ({time.monotonic() - start:.0f} s)", flush=True)
         return True
     except (AssertionError, RuntimeError) as error:
@@ -134,7 +135,7 @@ def run(number, plan):
 
 
 source = random.Random(options.seed)
-chosen = [one for one in ALL if re.search(options.only, one.name) and not (options.stock and re.match("ingress|tls|policy|service-port", one.name))]
+chosen = [one for one in ALL if re.search(options.only, one.name) and not (options.stock and re.match("ingress|tls|policy|service-port|ready", one.name))]
 # The two of a pair change different objects, and neither hides the other.
 front, back = ([one for one in chosen if re.match(pattern, one.name) and one.name != "web-deleted"] for pattern in ("tls|service-selector", "web|db|config"))
 sets = [[one] for one in source.sample(chosen, min(options.count, len(chosen)))]

@@ -1,9 +1,12 @@
 """The application that is broken: a web server that reads from a database, behind an Ingress with TLS."""
 
 import base64
+import contextlib
 import json
 import os
 import subprocess
+import threading
+import time
 
 SCRATCH, KEELSON = os.environ["T"], os.environ["KEELSON"]
 PASSWORD = "correct-horse"
@@ -15,6 +18,14 @@ log_in() { fetch || { sleep 1; fetch; } || { echo "cannot log in to $DB_HOST wit
 [ -z "$CACHE_MB" ] || exec dd if=/dev/zero of=/dev/null "bs=${CACHE_MB}M"
 log_in; httpd -p 8080 -h /tmp
 while true; do sleep 2 & wait; log_in; done"""
+# This one stays ready, as is usually advised, and answers with 500 instead.
+PATIENT_WEB = r"""trap 'exit 0' TERM
+mkdir -p /tmp/cgi-bin; cat > /tmp/cgi-bin/index.cgi <<'END'
+#!/bin/sh
+if [ "$MODE" = production ] && page=`timeout 2 wget -qO- "http://$DB_HOST:5432/$PASSWORD"`
+then printf 'Content-Type: text/plain\r\n\r\n%s\n' "$page"; else printf 'HTTP/1.0 500 Error\r\n\r\n'; fi
+END
+chmod +x /tmp/cgi-bin/index.cgi; httpd -f -p 8080 -h /tmp & wait"""
 
 
 def attempt(*words, text=None):
@@ -38,7 +49,8 @@ def encoded(text):
 
 
 class Shop:
-    def __init__(self, namespace, is_stock):
+    def __init__(self, namespace, is_stock, stays_ready=False):
+        self.stays_ready = stays_ready
         self.namespace, self.host, self.is_stock = namespace, namespace + ".test", is_stock
         self.trusted = f"{SCRATCH}/{namespace}.crt"
         self.db_host = f"db.{namespace}.svc" if is_stock else "db"
@@ -87,15 +99,32 @@ class Shop:
         self.k("rollout", "status", "statefulset/db", "--timeout", "180s")
         self.apply(
             thing("apps/v1", "Deployment", "web", spec={"selector": {"matchLabels": {"app": "web"}}, "strategy": {"type": "Recreate"}, "template": pod(
-                "web", WEB, [{"name": "pages", "configMap": {"name": "pages"}}], envFrom=[{"configMapRef": {"name": "settings"}}],
+                "web", PATIENT_WEB if self.stays_ready else WEB, [{"name": "pages", "configMap": {"name": "pages"}}], envFrom=[{"configMapRef": {"name": "settings"}}],
                 env=[{"name": "PASSWORD", "valueFrom": {"secretKeyRef": {"name": "login", "key": "password"}}}],
                 resources={"limits": {"memory": "64Mi"}}, ports=[{"name": "http", "containerPort": 8080}],
-                readinessProbe=probe(httpGet={"path": "/", "port": 8080}))}),
+                readinessProbe=probe(tcpSocket={"port": 8080}) if self.stays_ready else probe(httpGet={"path": "/", "port": 8080}))}),
             thing("v1", "Service", "web", spec={"selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": "http"}]}),
             thing("networking.k8s.io/v1", "Ingress", "shop", spec={"tls": [{"hosts": [self.host], "secretName": "shop-tls"}], "rules": self.rules()}))
         self.address = self.k("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}")
         if self.is_stock:
             self.k("patch", "ingress/shop", "--subresource", "status", "-p", json.dumps({"status": {"loadBalancer": {"ingress": [{"ip": self.address}]}}}))
+
+    @contextlib.contextmanager
+    def visited(self):
+        """Visitors keep coming, if only their requests can show an outage."""
+        done = threading.Event()
+
+        def visit():
+            while not done.wait(0.5):
+                self.serves()
+
+        if self.stays_ready:
+            threading.Thread(target=visit, daemon=True).start()
+            time.sleep(12)
+        try:
+            yield
+        finally:
+            done.set()
 
     def serves(self):
         """A real request from another machine. The stock cluster has no ingress controller, so there it goes to the Service."""
