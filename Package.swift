@@ -242,7 +242,7 @@ let cluster: [Module] = [
     module(.cluster, "Joining", .library, "APIClient HTTPClient VolumeProtocol", release: "-Osize"),
     module(.cluster, "ClusterPlanning", .pure, "Authorization Diagnosis Messages ServiceModel", release: "-Onone"),
     module(.cluster, "ClusterPlanningTests", .tests, "ClusterPlanning"),
-    module(.cluster, "ProblemPlanning", .pure, "ClusterPlanning MachineChecks ModelPlanning SyncPlanning", release: "-Onone"),
+    module(.cluster, "ProblemPlanning", .pure, "ClusterPlanning ClusterRecords MachineChecks ModelPlanning SyncPlanning", release: "-Onone"),
     module(.cluster, "ProblemPlanningTests", .tests, "ProblemPlanning"),
     module(
         .cluster, "HealthChecks", .library, "BackupPolicies ClusterConnection DiagnosisClient ProblemPlanning Reconciliation VolumeProtocol",

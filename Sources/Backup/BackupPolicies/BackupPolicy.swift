@@ -7,6 +7,14 @@ package import ResourceModel
 
 /// The cluster's BackupPolicy, with its defaults (docs/internals/formats/backup-policy.md).
 package struct BackupPolicy: Sendable, Equatable {
+    /// The reasons of a policy's problems.
+    package enum Fault: String, Sendable {
+        case atRisk = "BackupAtRisk"
+        case drillFailed = "DrillFailed"
+        case invalidSchedule = "InvalidSchedule"
+        case overdue = "BackupOverdue"
+    }
+
     package static let key: String = "/registry/backup.keelson.dev/backuppolicies/default"
     package static let path: String = "/apis/backup.keelson.dev/v1alpha1/backuppolicies/default"
     package static let restoredToAnnotation: String = "backup.keelson.dev/restored-to"
@@ -99,27 +107,29 @@ package struct BackupPolicy: Sendable, Equatable {
 
     /// What an operator has to act on: errors, a failed drill, and a snapshot that is overdue for
     /// whatever reason.
-    package func problems(nowMilliseconds now: Int64) -> [String] {
+    package func problems(nowMilliseconds now: Int64) -> [(reason: Fault, message: String)] {
         guard !isRehearsal else { return [] }
         let status: BackupV1alpha1.BackupPolicyStatus = object.status
-        var found: [String] = status.errors
+        var found: [(reason: Fault, message: String)] = status.errors.map { (.atRisk, $0) }
         if drillMilliseconds != nil, status.lastDrill[optional: \.passed] == false {
-            found.append("backup drill failed: \(status.lastDrill.message)")
+            found.append((.drillFailed, "backup drill failed: \(status.lastDrill.message)"))
         }
         let text: String? = status[optional: \.lastSnapshotTime]
         let last: Int64? = text.flatMap(ArchiveTime.milliseconds)
         let created: Int64 = object.creation.seconds * 1_000
         guard let schedule = try? BackupSchedule(settings) else {
-            return found + ["backups have an invalid schedule: edit backuppolicy/default"]
+            return found + [
+                (.invalidSchedule, "backups have an invalid schedule: edit backuppolicy/default")
+            ]
         }
         let due: Int64 = max(created, last.map { schedule.next(after: [$0], now: $0) } ?? 0)
         // A snapshot takes time, and so does the election of a leader.
         let grace: Int64 = min(max(schedule.next(after: [due], now: due) - due, 20_000), 600_000)
         guard now - due > grace else { return found }
-        return found + [
+        let message: String =
             "backup is overdue: \(text.map { "the last good one is of \($0)" } ?? "there is none")."
-                + " See the log of the store's leader; with --store-endpoints, servers take none"
-        ]
+            + " See the log of the store's leader; with --store-endpoints, servers take none"
+        return found + [(.overdue, message)]
     }
 
     /// No backup has the file of encryption at rest, so only the operator can tell that it is safe.

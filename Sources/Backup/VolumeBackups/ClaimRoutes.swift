@@ -118,6 +118,7 @@ struct ClaimRoutes {
     {
         let status: BackupV1alpha1.BackupPolicyStatus = policy.object.status
         let problems: [String] = policy.problems(nowMilliseconds: VolumeService.nowMilliseconds)
+            .map(\.message)
         var summary = KeelsonV1.PolicySummary(
             isContinuous: policy.settings.isContinuous, isRemote: policy.isRemote,
             keepsDeleted: policy.keepDeletedMilliseconds > 0,

@@ -4,12 +4,16 @@ package import Diagnosis
 internal import HostSystem
 internal import Messages
 package import Objects
+internal import ProblemPlanning
 internal import ResourceModel
 internal import VolumeProtocol
 
 /// The health of the backups: of the claims, of each member's jobs and of the policy.
 package struct BackupSurvey: Sendable {
     private static let policy = ObjectID("BackupPolicy", "", "default")
+    private static let jobs: [(name: String, failure: ClusterReason)] = [
+        ("snapshot", .snapshotFailed), ("segment", .segmentFailed), ("retention", .retentionFailed),
+    ]
 
     package private(set) var findings: [Finding] = []
     /// A line for each claim whose volume has no backup, and no problem that says so.
@@ -25,11 +29,13 @@ package struct BackupSurvey: Sendable {
             + (namespace.isEmpty ? "" : "/" + ObjectClient.escaped(namespace))
         let claims = KeelsonV1.ClaimList(try await client.findVisible(route) ?? .null)
         // Only a recorder has remarks. A BackupPolicy is read below.
-        if claims.policy[optional: \.remarks] != nil { addPolicy(claims.policy.problems) }
+        if claims.policy[optional: \.remarks] != nil {
+            addPolicy(claims.policy.problems.map { (.atRisk, $0) })
+        }
         for claim in claims.items {
             let id = ObjectID("PersistentVolumeClaim", claim.namespace, claim.name)
             if let problem = claim.problem {
-                findings.append(Finding(id, "VolumeAtRisk", line: "\(id): \(problem)"))
+                findings.append(Finding(id, ClusterReason.volumeAtRisk, line: "\(id): \(problem)"))
             } else if claim.lastBackup == nil {
                 notes.append("\(id): has no backup" + (claim.exemption.map { ": " + $0 } ?? ""))
             }
@@ -43,10 +49,7 @@ package struct BackupSurvey: Sendable {
             $0["mode"] != "standby"
         }
         for data in reports {
-            for (job, reason) in [
-                ("snapshot", "SnapshotFailed"), ("segment", "SegmentFailed"),
-                ("retention", "RetentionFailed"),
-            ] {
+            for (job, reason) in Self.jobs {
                 guard let error = data[job + "Error"] else { continue }
                 // The leader takes the backups, so the member is no part of the problem's identity.
                 findings.append(
@@ -64,7 +67,9 @@ package struct BackupSurvey: Sendable {
             let line: String =
                 "backups have stopped, because backuppolicy/default was deleted. Apply it again, or restart the server. "
                 + "If that was intended, run: keelson delete configmaps -n kube-system -l keelson.dev/backup-status"
-            if !reports.isEmpty { findings.append(Finding(Self.policy, "NotFound", line: line)) }
+            if !reports.isEmpty {
+                findings.append(Finding(Self.policy, Finding.Reason.notFound, line: line))
+            }
             return
         }
         let policy = BackupPolicy(object)
@@ -72,10 +77,10 @@ package struct BackupSurvey: Sendable {
         lastDrill = policy.object.status.lastDrill
     }
 
-    private mutating func addPolicy(_ lines: [String]) {
+    private mutating func addPolicy(_ problems: [(reason: BackupPolicy.Fault, message: String)]) {
         let known: [String] = findings.map(\.message)
-        findings += lines.filter { !known.contains($0) }.map {
-            Finding(Self.policy, "BackupAtRisk", line: $0)
+        findings += problems.filter { !known.contains($0.message) }.map {
+            Finding(Self.policy, $0.reason, line: $0.message)
         }
     }
 }

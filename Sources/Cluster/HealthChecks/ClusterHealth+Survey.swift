@@ -18,14 +18,11 @@ extension ClusterHealth {
             ObjectClient(transport, manager: "keelson"), namespace: "")
         let unread: [Finding] = diagnosis.reader.failures.map {
             Finding(
-                ObjectID("Resource", "", $0.key), "Unreadable",
+                ObjectID("Resource", "", $0.key), ClusterReason.unreadable,
                 line: "API: cannot read \($0.key): \($0.value)")
         }
-        let addresses: [Finding] = MachineFindings.sharedAddresses(in: diagnosis.reader.snapshot)
         return ClusterHealth(
             storeProblems: servers.ofStore.map(\.headline),
-            problems: Array(
-                [servers.others, unread, backups.findings, addresses, diagnosis.report.findings]
-                    .joined()))
+            problems: servers.others + unread + backups.findings + diagnosis.report.findings)
     }
 }

@@ -32,14 +32,14 @@ struct Notifier: Sendable {
     var needsRepetition: Bool { format == .alertmanager && .now >= nextRepetition }
 
     var findings: [Finding] {
-        let texts: [(reason: String, text: String?)] = [
+        let texts: [(reason: ClusterReason, text: String?)] = [
             (
-                "ReceiverFailing",
+                .receiverFailing,
                 (settingsFailure ?? messageFailure).map {
                     "problems cannot be sent to the receiver: " + $0
                 }
             ),
-            ("HeartbeatFailing", heartbeatFailure.map { "the heartbeat cannot be sent: " + $0 }),
+            (.heartbeatFailing, heartbeatFailure.map { "the heartbeat cannot be sent: " + $0 }),
         ]
         return texts.compactMap { reason, text in
             guard let text else { return nil }

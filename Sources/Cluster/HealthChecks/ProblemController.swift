@@ -104,7 +104,7 @@ package struct ProblemController: Sendable {
                 // What could not be checked has not ended.
                 found += [
                     Finding(
-                        .cluster, "NotChecked",
+                        .cluster, ClusterReason.notChecked,
                         line: "the servers and backups cannot be checked: \(error)")
                 ]
                 let keys = Set(found.map(\.key))
@@ -130,8 +130,7 @@ package struct ProblemController: Sendable {
         let namespaces = Set(
             (snapshot.lists["Namespace"] ?? []).filter { !$0.isTerminating }.map(\.name))
         let findings: [[Finding]] = [
-            surveyed, notifier.findings, last.report.findings,
-            MachineFindings.sharedAddresses(in: snapshot), last.report.notes,
+            surveyed, notifier.findings, last.report.findings, last.report.notes,
         ]
         let now: WallTime = clockwork.wall()
         planner.observe(

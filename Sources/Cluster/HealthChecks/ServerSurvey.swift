@@ -1,5 +1,6 @@
 package import APIClient
 package import ClusterConnection
+internal import ClusterRecords
 internal import HostSystem
 internal import MachineChecks
 internal import Messages
@@ -50,7 +51,8 @@ package enum ServerSurvey {
         {
             reading.skew = ClockSkew(sent: sent, remote: time, received: HostClock.unixSeconds)
         }
-        guard status.problems.allSatisfy({ $0.reason != "NoLeader" }) else { return reading }
+        guard status.problems.allSatisfy({ $0.reason != ClusterProblem.Reason.noLeader.rawValue })
+        else { return reading }
         do throws(APIFailure) {
             _ = try await client.call(APIRequest("GET", "/api/v1/namespaces/kube-system"))
         } catch {

@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import HostSystem
 internal import Messages
 internal import NIOCore
@@ -40,23 +41,24 @@ extension ClusterService {
         }
     }
 
-    func agentComponentProblems(_ cluster: ClusterState) -> [String] {
-        recentCheckIns(cluster).sorted { $0.key < $1.key }
-            .flatMap { node, checkIn in checkIn.componentProblems.map { "agent \(node): \($0)" } }
-    }
-
-    /// The problems of the addresses of this server's agents, each with its remedy.
-    func agentAddressProblems(_ cluster: ClusterState) -> [String] {
-        let state: ClusterState.Changing = cluster.changing.withLock { $0 }
-        var problems: [String] = recentCheckIns(cluster).sorted { $0.key < $1.key }
-            .flatMap { node, checkIn in checkIn.staleAddresses.map { "agent \(node): \($0)" } }
-        if !state.strandedAgents.isEmpty {
-            problems.append(
-                "the server's address has changed, and these agents have not found it: "
-                    + state.strandedAgents.prefix(20).joined(separator: ", ")
-                    + ". Restart them with --join \(cluster.url)")
+    /// What this server's agents have reported, and the agents that have not followed it to a new address.
+    func agentProblems(_ cluster: ClusterState) -> [ClusterProblem] {
+        var problems: [ClusterProblem] = []
+        for (node, checkIn) in recentCheckIns(cluster).sorted(by: { $0.key < $1.key }) {
+            problems += checkIn.componentProblems.map {
+                ClusterProblem(.componentFailing, "agent \(node): \($0)", node: node)
+            }
+            problems += checkIn.staleAddresses.map {
+                ClusterProblem(.staleAddress, "agent \(node): \($0)", node: node)
+            }
         }
-        return problems
+        let stranded: [String] = cluster.changing.withLock { $0.strandedAgents }
+        guard !stranded.isEmpty else { return problems }
+        let message: String =
+            "the server's address has changed, and these agents have not found it: "
+            + stranded.prefix(20).joined(separator: ", ")
+            + ". Restart them with --join \(cluster.url)"
+        return problems + [ClusterProblem(.staleAddress, message)]
     }
 
     private func recentCheckIns(_ cluster: ClusterState) -> [String: ClusterState.CheckIn] {

@@ -43,11 +43,13 @@ extension ClusterService {
     }
 
     /// Each with its remedy.
-    func duplicateNodeProblems(_ cluster: ClusterState) -> [String] {
+    func duplicateNodeProblems(_ cluster: ClusterState) -> [ClusterProblem] {
         let oldest: Int64 = surroundings.monotonic() - Self.checkInNanosecondsMax
         return cluster.changing.withLock { state in
             state.duplicates = state.duplicates.filter { $0.value.nanoseconds > oldest }
-            return state.duplicates.values.map(\.problem).sorted()
+            return state.duplicates.sorted { $0.key < $1.key }.map {
+                ClusterProblem(.duplicateNode, $0.value.problem, node: $0.key)
+            }
         }
     }
 

@@ -169,7 +169,7 @@ extension ClusterService {
     }
 
     /// An agent renews its own certificate, unless it is away for eight months.
-    func expiredAgentProblems(_ cluster: ClusterState) async -> [String] {
+    func expiredAgentProblems(_ cluster: ClusterState) async -> [ClusterProblem] {
         let now: Int64 = surroundings.now()
         guard cluster.changing.withLock({ now >= $0.firstAgentExpiry }) else { return [] }
         // A store that cannot be read is a problem of its own.
@@ -179,7 +179,10 @@ extension ClusterService {
         let first: Int64 = reports.compactMap(\.record.client).reduce(now + 3_600, min)
         cluster.changing.withLock { $0.firstAgentExpiry = first }
         return reports.filter { $0.record.client ?? .max <= now }.prefix(20).map {
-            "the certificate of agent \($0.name) has expired. Start it with the command of: keelson token create --role agent"
+            ClusterProblem(
+                .certificateExpiring,
+                "the certificate of agent \($0.name) has expired. Start it with the command of: keelson token create --role agent",
+                node: $0.name)
         }
     }
 

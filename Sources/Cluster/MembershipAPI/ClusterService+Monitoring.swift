@@ -1,6 +1,7 @@
 internal import APIClient
 internal import APIServer
 internal import Certificates
+internal import ClusterRecords
 internal import HostSystem
 internal import Logging
 internal import Messages
@@ -10,37 +11,6 @@ internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
 internal import Synchronization
-
-/// Something that needs an operator. The message ends with the remedy.
-struct ClusterProblem: Sendable {
-    enum Reason: String, CaseIterable {
-        case storeAlarm = "StoreAlarm"
-        case noLeader = "NoLeader"
-        case memberBehind = "MemberBehind"
-        case memberDiverged = "MemberDiverged"
-        case certificateExpiring = "CertificateExpiring"
-        case jobFailing = "JobFailing"
-        case componentFailing = "ComponentFailing"
-        case staleAddress = "StaleAddress"
-        case awaitedMachine = "AwaitedMachine"
-        case duplicateNode = "DuplicateNode"
-        case encryptionKeyMissing = "EncryptionKeyMissing"
-        case settingUnmet = "SettingUnmet"
-        case upgradeFailed = "UpgradeFailed"
-        case unservedObjects = "UnservedObjects"
-        /// A warning: `keelson status` shows it and does not fail.
-        case loopbackNetwork = "LoopbackNetwork"
-    }
-
-    var reason: Reason
-    var message: String
-
-    /// What stays the same while the problem lasts. A job's message begins with what failed.
-    var identity: String {
-        if reason == .staleAddress || reason == .awaitedMachine { return message }
-        return reason == .jobFailing ? String(message.prefix { $0 != ":" }) : reason.rawValue
-    }
-}
 
 /// Renews certificates, and reports problems in `keelson status`, as Events and as metrics.
 extension ClusterService {
@@ -90,12 +60,9 @@ extension ClusterService {
     /// `GET /keelson/v1/status`.
     func report(_ cluster: ClusterState) async throws(APIFailure) -> KeelsonV1.ServerStatus {
         let status: MemberStatus? = try await cluster.hooks.administration?.status()
-        let found: [KeelsonV1.Problem] = await
-            (problems(cluster, status) + blockedPortProblems(cluster, status))
-            .map {
-                KeelsonV1.Problem(reason: $0.reason.rawValue, message: $0.message)
-            }
-        var result = KeelsonV1.ServerStatus(problems: found)
+        let found: [ClusterProblem] =
+            await problems(cluster, status) + blockedPortProblems(cluster, status)
+        var result = KeelsonV1.ServerStatus(problems: found.map(\.report))
         result.rehearsal = cluster.hooks.rehearsal.map {
             KeelsonV1.Rehearsal(allowsEgress: $0.allowsEgress)
         }
@@ -142,7 +109,7 @@ extension ClusterService {
     {
         var found: [ClusterProblem] = []
         func add(_ reason: ClusterProblem.Reason, _ message: String) {
-            found.append(ClusterProblem(reason: reason, message: message))
+            found.append(ClusterProblem(reason, message))
         }
         let space: String? = surroundings.storeSpaceProblem()
         if let space { add(.storeAlarm, space) }
@@ -200,13 +167,9 @@ extension ClusterService {
         if let failure = await cluster.certificates.failure ?? peerFailure {
             add(.jobFailing, "certificates cannot be renewed: \(failure)")
         }
-        for text in cluster.hooks.componentProblems() + agentComponentProblems(cluster) {
-            add(.componentFailing, text)
-        }
-        for text in cluster.hooks.staleAddresses() + agentAddressProblems(cluster) {
-            add(.staleAddress, text)
-        }
-        for text in duplicateNodeProblems(cluster) { add(.duplicateNode, text) }
+        for text in cluster.hooks.componentProblems() { add(.componentFailing, text) }
+        for text in cluster.hooks.staleAddresses() { add(.staleAddress, text) }
+        found += agentProblems(cluster) + duplicateNodeProblems(cluster)
         for text in status?.duplicates ?? [] {
             add(
                 .duplicateNode,
@@ -224,13 +187,13 @@ extension ClusterService {
         if status?.leader == status?.id {
             if let text = cluster.hooks.upgradeProblem() { add(.upgradeFailed, text) }
             for text in await unfinishedJoinProblems(cluster) { add(.awaitedMachine, text) }
-            for text in await awaitedMachineProblems() { add(.awaitedMachine, text) }
-            for text in await expiredAgentProblems(cluster) { add(.certificateExpiring, text) }
+            found += await awaitedMachineProblems() + expiredAgentProblems(cluster)
         }
         if await StockKubernetes.hasObjects(in: store.client) {
             add(.unservedObjects, StockKubernetes.problem)
         }
         for job in cluster.hooks.failingJobs() { add(.jobFailing, job) }
+        found += await privilegedPortProblems(cluster)
         if settledNetwork.network.mode == .loopback, await nodeCount() > 1 {
             add(
                 .loopbackNetwork,
@@ -238,6 +201,27 @@ extension ClusterService {
                     + "with --runtime containerd --migrate-network")
         }
         return found
+    }
+
+    /// In loopback mode the server itself listens on each Service's ports.
+    private func privilegedPortProblems(_ cluster: ClusterState) async -> [ClusterProblem] {
+        let keys = RegistryKeys(group: "", resource: "services", isNamespaced: true)
+        guard settledNetwork.network.mode == .loopback,
+            let (lowest, remedy) = cluster.hooks.privilegedPorts(),
+            // A store that cannot be read is a problem of its own.
+            let read = try? await store.client.range(
+                RangeRequest(keys.range(namespace: nil)), isSerializable: true)
+        else { return [] }
+        return read.answer.keyValues.compactMap { try? CoreV1.Service(JSON(parsing: $0.value)) }
+            .filter { !$0.spec.selector.isEmpty && $0.spec.clusterIP.hasPrefix("127.") }
+            .flatMap { service in
+                service.spec.ports.filter { $0.port < lowest }.map {
+                    ClusterProblem(
+                        .privilegedPort,
+                        "service/\(service.name) in \(service.namespace): port \($0.port) is not served. \(remedy)"
+                    )
+                }
+            }
     }
 
     private func nodeCount() async -> Int64 {

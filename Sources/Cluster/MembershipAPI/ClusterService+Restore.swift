@@ -50,21 +50,23 @@ extension ClusterService {
     }
 
     /// Each with its remedy.
-    func awaitedMachineProblems() async -> [String] {
+    func awaitedMachineProblems() async -> [ClusterProblem] {
         // A store that cannot be read is a problem of its own.
         let servers: [String] = ((try? await store.records(.awaited).all(isLocal: true)) ?? [])
             .filter { $0.record.role == .server }.map(\.name)
         let agents: [String] = ((try? await store.records(.waiting).all(isLocal: true)) ?? [])
             .map(\.name)
-        let admissions: [String] = agents.map {
-            "agent \($0) joined after the backup, and keeps its pods running. Run: keelson node "
-                + "admit \($0), or: keelson node remove \($0)"
+        let admissions: [ClusterProblem] = agents.map {
+            ClusterProblem(
+                .awaitedMachine,
+                "agent \($0) joined after the backup, and keeps its pods running. Run: keelson node "
+                    + "admit \($0), or: keelson node remove \($0)", node: $0)
         }
         guard !servers.isEmpty else { return admissions }
-        return [
+        let message: String =
             "\(servers.joined(separator: ", ")) \(servers.count == 1 ? "has" : "have") not joined "
-                + "since the restore. Start each with the command of: keelson token create --role "
-                + "server, or run: keelson node remove NAME"
-        ] + admissions
+            + "since the restore. Start each with the command of: keelson token create --role "
+            + "server, or run: keelson node remove NAME"
+        return [ClusterProblem(.awaitedMachine, message)] + admissions
     }
 }

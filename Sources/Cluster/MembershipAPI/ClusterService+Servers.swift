@@ -1,3 +1,4 @@
+internal import ClusterRecords
 internal import HTTPClient
 internal import HostSystem
 internal import ResourceModel
@@ -31,7 +32,7 @@ extension ClusterService {
                 }
             }
             return await group.reduce(into: [String]()) { if let text = $1 { $0.append(text) } }
-        }.sorted().map { ClusterProblem(reason: .componentFailing, message: $0) }
+        }.sorted().map { ClusterProblem(.componentFailing, $0) }
     }
 
     /// Of the servers that began to join a minute ago or more, and have no vote yet.

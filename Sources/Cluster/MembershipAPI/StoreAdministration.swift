@@ -91,6 +91,8 @@ package struct ClusterHooks: Sendable {
     package var ownNode: (@Sendable () async -> JSON?)?
     /// The fixed addresses that the machine lacks, each with its remedy.
     package var staleAddresses: @Sendable () -> [String] = { [] }
+    /// The lowest port that this server's node may listen on; nil if it may use all.
+    package var privilegedPorts: @Sendable () -> (lowest: Int, remedy: String)? = { nil }
     /// For a server on all addresses, the one at which other machines reach it now.
     package var outerAddress: (@Sendable () -> String)?
     /// Serves volume backups, with an administrator's access to the API.

@@ -6,20 +6,21 @@ internal import ResourceModel
 /// What Keelson's nodes report about their machines.
 package enum MachineFindings {
     package static func all(in snapshot: ClusterSnapshot) -> [Finding] {
-        nodesInContact(snapshot).flatMap { node in
+        let nodes: [Node] = nodesInContact(snapshot)
+        let own: [Finding] = nodes.flatMap { node in
             MachineProblem.all(of: node.json).map {
-                var finding = Finding(ObjectID(node), $0.kind.rawValue, $0.message)
+                var finding = Finding(ObjectID(node), $0.kind, $0.message)
                 finding.suspects = []
                 return finding
             }
         }
-    }
-
-    /// These are about several nodes at once.
-    package static func sharedAddresses(in snapshot: ClusterSnapshot) -> [Finding] {
-        SharedAddresses.problems(among: nodesInContact(snapshot).map(\.json)).map {
-            Finding(.cluster, "SharedAddress", line: $0, isLatent: false)
-        }
+        return own
+            + SharedAddresses.problems(among: nodes.map(\.json)).map {
+                var finding = Finding(
+                    .cluster, ClusterReason.sharedAddress, line: $0, isLatent: false)
+                finding.nextCommand = "keelson get nodes -o wide"
+                return finding
+            }
     }
 
     /// What a silent node reported last may be out of date.

@@ -29,9 +29,18 @@ package struct ProblemPlanner: Sendable {
     package init() {}
 
     package mutating func observe(_ findings: [Finding], stored: [Problem], at now: WallTime) {
-        var seen: Set<String> = []
+        var indices: [String: Int] = [:]
+        present = []
         // No object can have a longer name, and a Problem's size is bounded.
-        present = findings.filter { $0.key.utf8.count <= 1_000 && seen.insert($0.key).inserted }
+        for finding in findings where finding.key.utf8.count <= 1_000 {
+            if let index = indices[finding.key] {
+                present[index].evidence.append(finding.message)
+            } else {
+                indices[finding.key] = present.count
+                present.append(finding)
+            }
+        }
+        let seen = Set(indices.keys)
         let open = Set(stored.filter(\.isOpen).map(\.identity))
         sightings = sightings.filter {
             open.contains($0.key) || seen.contains($0.key)

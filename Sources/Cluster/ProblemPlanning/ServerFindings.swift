@@ -1,3 +1,4 @@
+internal import ClusterRecords
 package import Diagnosis
 package import MachineChecks
 package import Messages
@@ -15,13 +16,17 @@ package struct ServerReading: Sendable {
 
     package var name: String { server.node ?? server.name ?? server.url ?? "" }
     package var memberName: String { server.name ?? name }
+    var id: ObjectID { ObjectID("Server", "", name) }
 }
 
 /// The health rules of the servers and their store.
 package struct ServerFindings: Sendable {
-    /// Any server may report these about the whole cluster or its agents, so they move with the leader.
-    private static let clusterReasons: Set<String> = [
-        "AwaitedMachine", "CertificateExpiring", "DuplicateNode", "UpgradeFailed",
+    /// Any server may report these about the whole cluster, so they move with the leader.
+    private static let clusterReasons: Set<ClusterProblem.Reason?> = [
+        .awaitedMachine, .certificateExpiring, .duplicateNode, .upgradeFailed,
+    ]
+    private static let outageReasons: Set<ClusterProblem.Reason?> = [
+        .noLeader, .privilegedPort, .storeAlarm,
     ]
 
     /// No server may be restarted while there is one of these.
@@ -33,18 +38,18 @@ package struct ServerFindings: Sendable {
         var divergences: Set<String> = []
         for reading in readings {
             for problem in reading.status?.problems ?? [] {
-                switch problem.reason {
-                case "LoopbackNetwork": warnings.insert(problem.message)
-                case "MemberDiverged": divergences.insert(problem.message)
-                case "NoLeader":
-                    ofStore.append(Self.finding(reading, problem.reason, problem.message))
-                default: others.append(Self.finding(reading, problem.reason, problem.message))
+                switch ClusterProblem.Reason(rawValue: problem.reason) {
+                case .loopbackNetwork: warnings.insert(problem.message)
+                case .memberDiverged: divergences.insert(problem.message)
+                case .noLeader: ofStore.append(Self.finding(of: problem, reading))
+                default: others.append(Self.finding(of: problem, reading))
                 }
             }
             if let failure = reading.readFailure {
+                let line: String =
+                    "server \(reading.name): a read through it fails: \(failure). See its log"
                 ofStore.append(
-                    Self.finding(
-                        reading, "ReadFails", "a read through it fails: \(failure). See its log"))
+                    Finding(reading.id, ClusterReason.readFails, line: line, isLatent: false))
             }
         }
         // A diverged server has stopped itself, so starting it would not help.
@@ -54,24 +59,33 @@ package struct ServerFindings: Sendable {
         {
             let remedy: String =
                 "Start it, or run: keelson node remove \(reading.name). If its address has changed, restart it with --advertise-address"
-            ofStore.append(Self.finding(reading, "Unreachable", "unreachable. " + remedy))
+            ofStore.append(
+                Finding(
+                    reading.id, ClusterReason.unreachable,
+                    line: "server \(reading.name): unreachable. " + remedy))
         }
-        ofStore += divergences.sorted().map { Finding(.cluster, "MemberDiverged", line: $0) }
+        ofStore += divergences.sorted().map {
+            Finding(.cluster, ClusterReason.memberDiverged, line: $0)
+        }
         let skews: [(name: String, skew: ClockSkew)] = readings.compactMap { reading in
             reading.skew.map { (reading.name, $0) }
         }
         others += ClockSkew.problems(ofServers: skews).map {
-            Finding(.cluster, "ClockSkew", line: $0)
+            Finding(.cluster, ClusterReason.clockSkew, line: $0)
         }
     }
 
-    private static func finding(_ reading: ServerReading, _ reason: String, _ message: String)
-        -> Finding
+    /// An agent checks in at any server, so its problems belong to its Node.
+    private static func finding(of problem: KeelsonV1.Problem, _ reading: ServerReading) -> Finding
     {
-        Finding(
-            clusterReasons.contains(reason) ? .cluster : ObjectID("Server", "", reading.name),
-            reason,
-            line: "server \(reading.name): \(message)",
-            isLatent: !["NoLeader", "ReadFails", "StoreAlarm"].contains(reason))
+        // A server of a later release may have further reasons.
+        let reason = ClusterProblem.Reason(rawValue: problem.reason)
+        let object: ObjectID =
+            problem.node.map { ObjectID("Node", "", $0) }
+            ?? (clusterReasons.contains(reason) ? .cluster : reading.id)
+        return Finding(
+            object, Finding.ReportedReason(rawValue: problem.reason),
+            line: "server \(reading.name): \(problem.message)",
+            isLatent: !outageReasons.contains(reason))
     }
 }

@@ -96,7 +96,7 @@ final class Analyzer {
         guard isMissing(needed) else { return object(needed) }
         let hint: String = nearMiss(of: needed).map { "; `\($0)` does" } ?? ""
         var finding = Finding(
-            needed, "NotFound", "\(needed.kind) `\(needed.name)` does not exist\(hint)")
+            needed, .notFound, "\(needed.kind) `\(needed.name)` does not exist\(hint)")
         finding.evidence = ["\(user.shortName) refers to it"]
         finding.nextCommand =
             "keelson get " + needed.kind.lowercased().shellQuoted + needed.namespaceFlag

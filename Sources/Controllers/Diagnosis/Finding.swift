@@ -37,7 +37,7 @@ package struct Finding: Sendable {
 
     /// The object that is broken or missing. A pod's trouble belongs to its workload.
     package let object: ObjectID
-    /// A word for scripts, such as `OOMKilled`.
+    /// The name of an enum's case, such as `OOMKilled`.
     package let reason: String
     package var message: String
     package var evidence: [String] = []
@@ -74,16 +74,23 @@ package struct Finding: Sendable {
     package var logLines: [String] = []
     package var change: PrecedingChange?
 
-    package init(_ object: ObjectID, _ reason: String, _ message: String) {
+    package init(_ object: ObjectID, _ reason: Reason, _ message: String) {
+        self.init(object, ReportedReason(rawValue: reason.rawValue), message)
+    }
+
+    package init(_ object: ObjectID, _ reason: some RawRepresentable<String>, _ message: String) {
         self.object = object
-        self.reason = reason
+        self.reason = reason.rawValue
         self.message = message
         nextCommand = "keelson describe " + object.arguments
         suspects = [Suspect(object)]
     }
 
     /// A finding about a server, the store or the backups, which is a single line.
-    package init(_ object: ObjectID, _ reason: String, line: String, isLatent: Bool = true) {
+    package init(
+        _ object: ObjectID, _ reason: some RawRepresentable<String>, line: String,
+        isLatent: Bool = true
+    ) {
         self.init(object, reason, line)
         self.isLatent = isLatent
         needsSubject = false

@@ -5,6 +5,13 @@ package import ResourceModel
 
 /// The rules for ModelDeployments. The module Diagnosis lies below the models, and sees only their pods.
 package enum ModelFindings {
+    private enum Reason: String {
+        case libraryMismatch = "LibraryMismatch"
+        case modelDeleted = "ModelDeleted"
+        case modelNotLoaded = "ModelNotLoaded"
+        case rolledBack = "RolledBack"
+    }
+
     package static let kind: String = "ModelDeployment"
 
     package static var rules: DiagnosisRules {
@@ -66,24 +73,25 @@ package enum ModelFindings {
         let id = ObjectID(model)
         var findings: [Finding] = model.status.deletedModels.map {
             Finding(
-                id, "ModelDeleted",
+                id, Reason.modelDeleted,
                 "Model \($0) is being deleted, and stays while it serves or is the fallback. "
                     + "Serve another version, with spec.rollout.fallbackSeconds: 0, or delete the deployment"
             )
         }
         if let mismatch = LibraryMismatch(of: model.json), mismatch.predictsWrongly {
-            findings.append(Finding(id, "LibraryMismatch", mismatch.message))
+            findings.append(Finding(id, Reason.libraryMismatch, mismatch.message))
         }
         if let problem = Conditions(model)[ModelRollout.replicaCondition].map(MetaV1.Condition.init)
         {
-            findings.append(Finding(id, problem.reason, problem.message))
+            findings.append(
+                Finding(id, Finding.ReportedReason(rawValue: problem.reason), problem.message))
         }
         let failure: String = model.status.modelStatus.lastFailureInfo.message
         let ready = MetaV1.Condition(Conditions(model)["Ready"] ?? .null)
         if model.status.rollout.phase == "RolledBack" {
             let cause: [String] = failure.split(separator: "\n").map(String.init)
             var finding = Finding(
-                id, "RolledBack",
+                id, Reason.rolledBack,
                 "was rolled back"
                     + (cause.first.map { ": " + $0.dropLast($0.hasSuffix(":") ? 1 : 0) } ?? ""))
             finding.evidence =
@@ -99,7 +107,7 @@ package enum ModelFindings {
                 [failure, ready.message].first { !$0.isEmpty }
                 ?? "no controller has made a revision"
             var finding = Finding(
-                id, "ModelNotLoaded", "does not serve the requested version: " + cause)
+                id, Reason.modelNotLoaded, "does not serve the requested version: " + cause)
             finding.explainedBy = [id]
             finding.mayBeTransient = true
             findings.append(finding)

@@ -133,7 +133,7 @@ import Testing
         if let last { object["status"] = ["lastSnapshotTime": .string("2026-01-01T\(last)Z")] }
         let time = try #require(ArchiveTime.milliseconds("2026-01-01T\(now)Z"))
         let problems = BackupPolicy(object).problems(nowMilliseconds: time)
-        #expect(problems.map { $0.hasPrefix("backup is overdue") } == (isLate ? [true] : []))
+        #expect(problems.map(\.reason) == (isLate ? [.overdue] : []))
     }
 
     @Test(

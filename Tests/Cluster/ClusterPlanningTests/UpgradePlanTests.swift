@@ -245,5 +245,5 @@ private struct Fleet {
 }
 
 private func crash(_ pod: String, _ message: String) -> Finding {
-    Finding(ObjectID("Pod", "shop", pod), "CrashLoop", message)
+    Finding(ObjectID("Pod", "shop", pod), .crashLoop, message)
 }

@@ -8,7 +8,7 @@ import Testing
 private func finding(
     _ name: String = "web", in namespace: String = "shop", _ message: String = "crashes"
 ) -> Finding {
-    Finding(ObjectID("Deployment", namespace, name), "CrashLoop", message)
+    Finding(ObjectID("Deployment", namespace, name), .crashLoop, message)
 }
 
 /// Performs a planner's steps and messages every two seconds, as the controller does.
@@ -81,6 +81,12 @@ private struct Cluster {
         }
         #expect(cluster.stored.map(\.isOpen) == [true])
         #expect(cluster.messages.count == 5)
+    }
+
+    @Test func `findings with one object and reason are one problem that has them all`() {
+        var cluster = Cluster()
+        cluster.run([finding("web", "one job fails"), finding("web", "another fails")], for: 60)
+        #expect(cluster.stored.map(\.status.evidence) == [["another fails"]])
     }
 
     @Test func `problems that begin together are one message`() {

@@ -217,6 +217,18 @@ private let healthyStates: [[String]] = [
             ])
     }
 
+    @Test(arguments: [("10.0.0.0/33", ["NotServed"]), ("10.0.0.0/8", [])])
+    func `an Ingress is refused by its present annotations, whatever its Events say`(
+        range: String, reasons: [String]
+    ) throws {
+        let key = "nginx.ingress.kubernetes.io/whitelist-source-range"
+        let annotated = "Ingress/shop: {metadata: {annotations: {\(key): '\(range)'}}}"
+        let told = event("NotServed", "cannot enforce the annotation \(key),", of: "Ingress/shop")
+        for edits in [[annotated], [annotated, told]] {
+            #expect(try Site(edits).diagnose().findings.map(\.reason) == reasons)
+        }
+    }
+
     @Test func `what cannot be read is not missing`() throws {
         var site = try Site(["Secret/login: null"])
         site.unreadable = ["Secret", "Service", "EndpointSlice", "Node"]

@@ -144,7 +144,8 @@ private let stories: [([String], String?)] = [
     @Test func `what is worse is told by object, reason and severity`() {
         func down(_ name: String, _ text: String = "not ready", isLatent: Bool = false) -> Finding {
             Finding(
-                ObjectID("Node", "", name), "NodeNotReady", line: "node/\(name): \(text)",
+                ObjectID("Node", "", name), Finding.Reason.nodeNotReady,
+                line: "node/\(name): \(text)",
                 isLatent: isLatent)
         }
         let baseline = HealthBaseline([down("worker-1"), down("worker-3", isLatent: true)])

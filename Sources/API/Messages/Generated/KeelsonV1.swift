@@ -389,17 +389,19 @@ package enum KeelsonV1 {
         package var member: MemberStatus? { get { json[viewOrNil: "member"] } set { json[viewOrNil: "member"] = newValue } }
     }
 
-    /// A fault that a server has found.
+    /// A fault that a server has found. It names a node if it is not about the server itself.
     package struct Problem: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(reason: String? = nil, message: String? = nil) {
+        package init(reason: String? = nil, message: String? = nil, node: String? = nil) {
             json = .emptyObject
             if let reason { self.reason = reason }
             if let message { self.message = message }
+            if let node { self.node = node }
         }
         package var reason: String { get { json[string: "reason"] } set { json[string: "reason"] = newValue } }
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        package var node: String? { get { json[stringOrNil: "node"] } set { json[stringOrNil: "node"] = newValue } }
     }
 
     /// Marks a cluster that was restored as a rehearsal.

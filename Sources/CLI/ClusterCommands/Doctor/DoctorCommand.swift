@@ -178,7 +178,6 @@ package struct DoctorCommand: ParsableCommand {
         snapshot.reported = MachineFindings.all(in: snapshot)
         let told: [String] = found.map { "node/\(own?.objectName ?? ""): \($0.message)" }
         return servers.store.problems + servers.problems
-            + MachineFindings.sharedAddresses(in: snapshot).map(\.headline)
             + DiagnosisReport(snapshot).findings.map(\.headline).filter { !told.contains($0) }
     }
 }

@@ -102,17 +102,6 @@ struct ClusterOverview {
         }.map(Self.place)
     }
 
-    /// The ports of loopback Services that a server without privileges cannot listen on.
-    func unservedPorts(below lowest: Int) -> [String] {
-        services.filter {
-            $0["spec"]["selector"] != nil
-                && $0["spec"]["clusterIP"].stringValue?.hasPrefix("127.") == true
-        }.flatMap { service -> [String] in
-            (service["spec"]["ports"].arrayValue ?? []).compactMap { $0["port"].integerValue }
-                .filter { $0 < Int64(lowest) }.map { "\(Self.place(service)): port \($0)" }
-        }
-    }
-
     private static func name(_ object: JSON) -> String {
         (object["kind"].stringValue ?? "").lowercased() + "/" + object.objectName
     }

@@ -6,7 +6,6 @@ internal import DiagnosisClient
 internal import EtcdClient
 internal import FoundationEssentials
 internal import HealthChecks
-internal import HostNetwork
 internal import HostSystem
 internal import Objects
 internal import ProblemPlanning
@@ -30,7 +29,6 @@ struct ClusterStatus {
     var ended: [Problem]?
     /// The details of findings that could not be read.
     var omissions: [String] = []
-    private var isServersUser: Bool = false
 
     mutating func checkServers(_ cluster: ClusterOptions, endpoints: String?, _ session: Session)
         throws
@@ -53,8 +51,6 @@ struct ClusterStatus {
                 url: session.client.endpoint.server, kubeconfig: cluster.kubeconfig)
         }
         if servers.isForbidden { forbidden.append("servers") }
-        // Only the server's own user can open its socket.
-        isServersUser = named == nil && !servers.isForbidden && place.hasPrefix("unix")
     }
 
     /// - Parameter namespace: empty for all.
@@ -82,7 +78,6 @@ struct ClusterStatus {
             problems += survey.findings.map(\.headline)
             guard namespace.isEmpty else { return }
             backups = BackupOverview(survey, nowSeconds: Standard.nowSeconds)
-            problems += MachineFindings.sharedAddresses(in: snapshot).map(\.headline)
             // Only the controller knows whether its messages arrive.
             problems += try RecordedProblems.visible(in: Problem.systemNamespace, session)
                 .filter { $0.isOpen && $0.subject == ProblemController.settings }.map(
@@ -90,10 +85,6 @@ struct ClusterStatus {
         } catch {
             // What the store has said may be the reason.
             problems.append("API: " + session.text(error).trimmingPrefix("error: "))
-        }
-        guard isServersUser, let overview else { return }
-        problems += overview.unservedPorts(below: PrivilegedPorts.lowestAllowed).map {
-            "\($0) is not served. \(PrivilegedPorts.remedy)"
         }
     }
 
@@ -123,7 +114,7 @@ struct ClusterStatus {
             }
             findings.append(
                 Finding(
-                    place.id, "NotReady",
+                    place.id, .notReady,
                     "is not ready: " + (ready.message.isEmpty ? ready.reason : ready.message)))
         }
     }

@@ -86,6 +86,12 @@ struct APIHost: Sendable {
             hooks.rehearsal = (options.allowsRehearsalEgress, { rehearsal.refusal(ofPod: $0) })
         }
         hooks.staleAddresses = { address.problems }
+        if machine.roles.contains(.node), environment.hasDataPlane {
+            hooks.privilegedPorts = {
+                let lowest: Int = PrivilegedPorts.lowestAllowed
+                return lowest > 0 ? (lowest, PrivilegedPorts.remedy) : nil
+            }
+        }
         if api.host == "0.0.0.0" { hooks.outerAddress = { addresses.outerAddress(address) } }
         hooks.volumes = { call, transport throws(APIFailure) in
             var service: VolumeService = VolumeService(store: store, transport: transport)

@@ -10,13 +10,13 @@ extension Analyzer {
                 guard age(claim.metadata.deletionTimestamp) > Grace.readiness else { continue }
                 report(
                     Finding(
-                        id, "StuckTerminating",
+                        id, .stuckTerminating,
                         "is being deleted, so no new pod can use it; it waits for "
                             + claim.finalizers.joined(separator: ", ")))
             } else if claim.status.phase == "Lost" {
                 report(
                     Finding(
-                        id, "VolumeLost", "has lost its PersistentVolume `\(claim.spec.volumeName)`"
+                        id, .volumeLost, "has lost its PersistentVolume `\(claim.spec.volumeName)`"
                     ))
             } else if claim.status.phase != "Bound" {
                 checkPending(claim)
@@ -43,7 +43,7 @@ extension Analyzer {
             !nodes.contains(where: { $0.labels[host.key].stringValue == host.values[0] })
         else { return }
         var finding = Finding(
-            id, "NodeMissing", "its volume is on node \(host.values[0]), which does not exist")
+            id, .nodeMissing, "its volume is on node \(host.values[0]), which does not exist")
         if !snapshot.isStockKubernetes,
             PersistentVolume(volume.json).spec.local?.path
                 == LocalStorage.path(ofVolume: volume.name)
@@ -96,7 +96,7 @@ extension Analyzer {
             ?? (className.isEmpty
                 ? "it has no StorageClass, and no PersistentVolume fits"
                 : "no PersistentVolume fits")
-        var finding = Finding(id, "ClaimPending", "is not bound: " + (warning ?? cause))
+        var finding = Finding(id, .claimPending, "is not bound: " + (warning ?? cause))
         finding.explainedBy = [needed]
         finding.suspects += suspects
         report(finding)

@@ -10,7 +10,7 @@ extension Analyzer {
             if !node.isReady {
                 lostNodes.insert(node.name)
                 var finding = Finding(
-                    id, "NodeNotReady",
+                    id, .nodeNotReady,
                     "not ready".detailed(ready.message.isEmpty ? ready.reason : ready.message))
                 if ready.status == "Unknown", !snapshot.isStockKubernetes {
                     finding.message +=
@@ -21,11 +21,12 @@ extension Analyzer {
                 report(finding)
             }
             // What a silent node reported last may be out of date.
-            for (type, resource) in [
-                ("DiskPressure", "disk space"), ("MemoryPressure", "memory"),
-                ("PIDPressure", "process IDs"),
+            let pressures: [(Finding.Reason, String)] = [
+                (.diskPressure, "disk space"), (.memoryPressure, "memory"),
+                (.pidPressure, "process IDs"),
             ]
-            where ready.status != "Unknown" && Conditions(node).isTrue(type) {
+            for (type, resource) in pressures
+            where ready.status != "Unknown" && Conditions(node).isTrue(type.rawValue) {
                 var finding = Finding(
                     id, type,
                     "low on \(resource), so it evicts pods and takes no new ones. Free \(resource) there"
@@ -34,7 +35,9 @@ extension Analyzer {
                 report(finding)
             }
             if let network = node.condition("NetworkUnavailable", is: "True"), node.isReady {
-                report(Finding(id, network.type, "has no pod network".detailed(network.message)))
+                report(
+                    Finding(id, .networkUnavailable, "has no pod network".detailed(network.message))
+                )
             }
         }
     }
@@ -50,7 +53,7 @@ extension Analyzer {
                     backends(of: CoreV1.Service(found.json)).allSatisfy(\.workload.isIdle)
                 else { continue }
                 var finding = Finding(
-                    id, "WebhookUnavailable",
+                    id, .webhookUnavailable,
                     "webhook \(webhook.name) refuses every request, because \(service) has no ready endpoints"
                 )
                 finding.explainedBy = [service]
@@ -65,7 +68,7 @@ extension Analyzer {
             let id: ObjectID = snapshot.webhookConfiguration(namedIn: message) ?? home
             graph.link(home, needs: id)
             var finding = Finding(
-                id, "WebhookFailing",
+                id, .webhookFailing,
                 "no pod can be created in namespace \(namespace): \(message). Start that webhook, or delete its configuration"
             )
             finding.explainedBy = [id]
@@ -77,7 +80,7 @@ extension Analyzer {
                 age(failure.lastTransitionTime) > Grace.readiness
             else { continue }
             var finding = Finding(
-                ObjectID(api), "APIUnavailable", "is not available".detailed(failure.message))
+                ObjectID(api), .apiUnavailable, "is not available".detailed(failure.message))
             if let service = ApiregistrationV1.APIService(api.json).spec.service {
                 graph.link(
                     finding.object, needs: ObjectID("Service", service.namespace, service.name))
@@ -91,7 +94,7 @@ extension Analyzer {
         for namespace in objects("Namespace", in: "")
         where age(namespace.metadata.deletionTimestamp) > Grace.initialization {
             var finding = Finding(
-                ObjectID(namespace), "StuckTerminating", "its deletion does not finish")
+                ObjectID(namespace), .stuckTerminating, "its deletion does not finish")
             finding.evidence = Conditions(namespace).list.map { MetaV1.Condition($0) }.filter {
                 $0.status == "True"
             }.map(\.message)

@@ -47,7 +47,7 @@ extension Analyzer {
         }
         guard reason.contains("Image") else {
             var finding = Finding(
-                workload.id, reason,
+                workload.id, Finding.ReportedReason(rawValue: reason),
                 "container \(status.name) cannot start: " + reason.detailed(waiting.message))
             finding.suspects = [Suspect(workload.id, ["template"])]
             finding.explainedBy = pod.spec.references(in: pod.namespace).map(\.object)
@@ -59,7 +59,7 @@ extension Analyzer {
             ? lastEvent(of: pod) { $0.message.hasPrefix("Failed to pull") } : nil
         let image: String = pod.spec.container(status.name).image
         var finding = Finding(
-            workload.id, "ImagePull",
+            workload.id, .imagePull,
             "cannot pull image `\(image)` (\(reason))".detailed(event?.message ?? waiting.message))
         finding.suspects = [Suspect(workload.id, ["image"])]
         for secret in pod.spec.imagePullSecrets.map({ workload.id.sibling("Secret", $0.name) }) {
@@ -83,12 +83,12 @@ extension Analyzer {
                 container.resources.limits["memory"].map { "at its memory limit of \($0)" }
                 ?? "and has no memory limit of its own"
             return withLogs(
-                Finding(workload.id, "OOMKilled", "\(subject) was OOMKilled \(limit)"), status,
+                Finding(workload.id, .oomKilled, "\(subject) was OOMKilled \(limit)"), status,
                 of: pod)
         }
         if ["StartError", "ContainerCannotRun"].contains(end.reason) {
             var finding = Finding(
-                workload.id, "StartError", "\(subject) cannot start".detailed(end.message))
+                workload.id, .startError, "\(subject) cannot start".detailed(end.message))
             finding.suspects = [Suspect(workload.id, ["template"])]
             return finding
         }
@@ -103,18 +103,18 @@ extension Analyzer {
             let isStartup: Bool = kill.message.contains("startup")
             let probe: CoreV1.Probe? = isStartup ? container.startupProbe : container.livenessProbe
             finding = probeFailure(
-                isStartup ? "Startup" : "Liveness", probe, status, of: pod, workload)
+                isStartup ? .startupProbe : .livenessProbe, probe, status, of: pod, workload)
         } else if let hook = lastEvent(of: pod, where: { $0.reason == "FailedPostStartHook" }) {
             finding = Finding(
-                workload.id, "PostStartHookError",
+                workload.id, .postStartHookError,
                 "the postStart hook of \(subject) fails".detailed(hook.message))
         } else if pod.isFinished {
-            finding = Finding(workload.id, "Failed", "\(subject) exited with code \(end.exitCode)")
+            finding = Finding(workload.id, .failed, "\(subject) exited with code \(end.exitCode)")
             // An interactive pod ends with the code of its user's last command.
             finding.isHarmlessAlone = workload.id.kind == "Pod" && container.stdin
         } else {
             finding = Finding(
-                workload.id, "CrashLoop", "\(subject) keeps exiting with code \(end.exitCode)")
+                workload.id, .crashLoop, "\(subject) keeps exiting with code \(end.exitCode)")
             if end.exitCode == 0 {
                 finding.evidence.append(
                     "its command finishes, but the pod is meant to keep running")
@@ -133,7 +133,7 @@ extension Analyzer {
         let container: Container = pod.spec.container(status.name)
         guard let probe = container.readinessProbe else { return nil }
         let probed: Int = age(start) - probe.initialDelaySeconds.count
-        var finding: Finding = probeFailure("Readiness", probe, status, of: pod, workload)
+        var finding: Finding = probeFailure(.readinessProbe, probe, status, of: pod, workload)
         // Waiting does not help a wrong path or port, and a pod that was ready is no longer starting.
         let wasReady: Bool =
             pod.condition("Ready", is: "False")?.lastTransitionTime.map { age($0) + 1 < probed }
@@ -156,9 +156,10 @@ extension Analyzer {
     }
 
     private func probeFailure(
-        _ purpose: String, _ probe: CoreV1.Probe?, _ status: ContainerStatus, of pod: Pod,
+        _ reason: Finding.Reason, _ probe: CoreV1.Probe?, _ status: ContainerStatus, of pod: Pod,
         _ workload: Workload
     ) -> Finding {
+        let purpose = String(reason.rawValue.dropLast("Probe".count))
         let port: JSON? = probe?.httpGet?.port ?? probe?.tcpSocket?.port
         let request: String = probe?.httpGet.map { "GET \($0.path) on " } ?? ""
         let target: String =
@@ -172,7 +173,7 @@ extension Analyzer {
             String($0.message.trimmingPrefix(purpose + " probe failed: "))
         }
         var finding = Finding(
-            workload.id, purpose + "Probe",
+            workload.id, reason,
             "container \(status.name) fails its \(purpose.lowercased()) probe\(target)".detailed(
                 response))
         let declared: [Int] = pod.spec.container(status.name).ports.map(\.containerPort)
@@ -191,7 +192,7 @@ extension Analyzer {
         // A node serves the last run of a waiting container by default.
         let isPrevious: Bool =
             status.state.running != nil
-            && !["ReadinessProbe", "InitContainerStuck"].contains(finding.reason)
+            && !finding.hasReason(.readinessProbe, .initContainerStuck)
         let configuration: [ObjectID] = Set(pod.spec.references(in: pod.namespace).map(\.object))
             .sorted()
         finding.logSource = Finding.LogSource(

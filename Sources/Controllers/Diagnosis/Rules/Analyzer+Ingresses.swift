@@ -21,7 +21,8 @@ extension Analyzer {
             let isBuiltIn: Bool = IngressContract.isOurs(resource, classes: classes)
             checkClass(of: ingress)
             checkCertificates(of: ingress)
-            checkGatewayEvents(of: ingress)
+            checkConflictEvents(of: ingress)
+            if isBuiltIn { checkRestrictions(of: resource) }
             if let backend = ingress.spec.defaultBackend {
                 check(backend, of: id, isBuiltIn: isBuiltIn)
             }
@@ -30,7 +31,7 @@ extension Analyzer {
                 if let rival {
                     report(
                         Finding(
-                            id, "HostConflict", "host \(rule.host) belongs to namespace \(rival)"))
+                            id, .hostConflict, "host \(rule.host) belongs to namespace \(rival)"))
                 }
                 for path in rule.http?.paths ?? [] {
                     check(path.backend, of: id, isBuiltIn: isBuiltIn)
@@ -45,7 +46,7 @@ extension Analyzer {
                     else { continue }
                     report(
                         Finding(
-                            id, "RuleConflict",
+                            id, .ruleConflict,
                             "an earlier rule of \(first.ingress.shortName) serves \(rule.host)\(path.path)"
                         ))
                 }
@@ -66,7 +67,7 @@ extension Analyzer {
             !objects("IngressClass", in: "").contains(where: { $0.name == name ?? $0.name })
         else { return }
         var finding = Finding(
-            id, "NoAddress",
+            id, .noAddress,
             "no ingress controller has given it an address; its class is \(name ?? "not set")")
         finding.explainedBy = [ObjectID("IngressClass", "", name ?? "")]
         report(finding)
@@ -87,7 +88,7 @@ extension Analyzer {
             else { return }
             return report(
                 Finding(
-                    ObjectID(service), "InvalidBackend",
+                    ObjectID(service), .invalidBackend,
                     "is an ExternalName, which cannot be a backend of \(ingress.shortName)"))
         }
         let name: String = wanted.port.name
@@ -102,7 +103,7 @@ extension Analyzer {
                 "\($0.port)/\($0.transport)" + ($0.name.isEmpty ? "" : " (\($0.name))")
             }.joined(separator: ", ")
             var finding = Finding(
-                ingress, "WrongServicePort",
+                ingress, .wrongServicePort,
                 "Service `\(service.name)` has no TCP port `\(name.isEmpty ? String(wanted.port.number) : name)`; it has \(offered)"
             )
             finding.suspects = [
@@ -149,33 +150,33 @@ extension Analyzer {
         else { return }
         report(
             Finding(
-                id, "HostMismatch",
+                id, .hostMismatch,
                 "it has TLS for `\(secured[0])`, but its rules are for `\(routed[0])`"))
     }
 
     private func certificateFinding(_ secret: ObjectID, hosts: [String]) -> Finding? {
         guard let certificate = snapshot.certificates[secret] else {
             return Finding(
-                secret, "InvalidCertificate",
+                secret, .invalidCertificate,
                 "has no PEM certificate and key in tls.crt and tls.key")
         }
         if !certificate.matchesKey {
             return Finding(
-                secret, "InvalidCertificate", "its key does not belong to its certificate")
+                secret, .invalidCertificate, "its key does not belong to its certificate")
         }
         if age(certificate.notAfter) > 0 {
             return Finding(
-                secret, "CertificateExpired",
+                secret, .certificateExpired,
                 "its certificate expired at \(certificate.notAfter.text)")
         }
         if age(certificate.notBefore) < -60 {
             return Finding(
-                secret, "InvalidCertificate",
+                secret, .invalidCertificate,
                 "its certificate is not valid before \(certificate.notBefore.text)")
         }
         return hosts.first { host in !certificate.names.contains { Self.covers($0, host) } }.map {
             Finding(
-                secret, "HostMismatch",
+                secret, .hostMismatch,
                 "its certificate is for \(certificate.names.joined(separator: ", ")), not for `\($0)`"
             )
         }
@@ -185,25 +186,25 @@ extension Analyzer {
         [host, "*" + host.drop { $0 != "." }].contains(pattern.lowercased())
     }
 
-    /// An Event outlasts its cause, so it counts only while the Ingress still has what it names.
-    private func checkGatewayEvents(of ingress: NetworkingV1.Ingress) {
+    private func checkRestrictions(of ingress: Resource) {
+        guard let refusal = IngressRestrictions(of: ingress).refusal else { return }
+        var finding = Finding(ObjectID(ingress), .notServed, refusal)
+        finding.suspects = [Suspect(finding.object, ["annotations"])]
+        report(finding)
+    }
+
+    /// A user who sees one namespace learns of a host's owner only from the gateway's Event. That
+    /// outlasts its cause, so it counts only while the Ingress still has the host.
+    private func checkConflictEvents(of ingress: NetworkingV1.Ingress) {
+        guard !snapshot.namespace.isEmpty else { return }
         let hosts: [String] = ingress.spec.rules.map { $0.host }
         let event: CoreV1.Event? = lastEvent(of: ingress) { event in
-            switch event.reason {
-            case "NotServed":
-                event.message.word(after: "the annotation ").flatMap(ingress.annotation) != nil
-            // With all namespaces in view, the owner of a host is known.
-            case "HostConflict":
-                !snapshot.namespace.isEmpty
-                    && hosts.contains { $0 == event.message.word(after: "Host ") }
-            default: false
-            }
+            event.reason == Finding.Reason.hostConflict.rawValue
+                && hosts.contains { $0 == event.message.word(after: "Host ") }
         }
         guard let event else { return }
-        var finding = Finding(ObjectID(ingress), event.reason, event.message)
-        finding.suspects = [
-            Suspect(finding.object, [event.reason == "NotServed" ? "annotations" : "rules"])
-        ]
+        var finding = Finding(ObjectID(ingress), .hostConflict, event.message)
+        finding.suspects = [Suspect(finding.object, ["rules"])]
         report(finding)
     }
 }

@@ -61,7 +61,7 @@ extension Analyzer {
         guard let policy = policies.first else { return }
         graph.link(client, needs: policy)
         var finding = Finding(
-            policy, "TrafficDenied",
+            policy, .trafficDenied,
             "denies traffic from \(client.shortName) to service/\(service.name), and no other policy allows it"
         )
         // Without a name it stands for all: the policy that allowed the traffic may have been deleted.

@@ -46,7 +46,7 @@ extension Analyzer {
                 ? "node \(pod.spec.nodeName) has not stopped it"
                 : "it has the finalizers " + pod.finalizers.joined(separator: ", ")
             return Finding(
-                workload.id, "StuckTerminating", "pod \(pod.name) is not deleted: \(cause)")
+                workload.id, .stuckTerminating, "pod \(pod.name) is not deleted: \(cause)")
         }
         if pod.isFinished {
             // An owner replaces a failed pod, but the next one will exceed the same limit.
@@ -71,7 +71,7 @@ extension Analyzer {
         let cause: String =
             unready.message.isEmpty
             ? "node \(pod.spec.nodeName) does not report on it" : unready.message
-        return Finding(workload.id, "NotReady", "pod \(pod.name) is not ready: \(cause)")
+        return Finding(workload.id, .notReady, "pod \(pod.name) is not ready: \(cause)")
     }
 
     func failedPod(_ pod: Pod, of workload: Workload) -> Finding {
@@ -82,7 +82,9 @@ extension Analyzer {
             }
         }
         let reason: String = pod.status.reason.isEmpty ? "Failed" : pod.status.reason
-        return Finding(workload.id, reason, reason.detailed(pod.status.message))
+        return Finding(
+            workload.id, Finding.ReportedReason(rawValue: reason),
+            reason.detailed(pod.status.message))
     }
 
     private func unscheduled(_ pod: Pod, of workload: Workload) -> Finding? {
@@ -92,7 +94,7 @@ extension Analyzer {
                 return nil
             }
             var finding = Finding(
-                workload.id, "NotScheduled",
+                workload.id, .notScheduled,
                 "the scheduler `\(pod.spec.schedulerName)` has not placed pod \(pod.name)")
             finding.explainedBy = pod.claimIDs
             return finding
@@ -106,7 +108,7 @@ extension Analyzer {
             return nil
         }
         var finding = Finding(
-            workload.id, "Unschedulable", "no node can run pod \(pod.name)".detailed(message))
+            workload.id, .unschedulable, "no node can run pod \(pod.name)".detailed(message))
         finding.suspects = [
             Suspect(
                 workload.id,
@@ -166,7 +168,7 @@ extension Analyzer {
         }) {
             guard waited > Grace.initialization else { return nil }
             let finding = Finding(
-                workload.id, "InitContainerStuck",
+                workload.id, .initContainerStuck,
                 "init container \(running.name) has not finished after \(waited / 60) minutes")
             return withLogs(finding, running, of: pod)
         }
@@ -187,7 +189,8 @@ extension Analyzer {
                     > (isDownloading ? Grace.download : warning == nil ? Grace.start : Grace.retry)
         else { return nil }
         var finding = Finding(
-            workload.id, warning?.reason ?? "NotStarted",
+            workload.id,
+            Finding.ReportedReason(rawValue: warning?.reason ?? Finding.Reason.notStarted.rawValue),
             "node \(pod.spec.nodeName) has not started pod \(pod.name)".detailed(
                 message ?? warning?.message))
         finding.explainedBy =

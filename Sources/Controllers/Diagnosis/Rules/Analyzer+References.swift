@@ -26,7 +26,7 @@ extension Analyzer {
             for key in reference.keys where !keys.contains(key) {
                 let hint: String =
                     Suggestion.nearest(to: key, among: keys).map { "; it has `\($0)`" } ?? ""
-                var finding = Finding(reference.object, "KeyNotFound", "has no key `\(key)`\(hint)")
+                var finding = Finding(reference.object, .keyNotFound, "has no key `\(key)`\(hint)")
                 finding.suspects = [
                     Suspect(reference.object, ["data", "binaryData"]),
                     Suspect(id, ["env", "volume"]),
@@ -142,7 +142,7 @@ extension Analyzer {
     /// Reports the failures of a workload's pods, as symptoms if a Service that it calls is broken.
     func checkCalls(from workload: Workload, to services: [ObjectID], failures: [Finding]) {
         func mayBeSymptom(_ finding: Finding) -> Bool {
-            finding.logSource != nil && finding.reason != "OOMKilled"
+            finding.logSource != nil && !finding.hasReason(.oomKilled)
         }
         let symptom: Finding? = failures.first(where: mayBeSymptom)
         var broken: [ObjectID] = []

@@ -16,7 +16,7 @@ extension Analyzer {
                 if objects("LimitRange", in: id.namespace).isEmpty,
                     let problem = Self.missingRequest(autoscaler, Workload(found))
                 {
-                    var finding = Finding(id, "MissingRequests", "cannot scale: " + problem)
+                    var finding = Finding(id, .missingRequests, "cannot scale: " + problem)
                     finding.suspects.append(Suspect(target, ["resources"]))
                     finding.nextCommand = "keelson edit " + target.arguments
                     finding.isLatent = true
@@ -32,7 +32,9 @@ extension Analyzer {
                 failure.reason == "FailedGetScale" || failure.message.contains("missing request")
                     || age(failure.lastTransitionTime) > 2 * Grace.readiness
             else { continue }
-            var finding = Finding(id, failure.reason, "cannot scale".detailed(failure.message))
+            var finding = Finding(
+                id, Finding.ReportedReason(rawValue: failure.reason),
+                "cannot scale".detailed(failure.message))
             finding.explainedBy = [target]
             finding.isLatent = true
             report(finding)
@@ -74,7 +76,7 @@ extension Analyzer {
                     where: cordoned.contains)
             {
                 finding = Finding(
-                    id, "BlocksDrain",
+                    id, .blocksDrain,
                     "never allows an eviction, so the cordoned node \(node) cannot be drained")
                 finding.evidence = [
                     "it needs \(status.desiredHealthy) of \(status.expectedPods) pods"

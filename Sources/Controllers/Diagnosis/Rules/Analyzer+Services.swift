@@ -35,7 +35,7 @@ extension Analyzer {
             {
                 report(
                     Finding(
-                        id, "NoAddress",
+                        id, .noAddress,
                         "no load balancer has given it an address".detailed(
                             lastEvent(of: service)?.message)))
             }
@@ -52,7 +52,7 @@ extension Analyzer {
             {
                 // Without an Ingress this is no problem: many DaemonSets wait for a kind of node.
                 var finding = Finding(
-                    workload.id, "MatchesNoNode",
+                    workload.id, .matchesNoNode,
                     "runs on no node: its node selector, affinity or tolerations exclude them all")
                 finding.suspects = [
                     Suspect(workload.id, ["nodeSelector", "affinity", "tolerations"])
@@ -70,7 +70,7 @@ extension Analyzer {
                         })
             {
                 var finding = Finding(
-                    id, "NoEndpoints",
+                    id, .noEndpoints,
                     "no ready endpoints" + (selector.isEmpty ? ", and no selector" : ""))
                 finding.explainedBy = [id]
                 finding.mayBeTransient = true
@@ -94,7 +94,7 @@ extension Analyzer {
             return shared + (entry.workload.id.name == id.name ? 2 : 0)
         }
         var finding = Finding(
-            id, "SelectsNoPods",
+            id, .selectsNoPods,
             "its selector \(selector.isEmpty ? "" : "`\(text(selector))` ")matches no pod")
         finding.nextCommand = "keelson get pods --show-labels" + id.namespaceFlag
         finding.mayBeTransient = true
@@ -178,7 +178,7 @@ extension Analyzer {
                 ? "no container of \(workload.id.shortName) has its targetPort `\(target)` (\(port.transport))"
                 : "pod \(pod.name) refuses connections on its targetPort `\(target)`"
             var finding = Finding(
-                id, "WrongTargetPort",
+                id, .wrongTargetPort,
                 problem
                     + (known.isEmpty ? "" : "; the pods declare " + known.joined(separator: ", ")))
             finding.suspects = [

@@ -4,8 +4,6 @@ internal import ResourceModel
 
 /// Requests through an Ingress that fail, whatever the pods' probes say.
 extension Analyzer {
-    static let requestsFail: String = "RequestsFail"
-
     func readFailingBackends() -> [ObjectID: Finding] {
         var found: [ObjectID: Finding] = [:]
         for lease in snapshot.backendReports {
@@ -19,7 +17,7 @@ extension Analyzer {
                 ? "have got no response"
                 : failure.status < 500 ? "have failed" : "have been answered with \(failure.status)"
             var finding = Finding(
-                id, Self.requestsFail,
+                id, .requestsFail,
                 "requests through the Ingress \(outcome) since \(failure.since.text)")
             finding.since = failure.since
             finding.lastSuccess = failure.lastSuccess
@@ -49,7 +47,7 @@ extension Analyzer {
             { $0.spec.rules }
             guard !rules.contains(where: { hosts.contains($0.host) }) else { continue }
             var finding = Finding(
-                service.sibling("Ingress", name), "DeletedInUse",
+                service.sibling("Ingress", name), .deletedInUse,
                 "was deleted while it had traffic, and \(service.shortName) still runs")
             finding.evidence = [
                 "if that was intended, run: keelson delete leases -l \((BackendFailure.label + "=" + service.name).shellQuoted)\(service.namespaceFlag)"
@@ -77,7 +75,7 @@ extension Analyzer {
             pod.spec = spec(of: pod, workload)
             let name: String = pod.spec.containers.first?.name ?? ""
             var finding: Finding = withLogs(
-                Finding(workload.id, Self.requestsFail, symptom.message),
+                Finding(workload.id, .requestsFail, symptom.message),
                 ContainerStatus.with { $0.name = name }, of: pod)
             finding.since = symptom.since
             finding.lastSuccess = symptom.lastSuccess
@@ -106,7 +104,7 @@ extension Analyzer {
     }
 
     func reportScaledToZero(_ workload: Workload, but use: String) {
-        var finding = Finding(workload.id, "ScaledToZero", "is scaled to zero, but " + use)
+        var finding = Finding(workload.id, .scaledToZero, "is scaled to zero, but " + use)
         finding.suspects = [Suspect(workload.id, ["replicas"])]
         finding.nextCommand = "keelson scale \(workload.id.arguments) --replicas 1"
         report(finding)

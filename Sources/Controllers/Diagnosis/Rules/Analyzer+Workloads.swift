@@ -36,13 +36,13 @@ extension Analyzer {
             scaled.condition("Progressing", is: "False")?.reason == "ProgressDeadlineExceeded"
         {
             finding = Finding(
-                workload.id, "RolloutStalled",
+                workload.id, .rolloutStalled,
                 state + ": its rollout exceeded its progress deadline")
         } else if ready < desired, count < desired, !isProgressing, !scaled.spec.paused,
             hasRead("ReplicaSet", in: workload.id.namespace)
         {
             finding = Finding(
-                workload.id, "PodsMissing",
+                workload.id, .podsMissing,
                 state + (count == 0 ? ": it has no pods" : ": the other pods are not created"))
             finding.evidence = isObserved ? [] : ["no controller has seen its latest spec"]
             finding.mayBeTransient = true
@@ -85,7 +85,7 @@ extension Analyzer {
         guard let message = creationFailure(of: workload) else { return }
         let id: ObjectID = workload.id
         let spec: PodSpec = workload.template.spec
-        var finding = Finding(id, "FailedCreate", "cannot create pods: " + message)
+        var finding = Finding(id, .failedCreate, "cannot create pods: " + message)
         finding.mayBeTransient = true
         if let name = message.word(after: "exceeded quota: ")
             ?? message.word(after: "failed quota: ")
@@ -99,7 +99,7 @@ extension Analyzer {
             let quota: ObjectID = id.sibling("ResourceQuota", name)
             graph.link(id, needs: quota)
             finding = Finding(
-                quota, "QuotaExceeded", "refuses the pods of \(id.shortName): \(message)")
+                quota, .quotaExceeded, "refuses the pods of \(id.shortName): \(message)")
             finding.suspects.append(Suspect(id, ["resources", "replicas"]))
         } else if let configuration = snapshot.webhookConfiguration(namedIn: message) {
             graph.link(id, needs: configuration)
@@ -142,7 +142,7 @@ extension Analyzer {
             third < snapshot.now.seconds
         else { return }
         var finding = Finding(
-            workload.id, "ScheduleBlocked",
+            workload.id, .scheduleBlocked,
             "job \(job.name) has run since \(job.creation.text), and concurrencyPolicy Forbid has skipped the runs since"
         )
         finding.nextCommand = "keelson logs " + ObjectID(job).arguments
@@ -164,7 +164,7 @@ extension Analyzer {
             CronJob(workload.object.json).status.lastSuccessfulTime ?? job.creation <= job.creation
         else { return }
         let subject: String = isScheduled ? "its last job, \(job.name), has failed" : "has failed"
-        var finding = Finding(workload.id, "JobFailed", subject.detailed(failure.message))
+        var finding = Finding(workload.id, .jobFailed, subject.detailed(failure.message))
         let pods: [Pod] = workload.groups.map(\.pod).filter {
             $0.controller?.name == job.name && $0.phase == .failed
         }

@@ -66,7 +66,7 @@ package struct PastState: Sendable {
         while true {
             let report = DiagnosisReport(snapshot)
             if report.queries.isEmpty {
-                return report.findings.filter { $0.reason != Analyzer.requestsFail }
+                return report.findings.filter { !$0.hasReason(.requestsFail) }
             }
             for query in report.queries {
                 snapshot.answers[query] = .unknown

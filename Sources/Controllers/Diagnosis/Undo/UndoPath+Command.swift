@@ -139,11 +139,11 @@ extension UndoPath {
                     return nil
                 }
                 let isStale: Bool =
-                    finding.reason != "KeyNotFound"
+                    !finding.hasReason(.keyNotFound)
                     && Workload.template(of: workload).spec.references(in: id.namespace).contains {
                         changed.contains($0.object)
                     }
-                guard id.kind == "StatefulSet", finding.reason != Analyzer.requestsFail else {
+                guard id.kind == "StatefulSet", !finding.hasReason(.requestsFail) else {
                     return isStale ? "rollout restart " + id.arguments : nil
                 }
                 let pods: [String] = Set(finding.pods.map(\.name)).sorted().filter {

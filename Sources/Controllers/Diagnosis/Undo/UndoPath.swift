@@ -49,8 +49,8 @@ package struct UndoPath: Sendable {
     /// Whether the application itself fails. That can happen without any change, whereas a quota or a
     /// taint can lie in wait through good states until the next pod is created.
     package var mayFailUnchanged: Bool {
-        finding.reason == Analyzer.requestsFail
-            || finding.logSource != nil && !["JobFailed", "OOMKilled"].contains(finding.reason)
+        finding.hasReason(.requestsFail)
+            || finding.logSource != nil && !finding.hasReason(.jobFailed, .oomKilled)
     }
 
     /// The moments that may have been good, the latest first.
@@ -58,7 +58,7 @@ package struct UndoPath: Sendable {
     package func candidates(_ writes: [HistoricWrite]) -> [Moment] {
         let onset: Int64 = finding.since?.seconds ?? present.now.seconds
         let lastProof: Int64 =
-            finding.reason == Analyzer.requestsFail ? finding.lastSuccess?.seconds ?? 0 : onset
+            finding.hasReason(.requestsFail) ? finding.lastSuccess?.seconds ?? 0 : onset
         var moments: [Moment] = []
         for (index, write) in writes.enumerated() {
             let trialEnd: Int64 = write.seconds + Self.trialSeconds
@@ -92,10 +92,10 @@ package struct UndoPath: Sendable {
             if past.key == finding.key { return true }
             // The past cannot be asked whether a pod listened on an undeclared port.
             guard !past.isLatent, !separate.contains(past.key),
-                past.reason != "WrongTargetPort" || past.object == finding.object
+                !past.hasReason(.wrongTargetPort) || past.object == finding.object
             else { return false }
             return contains(past.object)
-                || past.affects.first.map(contains) == true && past.reason == "NotFound"
+                || past.affects.first.map(contains) == true && past.hasReason(.notFound)
         }
         guard !isBroken else { return false }
         return finding.pods.isEmpty || finding.path.allSatisfy { isProven($0, in: state, writes) }

@@ -16,6 +16,13 @@ package struct IngressRestrictions: Sendable {
     /// The annotations that may restrict access in a way that the gateway lacks. With any, no client is served.
     package private(set) var unenforceable: [String] = []
 
+    /// Why no client is served; nil if all annotations can be enforced.
+    package var refusal: String? {
+        unenforceable.first.map {
+            "The gateway cannot enforce the annotation \($0), so the rules respond with 403"
+        }
+    }
+
     private static let switches: [String: Bool] = [
         "true": true, "on": true, "1": true, "enabled": true, "false": false, "off": false,
         "0": false, "disabled": false,

@@ -72,7 +72,8 @@ extension ManifestSet {
             ]
         }
         return problems.map {
-            var finding = Finding(ObjectID(self), $0.reason, $0.message)
+            var finding = Finding(
+                ObjectID(self), Finding.ReportedReason(rawValue: $0.reason), $0.message)
             finding.nextCommand = "keelson sync show " + name
             finding.suspects = []
             finding.namespaces = Inventory(recordedIn: json).namespaces

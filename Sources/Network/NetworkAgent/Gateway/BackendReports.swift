@@ -9,6 +9,7 @@ struct BackendReports {
     /// The Services that have lost an Ingress.
     private var orphaned: Set<ObjectKey> = []
     private var unwritten: [Resource] = []
+    private var lastLogged: WallTime?
 
     mutating func note(
         _ change: ObjectCache.Change, services: ObjectCache, on node: String, at now: WallTime
@@ -57,6 +58,13 @@ struct BackendReports {
     }
 
     mutating func noteWritten(_ lease: Resource) { unwritten.removeAll { $0 == lease } }
+
+    /// True at most twice a minute.
+    mutating func shouldLogFailure(at now: WallTime) -> Bool {
+        guard lastLogged.map({ now.seconds(since: $0) >= 30 }) ?? true else { return false }
+        lastLogged = now
+        return true
+    }
 
     /// Replaces an earlier report of the same kind.
     private mutating func add(_ lease: Resource) {

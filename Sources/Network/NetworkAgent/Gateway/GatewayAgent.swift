@@ -374,8 +374,18 @@ package actor GatewayAgent {
             status?.routes ?? [:], configuration, services: caches[.service] ?? ObjectCache(),
             on: node, at: clockwork.wall())
         for lease in leases {
-            // A report that is not written stays due.
-            if (try? await write(lease)) != nil { backends.noteWritten(lease) }
+            do throws(APIFailure) {
+                try await write(lease)
+                backends.noteWritten(lease)
+            } catch {
+                // The report stays due, and is tried again every second.
+                guard !Task.isCancelled, backends.shouldLogFailure(at: clockwork.wall()) else {
+                    continue
+                }
+                log.warning(
+                    "failed to report an Ingress backend",
+                    metadata: ["lease": "\(lease.key)", "reason": "\(error.message)"])
+            }
         }
         published = published.filter { configuration.routes[$0.key] != nil }
         for (key, report) in status?.routes ?? [:] {

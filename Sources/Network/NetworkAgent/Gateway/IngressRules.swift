@@ -186,11 +186,8 @@ struct IngressRules {
     }
 
     private mutating func report(_ restrictions: IngressRestrictions, of ingress: Resource) {
-        if let restriction = restrictions.unenforceable.first {
-            note(
-                "NotServed",
-                "The gateway cannot enforce the annotation \(restriction), so the rules respond with 403",
-                ingress)
+        if let refusal = restrictions.refusal {
+            note("NotServed", refusal, ingress)
         } else if !restrictions.ignored.isEmpty {
             note(
                 "AnnotationIgnored", "No effect: \(restrictions.ignored.joined(separator: ", "))",

@@ -58,8 +58,8 @@ extension MessageSchema {
               url? node? member? name? peers? peerAuthority?
             ServerStatus: The response to `GET status`.
               problems:[Problem] rehearsal:Rehearsal? member:MemberStatus?
-            Problem: A fault that a server has found.
-              reason message
+            Problem: A fault that a server has found. It names a node if it is not about the server itself.
+              reason message node?
             Rehearsal: Marks a cluster that was restored as a rehearsal.
               allowsEgress:Bool
             MemberStatus: The state of a server's member of the store.
