@@ -424,7 +424,7 @@ let tools: [Module] = [
     module(.tools, "Paxos", .pure, "Primitives"),
     module(.tools, "PaxosTests", .tests, "Paxos", exclude: ["Traces"]),
     module(
-        .tools, "Benchmarks", .executable, "ArgumentParser EtcdAPI NIOEmbedded ReplicatedStore Runtimes",
+        .tools, "Benchmarks", .executable, "ArgumentParser ReplicatedStore",
         exclude: ["API", "Backup", "Build", "Chart", "Containers", "Dashboard", "Etcd", "Models", "Operator", "Scale", "Sync"]),
     module(.tools, "nodesim", .executable, "ArgumentParser Certificates Joining NodeAgent NodeCache"),
     module(.tools, "history", .executable, "EtcdClient Verification"),

@@ -2,6 +2,7 @@
 
 As a program, `debian.py CODENAME PACKAGE DIRECTORY` unpacks one package of any release, and
 `debian.py CODENAME SOURCE_PACKAGE FILE PATTERN` takes one file out of a source package.
+With a PATTERN that ends in a slash, it takes a directory.
 """
 
 import subprocess
@@ -46,7 +47,11 @@ def extract(codename: str, package: str, file: Path, pattern: str) -> None:
         subprocess.check_call(
             ["/usr/lib/apt/apt-helper", *apt[1:], "download-file", uri.strip("'"), archive, digest]
         )
-        file.write_bytes(subprocess.check_output(["tar", "-xOf", archive, "--wildcards", pattern]))
+        if pattern.endswith("/"):
+            subprocess.check_call(["tar", "-xf", archive, "--wildcards", pattern], cwd=work)
+            next(work.glob(pattern)).rename(file)
+        else:
+            file.write_bytes(subprocess.check_output(["tar", "-xOf", archive, "--wildcards", pattern]))
 
 
 if __name__ == "__main__":
