@@ -23,7 +23,7 @@ PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgr
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
 # Each of these suites runs one scenario at a time and mostly waits, so they run beside all others.
-CLUSTER_SCENARIOS := ^ScenarioTests\.(Cluster|Backup)ScenarioTests/
+CLUSTER_SCENARIOS := ^ScenarioTests\.(Cluster|Backup|Guide)ScenarioTests/
 END_TO_END_MODULES := $(notdir $(wildcard Tests/*/*EndToEndTests))
 # A pattern for the suites with a tag of Tests/Base/TestThreads/Tags.swift.
 tagged = ($(shell grep -rlE --include='*.swift' '\.tags[^"]*\.$(1)\b' Tests | sed 's|.*/||; s|.swift$$||' | paste -sd '|'))/
@@ -83,7 +83,7 @@ test-peers: tools ## Runs the tests with containerd, etcd, Kubernetes and a brow
 	$(TEST) $(LIVE_WIDTH) --filter '($(call of_modules,$(INTEGRATION_MODULES))|$(ROOT_TESTS))$(FILTER)' \
 	    --skip '$(FULL_TESTS)' --skip '$(CLUSTER_SCENARIOS)'
 
-test-scenarios: tools ## Runs the scenarios of joined clusters; as root (FILTER=pattern)
+test-scenarios: tools ## Runs the scenarios of joined clusters, backups and the guides; as root (FILTER=pattern)
 	@$(call build_only,ScenarioTests keelson)
 	$(TEST) --filter '$(CLUSTER_SCENARIOS)$(FILTER)'
 
@@ -98,7 +98,7 @@ test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is
 	KEELSON_TEST_ETCD=$(KILL_SECONDS) $(TEST) --experimental-maximum-parallelization-width 4 \
 	    --filter '$(END_TO_END)$(call tagged,externalEtcd)$(if $(FILTER),.*$(FILTER))' --skip 'from a backup'
 
-test-heavy: tools application-tools seaweedfs model-servers ## Runs the suites named Full... (FILTER=pattern)
+test-heavy: tools application-tools model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
 	.ci/each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' $(TEST) --no-parallel
 
@@ -110,7 +110,7 @@ MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
 HISTORY = $(TESTED)/history
-faults: tools seaweedfs $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
+faults: tools $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
 	bash Tests/Scenarios/Upgrades/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
 	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash Tests/Scenarios/Cluster/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
@@ -136,7 +136,7 @@ test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running 
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
 
-test-upgrade-recorder: tools seaweedfs $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades an installed recorder during a backup; as root (PREVIOUS=)
+test-upgrade-recorder: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades an installed recorder during a backup; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/recorder-in-flight.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 test-upgrade-earlier: tools $(if $(KEELSON),,keelson) $(EARLIER) ## Upgrades the runtimes and pod routing of an earlier release; as root (EARLIER=)
@@ -167,7 +167,7 @@ test-containerd2: tools ## Runs the container scenarios on containerd 2; as root
 	@$(CONTAINERD2)/usr/bin/containerd --version | grep ' v\?2\.'
 	@$(call build_only,ContainerTests ScenarioTests)
 	PATH=$(CONTAINERD2)/usr/bin:$$PATH KEELSON_TEST_PATH=$(CONTAINERD2)/usr/bin $(TEST) $(LIVE_WIDTH) \
-	    --filter '^(ContainerTests|ScenarioTests\.NodeScenarioTests)[./]$(if $(FILTER),.*$(FILTER))'
+	    --filter '^(ContainerTests|ScenarioTests\.(Full)?NodeScenarioTests)[./]$(if $(FILTER),.*$(FILTER))'
 
 newcomer: tools ## Follows README.md from an empty directory, with the real build (some 10 minutes)
 	@$(call build_only,PackagingEndToEndTests)

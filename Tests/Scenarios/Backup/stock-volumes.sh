@@ -1,4 +1,5 @@
-# An installed recorder: hooks, exclusions, tenants, crashes, damage and upgrades.
+# stock-volumes.sh KEELSON [short]: an installed recorder with hooks, exclusions, tenants, crashes, damage and upgrades.
+# The short form ends after the first backups and a restore into another namespace.
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$HERE/stock-volume-helpers.sh"
 stock_with_disks
@@ -42,6 +43,7 @@ must says 'has no StorageClass nope' k restore -n files --to "$first" --to-names
 must k annotate pvc data-app-0 -n copy backup.keelson.dev/snapshot-
 must says 'from a snapshot$' k volume backup data-app-0 -n copy
 eventually is_clean
+if [ "${2:-}" = short ]; then passed; exit; fi
 
 step "a tenant"
 must k create rolebinding ann -n files --clusterrole edit --user ann

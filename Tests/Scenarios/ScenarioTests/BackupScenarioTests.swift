@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import TestThreads
 import Testing
@@ -5,7 +6,7 @@ import Testing
 /// Backups, volumes, and the data of earlier releases.
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct BackupScenarioTests {
-    @Test(arguments: ["Backup/restore", "Backup/recovery", "Backup/volumes", "Backup/defaults"])
+    @Test(arguments: ["Backup/recovery", "Backup/volumes"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(arguments: ["Node/csi", "Node/nfs"])
@@ -29,5 +30,14 @@ struct BackupScenarioTests {
 
     @Test func `a released server keeps its set, settings, upgrade and named backup`() throws {
         try Scenario.run("Upgrades/released-server", "cbfe913c")
+    }
+
+    @Test(
+        .enabled(
+            if: ["kubernetes/bin/kubelet", "seaweedfs/bin/weed"].allSatisfy {
+                FileManager.default.isExecutableFile(atPath: BuiltPrograms.tools + "/" + $0)
+            }, "needs Kubernetes and SeaweedFS from `make tools`"))
+    func `a volume of a stock Kubernetes is backed up between hooks, and copied`() throws {
+        try Scenario.run("Backup/stock-volumes", "short")
     }
 }

@@ -12,11 +12,8 @@ import Testing
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
-        "Cluster/cluster", "Cluster/joining", "API/guards",
-        "API/roles",
-        "API/node-powers", "Harness/harness-checks", "API/store-overrides",
-        "Cluster/outage",
-        "Cluster/restart", "Cluster/settings", "Backup/followed-data",
+        "Cluster/cluster", "Cluster/outage", "API/guards", "API/node-powers",
+        "Harness/harness-checks",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
@@ -28,8 +25,8 @@ struct ClusterScenarioTests {
         try Scenario.run("Network/breakage", "1", "flush_ruleset")
     }
 
-    @Test func `a minute of faults loses nothing`() throws {
-        try Scenario.run("Cluster/faults", BuiltPrograms.besideTests("history"))
+    @Test func `two machines revert a broken release, and are upgraded under load`() throws {
+        try Scenario.run("Upgrades/rolling", "package", "short", "s1", "a1")
     }
 
     @Test func `the history leaves out the revisions of other clients`() {
@@ -60,8 +57,23 @@ struct FullClusterScenarioTests {
         .enabled(
             if: ["seaweedfs/bin/weed", "postgresql/bin/postgres"].allSatisfy {
                 FileManager.default.isExecutableFile(atPath: BuiltPrograms.tools + "/" + $0)
-            }, "needs `make application-tools seaweedfs`"))
+            }, "needs `make application-tools`"))
     func `PostgreSQL outlives its namespace, its node and every disk`() throws {
         try Scenario.run("Backup/volume-postgres")
+    }
+
+    @Test(arguments: [
+        "Cluster/joining", "Cluster/restart", "Cluster/settings", "API/roles",
+        "API/store-overrides",
+    ])
+    func `servers join, restart and share their settings`(name: String) throws {
+        try Scenario.run(name)
+    }
+
+    @Test(arguments: ["Backup/restore", "Backup/defaults", "Backup/followed-data"])
+    func `a cluster and its data are restored`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `a minute of faults loses nothing`() throws {
+        try Scenario.run("Cluster/faults", BuiltPrograms.besideTests("history"))
     }
 }

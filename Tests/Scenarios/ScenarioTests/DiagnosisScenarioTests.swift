@@ -11,10 +11,6 @@ struct DiagnosisScenarioTests {
             "Diagnosis/run", "--pairs=1",
             "--only=tls-expired|service-target-number|config-password|policy-port|old-pod|commands")
     }
-
-    @Test func `the undo line takes back a whole release`() throws {
-        try Scenario.run("Diagnosis/releases")
-    }
 }
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
@@ -29,5 +25,9 @@ struct FullDiagnosisScenarioTests {
             "Kubernetes is not installed"))
     func `status names the causes on a stock Kubernetes`() throws {
         try Scenario.run("Diagnosis/stock", "--count=14", "--pairs=1")
+    }
+
+    @Test func `the undo line takes back a whole release`() throws {
+        try Scenario.run("Diagnosis/releases")
     }
 }

@@ -15,16 +15,8 @@ struct ModelServingTests {
         try Scenario.run("Models/run", "containerd", "cases")
     }
 
-    @Test func `versions are judged by their own failures, and steered by headers`() throws {
-        try Scenario.run("Models/run", "containerd", "judging")
-    }
-
     @Test func `one command uploads, serves and rolls back a local model`() throws {
         try Scenario.run("Models/run", "process", "serve")
-    }
-
-    @Test func `Python models get their own packages, inputs and examples`() throws {
-        try Scenario.run("Models/run", "process", "environments")
     }
 }
 
@@ -146,4 +138,12 @@ struct FullModelServingTests {
 
     @Test(.enabled(if: areInstalled("model-clients", "llama"), "needs `make model-servers`"))
     func `models from the hub answer the openai client`() throws { try Scenario.run("Models/hub") }
+
+    @Test func `versions are judged by their own failures, and steered by headers`() throws {
+        try Scenario.run("Models/run", "containerd", "judging")
+    }
+
+    @Test func `Python models get their own packages, inputs and examples`() throws {
+        try Scenario.run("Models/run", "process", "environments")
+    }
 }

@@ -6,13 +6,19 @@ import Testing
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "the pod network needs root"))
 struct NodeScenarioTests {
     @Test(arguments: [
-        "Network/services", "Cluster/lifecycle", "Network/policies", "API/tenant", "API/workloads",
-        "Node/newer-features",
+        "Network/services", "Network/policies", "API/tenant", "API/workloads", "Node/resources",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
-    @Test(arguments: ["Node/resources", "Node/shims"])
-    func `the node keeps its promises`(name: String) throws { try Scenario.run(name) }
+    @Test func `a pod gets its token, names, restrictions and probes`() throws {
+        try Scenario.run("Node/pods", "containerd")
+    }
+}
+
+@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "the pod network needs root"))
+struct FullNodeScenarioTests {
+    @Test(arguments: ["Cluster/lifecycle", "Node/newer-features", "Node/shims"])
+    func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test func `what is awkward about a machine works, or is refused with the remedy`() throws {
         try Scenario.run("Node/ordinary-machines")
@@ -32,9 +38,8 @@ struct NodeScenarioTests {
         try Scenario.run("Node/kubelet-comparison", "689", "7")
     }
 
-    @Test(arguments: ["process", "containerd"])
-    func `a pod gets its token, names, restrictions and probes`(runtime: String) throws {
-        try Scenario.run("Node/pods", runtime)
+    @Test func `a process gets its token, names, restrictions and probes`() throws {
+        try Scenario.run("Node/pods", "process")
     }
 }
 
@@ -42,10 +47,6 @@ struct NodeScenarioTests {
 struct FullApplicationTests {
     @Test func `an application is updated, killed and restored`() throws {
         try Scenario.run("Cluster/application")
-    }
-
-    @Test func `the guides for one node run as printed`() throws {
-        try Scenario.run("Packaging/guides")
     }
 
     @Test func `the package is installed, restored and removed under systemd`() throws {

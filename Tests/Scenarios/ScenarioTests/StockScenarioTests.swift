@@ -16,10 +16,6 @@ struct StockScenarioTests {
         try Scenario.run("Backup/stock", "guide")
     }
 
-    @Test func `three members move from etcd and back under kube-apiserver`() throws {
-        try Scenario.run("Store/move")
-    }
-
     @Test func `a member of etcd moves with its users, leases and history`() throws {
         try Scenario.run("Store/migrate")
     }
@@ -54,5 +50,16 @@ struct FullStockScenarioTests {
     @Test func `seeded mistakes are restored from a recording and from a snapshot of etcd`() throws
     {
         try Scenario.run("Backup/oracle", "recording,snapshot", "50")
+    }
+
+    @Test func `three members move from etcd and back under kube-apiserver`() throws {
+        try Scenario.run("Store/move")
+    }
+
+    @Test(arguments: ["history", "recording"])
+    func `a deleted installation comes back with one command`(source: String) throws {
+        try Scenario.run(
+            "Backup/installs", source, BuiltPrograms.root + "/manifests/recorder/recorder.yaml",
+            BuiltPrograms.root + "/manifests/monitoring/rbac.yaml")
     }
 }

@@ -8,18 +8,9 @@ private func areInstalled(_ tools: String...) -> Bool {
 
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct SyncScenarioTests {
-    @Test func `a few seeds end with the objects that kubectl applies`() throws {
-        try Scenario.run("Sync/run", "oracle", "--seeds=4")
-    }
-
     @Test func `sets correct drift, prune and roll back`() throws {
         try Scenario.run("Sync/run", "sets")
     }
-
-    @Test(
-        .enabled(if: areInstalled("helm", "sops", "openssh"), "helm, sops or sshd is not installed")
-    )
-    func `every source is fetched and rendered`() throws { try Scenario.run("Sync/run", "sources") }
 }
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
@@ -35,4 +26,9 @@ struct FullSyncScenarioTests {
         try Scenario.run("Sync/run", "oracle", "--stock", "--seeds=30", "--width=10")
         try Scenario.run("Sync/run", "sets", "--stock")
     }
+
+    @Test(
+        .enabled(if: areInstalled("helm", "sops", "openssh"), "helm, sops or sshd is not installed")
+    )
+    func `every source is fetched and rendered`() throws { try Scenario.run("Sync/run", "sources") }
 }

@@ -1,9 +1,11 @@
 # rolling.sh KEELSON package|archive [MACHINE...]: `keelson upgrade` on machines that boot systemd, under load. The default is
 # three servers and two agents. a2 is behind NAT. A cluster of three servers also meets a power cut.
-# With `etcd` before the machines, the servers use an external store.
+# With `etcd` before the machines, the servers use an external store. With `short` there, only one release fails, and the next is
+# installed once and confirmed.
 . "$(dirname "$0")/../Harness/machines.sh"
 FORMAT=$2 MACHINES=${*:3}
-ETCD=
+ETCD= SHORT=
+[ "${3:-}" != short ] || SHORT=yes MACHINES=${*:4}
 [ "${3:-}" != etcd ] || ETCD=http://10.9.0.9:2379 MACHINES=${*:4}
 : "${MACHINES:=s1 s2 s3 a1 a2}"
 . "$HERE/systemd-machines.sh"
@@ -98,41 +100,45 @@ must fails_with 'nothing was installed: .*it runs a later version' upgrade "$T/o
 must fails_with NotFound k get clusterupgrade default
 all_run "$OLD"
 
-step "an installation that fails is undone"
-must fails_with 'the upgrade has stopped: s. .the installation failed' upgrade "$T/failing"
-all_run "$OLD"
-for name in $MACHINES; do must not says keelson inside "$name" dpkg --audit; done
-must says 'rolled back' k upgrade --roll-back
-eventually says 'All is well' k status
+if [ -z "$SHORT" ]; then
+    step "an installation that fails is undone"
+    must fails_with 'the upgrade has stopped: s. .the installation failed' upgrade "$T/failing"
+    all_run "$OLD"
+    for name in $MACHINES; do must not says keelson inside "$name" dpkg --audit; done
+    must says 'rolled back' k upgrade --roll-back
+    eventually says 'All is well' k status
+fi
 
 step "a release that does not start is reverted by its machine, and the upgrade stops"
 must fails_with 'the upgrade has stopped: s. .the new release exits when it starts' upgrade "$T/broken"
 all_run "$OLD"
 must says 'rolled back' k upgrade --roll-back
 eventually says 'All is well' k status
-must fails_with 'the upgrade has stopped: s. .the new release did not come back within 30 s' upgrade "$T/hanging" --timeout 30s
-all_run "$OLD"
-eventually fails_with 'the upgrade has stopped' k status
-must says 'rolled back' k upgrade --roll-back
-must not says 'new|previous' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade'
-eventually says 'All is well' k status
+if [ -z "$SHORT" ]; then
+    must fails_with 'the upgrade has stopped: s. .the new release did not come back within 30 s' upgrade "$T/hanging" --timeout 30s
+    all_run "$OLD"
+    eventually fails_with 'the upgrade has stopped' k status
+    must says 'rolled back' k upgrade --roll-back
+    must not says 'new|previous' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade'
+    eventually says 'All is well' k status
 
-step "an upgrade outlives its client, and is rolled back"
-receive_problems
-must upgrade "$T/next" --no-wait
-must says 'The cluster is upgraded' upgrade "$T/next"
-all_run "$NEW"
-[ -n "$ETCD" ] || must says 'before-upgrade-' inside s1 sh -c 'keelson get clusterupgrade default -o yaml'
-must not says . messages
-# Neither a refused upgrade nor the loss of the object, as in a restore, takes the way back.
-for file in foreign older; do must fails_with 'nothing was installed' upgrade "$T/$file"; done
-must says 'phase Upgraded' k upgrade
-must k delete clusterupgrade default
-must says 'The cluster is upgraded' upgrade "$T/next"
-must k delete clusterupgrade default
-must says 'rolled back' k upgrade --roll-back
-all_run "$OLD"
-[ "$FORMAT" != package ] || must says "^$(dpkg-deb --field "$first" Version | sed 's/+/./')$" inside s1 dpkg-query --showformat '${Version}' --show keelson
+    step "an upgrade outlives its client, and is rolled back"
+    receive_problems
+    must upgrade "$T/next" --no-wait
+    must says 'The cluster is upgraded' upgrade "$T/next"
+    all_run "$NEW"
+    [ -n "$ETCD" ] || must says 'before-upgrade-' inside s1 sh -c 'keelson get clusterupgrade default -o yaml'
+    must not says . messages
+    # Neither a refused upgrade nor the loss of the object, as in a restore, takes the way back.
+    for file in foreign older; do must fails_with 'nothing was installed' upgrade "$T/$file"; done
+    must says 'phase Upgraded' k upgrade
+    must k delete clusterupgrade default
+    must says 'The cluster is upgraded' upgrade "$T/next"
+    must k delete clusterupgrade default
+    must says 'rolled back' k upgrade --roll-back
+    all_run "$OLD"
+    [ "$FORMAT" != package ] || must says "^$(dpkg-deb --field "$first" Version | sed 's/+/./')$" inside s1 dpkg-query --showformat '${Version}' --show keelson
+fi
 
 if has s3; then
     step "a server loses power while it installs, and an agent is off"
