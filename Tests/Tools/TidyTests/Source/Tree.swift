@@ -86,7 +86,9 @@ extension Tree {
 
     private static func isText(_ path: String) -> Bool {
         let name = path.split(separator: "/").last.map(String.init) ?? path
-        let endings = [".swift", ".md", ".txt", ".h", ".modulemap", ".proto", ".yaml", ".mk"]
+        let endings = [
+            ".swift", ".md", ".txt", ".h", ".modulemap", ".proto", ".yaml", ".mk", ".sh",
+        ]
         return endings.contains { name.hasSuffix($0) } || name == "Makefile"
             || path.hasPrefix(".ci/")
     }
