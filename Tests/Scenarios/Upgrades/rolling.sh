@@ -4,7 +4,7 @@
 # installed once and confirmed.
 . "$(dirname "$0")/../Harness/machines.sh"
 FORMAT=$2 MACHINES=${*:3}
-ETCD= SHORT=
+ETCD='' SHORT=''
 [ "${3:-}" != short ] || SHORT=yes MACHINES=${*:4}
 [ "${3:-}" != etcd ] || ETCD=http://10.9.0.9:2379 MACHINES=${*:4}
 : "${MACHINES:=s1 s2 s3 a1 a2}"
