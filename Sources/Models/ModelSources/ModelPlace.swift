@@ -1,4 +1,5 @@
 package import ModelKinds
+package import PodModel
 package import Primitives
 internal import ResourceModel
 
@@ -43,7 +44,7 @@ package enum ModelPlace: Sendable, Equatable {
                 throw .invalid("\(GoText.quoted(volume.shortURI)) names no host")
             }
             self = .web(address: uri)
-        case "oci": self = .image(try ImageReference(String(rest.trimmingPrefix("//"))))
+        case "oci": self = .image(try ImageReference.ofModel(String(rest.trimmingPrefix("//"))))
         case "models", "runs":
             guard let parsed = RegistryURI(uri) else { throw .invalid("it must be \(RegistryURI.forms)") }
             self = .registry(parsed)

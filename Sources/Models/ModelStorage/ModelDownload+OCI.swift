@@ -1,6 +1,7 @@
 internal import APIClient
 internal import HTTPClient
 internal import ModelSources
+internal import PodModel
 internal import Primitives
 internal import ResourceModel
 

@@ -1,5 +1,6 @@
 import ModelKinds
 import ModelSources
+import PodModel
 import Testing
 
 @Suite struct ImageReferenceTests {
@@ -9,9 +10,11 @@ import Testing
         ("r.test:5000/o/m:1@sha256:ab", "https://r.test:5000/v2/o/m sha256:ab"),
         ("localhost:1/m", "http://localhost:1/v2/m latest"),
         ("u:p@r.test/m", nil), ("r.test/../m", nil), ("r.test/m?x", nil), ("", nil),
+        ("r.test/m@md5:ab", nil), ("r.test/M", nil),
     ])
     func `an image's name is read as runtimes read it`(_ text: String, _ expected: String?) {
-        #expect((try? ImageReference(text)).map { "\($0.address) \($0.reference)" } == expected)
+        let image = try? ImageReference.ofModel(text)
+        #expect(image.map { "\($0.address) \($0.reference)" } == expected)
     }
 
     @Test(arguments: [
