@@ -95,6 +95,7 @@ package actor RetainedVolumes {
     package func keep(_ volume: String, _ reason: Reason, nowSeconds: Int64) async throws -> String?
     {
         let path: String = "\(volumes)/\(volume)"
+        var kept: String?
         if HostFiles.link(path) == nil, HostFiles.isFolder(path) {
             try await folders.checkNoMounts(in: path)
             try HostFiles.makeFolder(directory)
@@ -102,10 +103,11 @@ package actor RetainedVolumes {
             let name: String = "\(volume)_\(max(nowSeconds, last + 1))_\(reason.rawValue)"
             try HostFiles.rename(path, to: "\(directory)/\(name)")
             try HostFiles.sync(directory, volumes)
-            return name
+            kept = name
         }
+        // This also removes the volume's mark, without which a new volume of that name can start.
         try await folders.remove(path)
-        return nil
+        return kept
     }
 
     /// Makes a kept directory that of a volume.
