@@ -76,10 +76,13 @@ package struct FindingDetails: Sendable {
             try await client.call(
                 APIRequest("GET", SnapshotReader.path(.secret, $0.namespace, $0.name)))
         }.compactMap { try? $0.get() }
-        return objects.flatMap { CoreV1.Secret($0).data.entries }.compactMap {
-            Base64.decode($0.value)
+        var lines: [String] = []
+        for entry in objects.flatMap({ CoreV1.Secret($0).data.entries }) {
+            let text = String(decoding: Base64.decode(entry.value) ?? [], as: UTF8.self)
+            for line in text.split(whereSeparator: \.isNewline) where line.count >= 4 {
+                lines.append(String(line))
+            }
         }
-        .flatMap { String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isNewline) }
-        .filter { $0.count >= 4 }.map(String.init).sorted { $0.count > $1.count }
+        return lines.sorted { $0.count > $1.count }
     }
 }
