@@ -80,6 +80,22 @@ private let stories: [([String], String?)] = [
                 == command.map { "keelson " + $0 })
     }
 
+    @Test func `a new object is credited to its creation, not to a later edit`() throws {
+        let (before, after) = (try Site([owned]), try Site([owned, quota + isRefused]))
+        let report = after.diagnose()
+        let path = UndoPath(try #require(report.findings.first), in: report, of: after.snapshot)
+        let id = ObjectID("ResourceQuota", "shop", "q")
+        let writes = [
+            HistoricWrite(id, .changed, revision: 20, time: "1970-01-01T00:20:00Z"),
+            HistoricWrite(id, .created, revision: 10, time: "1970-01-01T00:10:00Z"),
+        ]
+        let now = WallTime(seconds: 3_600)
+        let change = path.change(
+            from: PastState(revision: 9, time: now, objects: before.all),
+            to: PastState(revision: 29, time: now, objects: after.all), writes, flags: .init())
+        #expect(change?.revision == 10)
+    }
+
     @Test(arguments: [
         ("{}", "Deployment/shop/web/RequestsFail"),
         (

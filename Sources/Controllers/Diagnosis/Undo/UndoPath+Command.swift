@@ -17,8 +17,12 @@ extension UndoPath {
         from good: PastState, to now: PastState, _ writes: [HistoricWrite], flags: Flags
     ) -> PrecedingChange? {
         var seen: Set<ObjectID> = []
-        let changes: [PrecedingChange] = writes.filter {
-            $0.revision > good.revision && seen.insert($0.object).inserted
+        let since: [HistoricWrite] = writes.filter { $0.revision > good.revision }
+        // A new object is credited to its creation, and any other to its last write.
+        let created = Set(since.filter { $0.action == .created }.map(\.object))
+        let changes: [PrecedingChange] = since.filter {
+            let isNew: Bool = good.objects[$0.object] == nil && created.contains($0.object)
+            return (!isNew || $0.action == .created) && seen.insert($0.object).inserted
         }
         .compactMap { difference(after: $0, good, now) }
         var steps: [PrecedingChange] = changes.filter(\.isReversible)
