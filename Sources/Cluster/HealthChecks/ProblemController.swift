@@ -45,8 +45,7 @@ package struct ProblemController: Sendable {
     private var diagnosis = CachedDiagnosis()
     private var planner = ProblemPlanner()
     private var notifier = Notifier()
-    /// The resource version of the last write, which the cache must show before the next round.
-    private var written: Int64 = 0
+    private var records: ProblemRecords
 
     /// - Parameter kubeconfig: Has the credentials for the other servers.
     package init(
@@ -61,6 +60,7 @@ package struct ProblemController: Sendable {
         client = ObjectClient(transport, manager: Self.name).knowing([
             Problem.groupVersionKind: "problems"
         ])
+        records = ProblemRecords(client, log: log)
         events = EventRecorder(client: client, instance: instance, clockwork: .ofMachine, log: log)
     }
 
@@ -83,7 +83,7 @@ package struct ProblemController: Sendable {
                     try await controller.round()
                 } catch {
                     // The next round tries again, and no heartbeat is sent meanwhile.
-                    log.debug("failed to record problems", metadata: ["reason": "\(error)"])
+                    log.debug("failed to check for problems", metadata: ["reason": "\(error)"])
                 }
             }
         }
@@ -119,12 +119,13 @@ package struct ProblemController: Sendable {
         try await diagnosis.refresh(
             from: loop, warnings: inputs.warnings.withLock { $0 }, transport)
         guard let last = diagnosis.last, let surveyed = inputs.surveyed.withLock({ $0 }),
-            mayWrite(),
-            let cache = await loop.read({ $0[Problem.groupVersionKind] }),
-            cache.resourceVersion >= written
+            mayWrite()
+        else { return }
+        await records.retryIfDue()
+        guard let cache = await loop.read({ $0[Problem.groupVersionKind] }),
+            let all = records.all(in: cache)
         else { return }
         try await configureNotifier()
-        let all: [Problem] = cache.all.map { Problem($0.json) }
         let stored: [Problem] = all.filter { !$0.spec.test }
         let snapshot: ClusterSnapshot = last.reader.snapshot
         let namespaces = Set(
@@ -136,11 +137,11 @@ package struct ProblemController: Sendable {
         planner.observe(
             findings.joined().filter { namespaces.contains($0.problemNamespace) }, stored: stored,
             at: now)
-        for test in all where test.spec.test { try await answer(test, at: now) }
+        for test in all where test.spec.test { await answer(test, at: now) }
         // Steps that were planned before a message's own writes would conflict with them.
-        if try await announce(stored, at: now) { return }
-        try await perform(planner.steps(stored: stored, at: now), last)
-        try await notifier.sendHeartbeatIfDue(client)
+        if await announce(stored, at: now) { return }
+        await perform(planner.steps(stored: stored, at: now), last)
+        if !records.isAPIFailing { try await notifier.sendHeartbeatIfDue(client) }
     }
 
     private mutating func configureNotifier() async throws {
@@ -157,30 +158,19 @@ package struct ProblemController: Sendable {
         try await notifier.configure(.init(settings), secretVersion: version, client)
     }
 
-    /// A step that is refused does not hold up the others.
-    /// - Throws: If the store takes no write.
-    private mutating func perform(_ steps: [ProblemPlanner.Step], _ last: ClusterDiagnosis)
-        async throws
-    {
+    private mutating func perform(_ steps: [ProblemPlanner.Step], _ last: ClusterDiagnosis) async {
         for step in steps where mayWrite() {
-            do throws(APIFailure) {
-                switch step {
-                case .open(let problem, let finding): try await open(problem, finding, last)
-                case .end(let problem):
-                    try await save(problem)
-                    await tell(.normal, "ProblemEnded", about: problem)
-                case .delete(let problem):
-                    try await client.delete(address(of: problem), uid: problem.uid)
-                }
-            } catch {
-                guard error.code < 500 else { throw error }
-                log.debug("failed to record a problem", metadata: ["reason": "\(error.message)"])
+            switch step {
+            case .open(let problem, let finding): await open(problem, finding, last)
+            case .end(let problem):
+                let saved: Problem? = await records.save(problem)
+                await tell(.normal, "ProblemEnded", about: saved)
+            case .delete(let problem): await records.delete(problem)
             }
         }
     }
 
-    private mutating func open(_ given: Problem, _ finding: Finding, _ last: ClusterDiagnosis)
-        async throws(APIFailure)
+    private mutating func open(_ given: Problem, _ finding: Finding, _ last: ClusterDiagnosis) async
     {
         var details = FindingDetails(transport)
         // Looking further back would unpack a backup for every problem.
@@ -202,13 +192,13 @@ package struct ProblemController: Sendable {
         problem.record(detailed ?? confined)
         problem.status[optional: \.manifestSet] = object(of: problem, last)?.annotation(
             "keelson.dev/manifest-set")
-        let saved: Problem = try await save(problem)
+        let saved: Problem? = await records.save(problem)
         await tell(.warning, "ProblemOpened", about: saved)
     }
 
     /// A message is sent before it is noted, so a new leader may repeat it and never loses it.
-    /// - Returns: Whether a Problem was written.
-    private mutating func announce(_ stored: [Problem], at now: WallTime) async throws -> Bool {
+    /// - Returns: Whether a Problem has changed.
+    private mutating func announce(_ stored: [Problem], at now: WallTime) async -> Bool {
         guard notifier.maySend else { return false }
         let due: [Problem] = planner.announcements(stored: stored, at: now)
         let repeated: [Problem] =
@@ -218,20 +208,18 @@ package struct ProblemController: Sendable {
         guard !due.isEmpty || !repeated.isEmpty else { return false }
         let failure: String? = await notifier.send(
             due + repeated, isRepetition: !repeated.isEmpty, at: now)
-        let before: Int64 = written
-        for var problem in due where mayWrite() && (failure == nil || problem.notification == nil) {
+        let changed: [Problem] = due.filter { failure == nil || $0.notification == nil }
+        for var problem in changed where mayWrite() {
             problem.notification = failure != nil ? .pending : problem.isOpen ? .opened : .ended
-            try await save(problem)
+            await records.save(problem)
         }
-        return written != before
+        return !changed.isEmpty
     }
 
     /// Sends a test message, and leaves the result for `keelson problem test`.
-    private mutating func answer(_ test: Problem, at now: WallTime) async throws {
+    private mutating func answer(_ test: Problem, at now: WallTime) async {
         guard test.isOpen else {
-            if now.seconds(since: test.creation) > 600 {
-                try await client.delete(address(of: test), uid: test.uid)
-            }
+            if now.seconds(since: test.creation) > 600 { await records.delete(test) }
             return
         }
         var problem: Problem = test
@@ -242,25 +230,7 @@ package struct ProblemController: Sendable {
         problem.status.evidence = failure.map { [$0] } ?? []
         problem.notification = failure == nil ? .ended : .pending
         problem.status.endTime = now
-        try await save(problem)
-    }
-
-    @discardableResult
-    private mutating func save(_ problem: Problem) async throws(APIFailure) -> Problem {
-        let saved: JSON
-        if problem.uid.isEmpty {
-            saved = try await client.create(
-                problem.json, at: .init(Problem.groupVersionKind, namespace: problem.namespace))
-        } else {
-            saved = try await client.update(problem.json, at: address(of: problem))
-        }
-        written = Resource(saved).version
-        return Problem(saved)
-    }
-
-    private func address(of problem: Problem) -> ObjectClient.Address {
-        ObjectClient.Address(
-            Problem.groupVersionKind, namespace: problem.namespace, name: problem.name)
+        await records.save(problem)
     }
 
     private func object(of problem: Problem, _ last: ClusterDiagnosis) -> Resource? {
@@ -272,8 +242,8 @@ package struct ProblemController: Sendable {
 
     /// The Event is about the Problem, since the diagnosis reads the Events of the broken object. It
     /// has no message of the finding, because more users may read Events than Problems.
-    private func tell(_ type: EventNote.Kind, _ reason: String, about problem: Problem) async {
-        guard problem.severity != .note else { return }
+    private func tell(_ type: EventNote.Kind, _ reason: String, about problem: Problem?) async {
+        guard let problem, problem.severity != .note else { return }
         await events.tell(
             EventNote(
                 about: Resource(problem.json).reference, uid: problem.uid, type: type,

@@ -27,6 +27,10 @@ struct FullDiagnosisScenarioTests {
         try Scenario.run("Diagnosis/stock", "--count=14", "--pairs=1")
     }
 
+    @Test func `a problem that cannot be written is sent`() throws {
+        try Scenario.run("Diagnosis/refused-writes")
+    }
+
     @Test func `the undo line takes back a whole release`() throws {
         try Scenario.run("Diagnosis/releases")
     }

@@ -55,7 +55,7 @@ package struct StatusCommand: ClusterCommand {
         if let period {
             let places: [ObjectPlace] = resources.isEmpty ? [] : try ResourceArguments.places(resources, session)
             do {
-                status.ended = try RecordedProblems.ended(within: period, about: places, in: status.diagnosis?.reader.snapshot.namespace ?? "", session)
+                status.ended = try RecordedProblems.ended(within: period, about: places, in: status.diagnosis?.reader.snapshot.namespace ?? "", session, isGone: status.isGone)
             } catch where !status.problems.isEmpty {
                 Standard.complain("Warning: past problems cannot be read: " + session.text(error))
             }
@@ -72,7 +72,7 @@ package struct StatusCommand: ClusterCommand {
         }
         Standard.say(status.omissions.map { PlainText.line("Not read: " + $0) })
         if let ended = status.ended, let since {
-            Standard.say([Colour.bold("Ended in the last \(since): \(ended.count)")] + ended.flatMap(RecordedProblems.lines).map { "  " + PlainText.line($0) } + [""])
+            Standard.say([Colour.bold("Ended in the last \(since): \(ended.count)")] + ended.flatMap(RecordedProblems.lines(ofEnded:)).map { "  " + PlainText.line($0) } + [""])
         }
         defer { Standard.say(Self.shortened((status.diagnosis?.report.notes ?? []).map { PlainText.line("Note: " + $0.headline) })) }
         let count: Int = status.problems.count + status.findings.count

@@ -30,15 +30,19 @@ enum RecordedProblems {
         }
     }
 
-    /// - Parameter places: Empty for all objects.
+    /// - Parameters:
+    ///   - places: Empty for all objects.
+    ///   - isGone: Whether an open Problem is over. The controller ends it only after a quiet time.
     static func ended(
-        within seconds: Int64, about places: [ObjectPlace], in namespace: String, _ session: Session
+        within seconds: Int64, about places: [ObjectPlace], in namespace: String,
+        _ session: Session, isGone: (Problem) -> Bool
     ) throws -> [Problem] {
         do {
             return try all(in: namespace, session).filter { problem in
-                guard let end = problem.status.endTime,
-                    end.seconds >= Standard.nowSeconds - seconds, problem.severity != .note
-                else { return false }
+                let hasEnded: Bool =
+                    problem.status.endTime.map { $0.seconds >= Standard.nowSeconds - seconds }
+                    ?? isGone(problem)
+                guard hasEnded, problem.severity != .note else { return false }
                 return places.isEmpty
                     || places.contains {
                         $0.id == problem.subject || problem.status.affects.contains($0.id.shortName)
@@ -50,9 +54,13 @@ enum RecordedProblems {
         }
     }
 
-    static func lines(_ problem: Problem) -> [String] {
+    static func lines(ofEnded problem: Problem) -> [String] {
+        lines(problem, problem.isOpen ? "Ending (began \(problem.start.text))" : problem.period)
+    }
+
+    private static func lines(_ problem: Problem, _ period: String) -> [String] {
         let status: ClusterV1alpha1.ProblemStatus = problem.status
-        var lines: [String] = ["\(problem.period): \(status.message)"]
+        var lines: [String] = ["\(period): \(status.message)"]
         if !status.affects.isEmpty {
             lines.append("  Affects: " + status.affects.joined(separator: ", "))
         }
@@ -62,8 +70,9 @@ enum RecordedProblems {
 
     /// A rollback deletes the pods, so only these still have their last lines.
     static func lines(ofSet name: String, _ session: Session) throws -> [String] {
-        try visible(in: "", session).filter { $0.status.manifestSet == name }.suffix(3).flatMap(
-            lines)
+        try visible(in: "", session).filter { $0.status.manifestSet == name }.suffix(3).flatMap {
+            lines($0, $0.period)
+        }
     }
 
     static func seconds(_ text: String, flag: String) throws -> Int64 {

@@ -1,0 +1,16 @@
+# A webhook that refuses every write also refuses its own Problem. The receiver is told all the same.
+. "$(dirname "$0")/../Harness/harness.sh"
+cluster s1
+receive_problems
+must k apply -f - <<'END'
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: everything}, webhooks: [
+ {name: all.example.org, sideEffects: None, admissionReviewVersions: [v1], clientConfig: {service: {namespace: default, name: gone}},
+  rules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE], resources: ["*"]}]}]}
+END
+eventually says 'Outage since .*Service `gone` does not exist' messages
+must says '^No resources found' k get problems -n default
+must k delete validatingwebhookconfiguration everything
+eventually says '^  End(ing|ed) .*Service `gone` does not exist' k status --since 1h
+eventually says 'Ended .*Service `gone` does not exist' messages
+must test "$(messages | grep -c 'Service `gone`')" = 2
+passed
