@@ -40,6 +40,9 @@ eventually k apply -f - <<END
  spec: {model: {name: m, version: "1"}, nodeSelector: {kubernetes.io/hostname: a1}}}
 END
 tenant team
+# The series of open problems exists only while there is one.
+must k create -n team -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: broken}, spec: {terminationGracePeriodSeconds: 0,
+  containers: [{name: c, image: "localhost/hello:1", envFrom: [{configMapRef: {name: absent}}]}]}}'
 PKI=$T/s1/pki
 token() { "$TOOLS/kubectl/bin/kubectl" --namespace "$1" create token "$2"; }
 TOKEN=$(token monitoring prometheus) PLAIN=$(token team default)
@@ -80,6 +83,7 @@ eventually says '^10\.' field service/m .spec.clusterIP
 eventually says '^good$' on s1 $CURL --max-time 5 "http://$(cat "$T/heard")"
 eventually says '^10\.' k -n monitoring get pod prometheus -o 'jsonpath={.status.podIP}'
 export PROMETHEUS; PROMETHEUS=$(cat "$T/heard")
+eventually says '^keelson_problem_open\{.*namespace="team".*\} 1$' k get --raw /metrics
 diagnose() { k -n monitoring logs prometheus --tail 20; }
 on a1 env KEELSON="$KEELSON" python3 -B "$HERE/monitoring.py" "$SHIPPED" || fail "monitoring.py"
 for node in s1 a1; do
