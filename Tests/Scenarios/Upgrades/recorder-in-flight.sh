@@ -2,9 +2,11 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 new=$KEELSON
 KEELSON=$(readlink -f "$2")
+# This comes first, because a backup is due a minute after the restore, and would remove the restored lock.
+COMPRESSION=1 must python3 -B "$ROOT/Sources/Tools/Packaging/archive.py" "$new" "$T/new"
 . "$SCENARIOS/Backup/stock-volume-helpers.sh"
 stock_with_disks
-with_s3 must k backup install --to s3://bucket/files
+with_s3 must k backup install --to s3://bucket/files --groups system:authenticated
 restricted files
 stateful files localhost/hello:1 'exec sleep 9999' 'backup.keelson.dev/timeout-seconds: "600", backup.keelson.dev/post-command: "rm /data/locked",
     backup.keelson.dev/pre-command: "set -C; echo > /data/locked || exit 1; while [ -e /data/hold ]; do sleep 1; done"'
@@ -19,7 +21,6 @@ read -ra undo < <(sed -n 's/^To undo this, run: keelson //p' "$T/said")
 running files
 
 step "the upgrade, in which the old recorder is killed between the hooks"
-COMPRESSION=1 must python3 -B "$ROOT/Sources/Tools/Packaging/archive.py" "$new" "$T/new"
 must inside 'rm locked; touch hold'
 k volume backup data-app-0 -n files > "$T/backup.log" 2>&1 & backup=$!
 eventually inside 'test -e locked'
