@@ -1,5 +1,5 @@
 # containment.sh KEELSON [COMPONENT:FAULT...]: on three servers that run the quickstart under load, the work for one
-# object traps, spins and allocates. It needs a debug build, which has InjectedFault.
+# object traps, spins and allocates. It needs the build with planted bugs, which has InjectedFault.
 . "$(dirname "$0")/../Harness/harness.sh"
 cluster s1 s2 s3 -- --process-memory-limit 1Gi
 import_hello

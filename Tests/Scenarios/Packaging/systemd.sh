@@ -1,4 +1,4 @@
-# docs/guides/INSTALLING.md with the real package under systemd: install, run, restore, remove.
+# docs/guides/INSTALLING.md and the restore of RECOVERY.md, with the real package under systemd: install, run, restore, remove.
 . "$(dirname "$0")/../Harness/harness.sh"
 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/package"
 . "$SCENARIOS/Harness/systemd-machine.sh"
