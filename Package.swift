@@ -269,7 +269,7 @@ let controllers: [Module] = [
         .controllers, "Sync", .library, "DiagnosisClient Manifests Reconciliation SyncPlanning Transport",
         release: "-Osize"),
     module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
-    module(.controllers, "DiagnosisTests", .tests, "Diagnosis Manifests"),
+    module(.controllers, "DiagnosisTests", .tests, "DiagnosisClient Manifests"),
     module(.controllers, "KeelsonWebhooks", .library, "APIClient Certificates HealthPages Transport", release: "-Onone"),
     module(.controllers, "Operators", .library, "Reconciliation"),
     module(
