@@ -84,8 +84,7 @@ struct NetworkPolicies: Sendable {
     }
 
     static func has(_ type: String, _ policy: Resource) -> Bool {
-        let types: [String] = NetworkingV1.NetworkPolicy(policy.json).spec.policyTypes
-        return types.isEmpty ? type == "Ingress" : types.contains(type)
+        NetworkingV1.NetworkPolicy(policy.json).restricts(type)
     }
 
     func isolation(of candidates: [Subject]) -> PodIsolation {
@@ -212,17 +211,8 @@ struct NetworkPolicies: Sendable {
     private static func ports(_ entry: NetworkingV1.NetworkPolicyPort, at pod: Resource?)
         -> PodIsolation.Ports?
     {
-        let name: String = entry.protocol ?? "TCP"
-        guard let transport = PodIsolation.Ports.Transport(rawValue: name.lowercased()) else {
-            return nil
-        }
-        guard let port = entry.port else { return PodIsolation.Ports(transport, 0...65_535) }
-        var number: Int64? = port.integerValue
-        if let pod, let named = port.stringValue {
-            number = Pod(pod.json).spec.port(named: named, transport: name).map { Int64($0) }
-        }
-        guard let low = number.flatMap({ UInt16(exactly: $0) }) else { return nil }
-        let high: UInt16 = entry.endPort.flatMap { UInt16(exactly: $0) } ?? low
-        return PodIsolation.Ports(transport, low...max(low, high))
+        guard let transport = PodIsolation.Ports.Transport(rawValue: entry.transport.lowercased())
+        else { return nil }
+        return entry.numbers(at: pod.map { Pod($0).spec }).map { PodIsolation.Ports(transport, $0) }
     }
 }

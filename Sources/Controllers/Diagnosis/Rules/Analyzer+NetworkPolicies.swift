@@ -95,7 +95,7 @@ extension Analyzer {
     {
         objects("NetworkPolicy", in: namespace).map { NetworkingV1.NetworkPolicy($0.json) }
             .filter {
-                $0.spec.policyTypes.contains(direction) && $0.spec.podSelector.selects(labels)
+                $0.restricts(direction) && $0.spec.podSelector.selects(labels)
             }
     }
 
@@ -118,12 +118,8 @@ extension Analyzer {
         return ports.contains { port in
             guard let number = spec.number(of: port) else { return true }
             return allowed.contains { rule in
-                guard rule.protocol ?? "TCP" == port.transport else { return false }
-                if let name = rule.port.stringValue {
-                    return spec.port(named: name, transport: port.transport) == number
-                }
-                guard let first = rule.port.integerValue else { return true }
-                return first <= number && number <= rule.endPort ?? Int(first)
+                rule.transport == port.transport
+                    && rule.numbers(at: spec)?.contains(UInt16(clamping: number)) == true
             }
         }
     }

@@ -193,10 +193,6 @@ extension Analyzer {
     }
 }
 
-extension CoreV1.ServicePort {
-    var transport: String { self.protocol.isEmpty ? "TCP" : self.protocol }
-}
-
 extension PodSpec {
     /// The container port that a Service's port leads to; nil for a name that no container has.
     func number(of port: CoreV1.ServicePort) -> Int? {
