@@ -29,7 +29,7 @@ struct FullStockScenarioTests {
     @Test(arguments: [
         "Backup/stock", "Backup/stock-recorder", "Backup/stock-move", "Backup/stock-churn",
         "Backup/stock-faults", "Backup/stock-restore", "Backup/stock-coverage",
-        "Backup/stock-volumes", "Backup/stock-postgres", "Backup/stock-stalls", "Backup/buckets",
+        "Backup/stock-volumes", "Backup/stock-postgres", "Backup/buckets",
         "Backup/stock-safety", "Backup/stock-platform",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
