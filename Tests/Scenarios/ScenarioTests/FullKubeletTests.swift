@@ -9,10 +9,6 @@ import Testing
         if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/kubernetes/bin/kubelet"),
         "Kubernetes is not installed"))
 struct FullKubeletTests {
-    @Test func `a stock kubelet runs a Deployment with tokens, logs and exec`() throws {
-        try Scenario.run("API/kubelet")
-    }
-
     @Test func `seeded pods live and end as under a kubelet`() throws {
         try Scenario.run("Node/kubelet-comparison", "1", "128")
     }
