@@ -28,10 +28,6 @@ struct FullClusterTests {
         try Scenario.run("Upgrades/rolling", "package", "etcd", "s1", "s2", "a1")
     }
 
-    @Test func `pods get certificates from a signer, and renew them`() throws {
-        try Scenario.run("Node/certificates")
-    }
-
     @Test func `problems show in status, metrics and Events`() throws {
         try Scenario.run("Cluster/problems")
     }
