@@ -1,7 +1,21 @@
-# The commands around `status`: a restore that times out, logs of ephemeral containers, and the role view.
+# The commands around `status`: logs of ephemeral containers, the role view, a restore that times out, and the undo line after a bad
+# release of one chart, by Helm and by a ManifestSet. An old pod hides the fault of each release.
 . "$(dirname "$0")/../Harness/harness.sh"
+PATH=$ROOT/.build/tools/helm/bin:$PATH
+CHART=$T/manifests/shop
+mkdir -p "$CHART/templates"
+printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' > "$CHART/Chart.yaml"
+echo 'mode: fast' > "$CHART/values.yaml"
+cat > "$CHART/templates/all.yaml" <<'END'
+{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {MODE: "{{ .Values.mode }}"}}
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {minReadySeconds: 2, selector: {matchLabels: {app: web}}, template: {
+ metadata: {labels: {app: web}, annotations: {checksum: "{{ sha256sum .Values.mode }}"}}, spec: {terminationGracePeriodSeconds: 1, containers: [
+  {name: c, image: host, envFrom: [{configMapRef: {name: settings}}], command: [sh, -c, 'echo "mode $MODE"; [ "$MODE" = fast ] && exec sleep 9999']}]}}}}
+END
 neighbour
-must k up --runtime containerd
+must k up --runtime containerd --manifests "$T/manifests"
+export KUBECONFIG=$DATA/kubeconfig
 import_hello
 tenant shop
 must k create rolebinding viewer -n shop --clusterrole view --user viewer
@@ -29,4 +43,38 @@ step "a restore that times out names the cause"
 good=r$(shop get deployment web -o 'jsonpath={.metadata.resourceVersion}')
 must shop delete deployment/web configmap/settings
 must fails_with 'configmap/settings in shop: .*does not exist' shop restore deployment/web --to "$good" --yes --timeout 3s
+must k delete namespace shop
+
+keelson() { if [ "$1" = restore ]; then k "$@" --yes; else k "$@"; fi; }
+undo_repairs() {
+    eventually fails_with "$2" k status -n "$1"
+    must eval "$(sed -n 's/.*Undo: //p' "$T/heard")"
+    must k delete pods --all -n "$1"
+    must k rollout status deployment/web -n "$1" --timeout "${PATIENCE}s"
+    eventually says '^mode fast$' k logs deployment/web -n "$1"
+}
+
+step "a Helm upgrade, and a failed attempt at repair"
+must helm install shop "$CHART" -n team --create-namespace
+must k rollout status deployment/web -n team --timeout "${PATIENCE}s"
+must helm upgrade shop "$CHART" -n team --set mode=fsat
+eventually fails_with 'keeps exiting' k status -n team
+must helm upgrade shop "$CHART" -n team --set mode=quick
+undo_repairs team 'Undo: keelson restore configmap/settings deployment/web'
+must says 'keelson-restore' k history configmap/settings -n team
+
+step "a commit"
+must k wait --for condition=Ready manifestset/manifests --timeout "${PATIENCE}s"
+echo 'mode: fsat' > "$CHART/values.yaml"
+eventually says 'Log: mode fsat' k sync show manifests
+undo_repairs default "under manifestset/manifests at commit $(field manifestset/manifests .status.commit | cut -c 1-8)"
+
+step "a namespace's status shows that its set was rolled back"
+must k patch manifestset manifests --type merge -p '{"spec": {"suspend": false, "timeout": "5s"}}'
+eventually fails_with 'manifestset/manifests: .*rolled back' k status -n default
+must k status -n team
+
+step "a deleted BackupPolicy"
+must k delete backuppolicy default
+must fails_with 'backups have stopped' k status
 passed

@@ -30,8 +30,4 @@ struct FullDiagnosisScenarioTests {
     @Test func `a problem that cannot be written is sent`() throws {
         try Scenario.run("Diagnosis/refused-writes")
     }
-
-    @Test func `the undo line takes back a whole release`() throws {
-        try Scenario.run("Diagnosis/releases")
-    }
 }
