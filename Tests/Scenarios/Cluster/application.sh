@@ -1,5 +1,6 @@
 # An application from ordinary manifests: nginx in front of a Python app that keeps a counter in
 # Redis. It is updated under load, killed part by part, and restored from a backup.
+# Before it, the same node runs the chart of `helm create`, unchanged.
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$SCENARIOS/Harness/images.sh"
 neighbour
@@ -13,12 +14,26 @@ layer /usr/bin/python3 "/usr/lib/$(basename "$(readlink -f /usr/bin/python3)")"
 rm -rf "$LAYER"/usr/lib/python3*/{config-*,test}
 libraries "$TOOLS/python"
 push python:1 python3
+helm() { KUBECONFIG=$DATA/kubeconfig "$TOOLS/helm/bin/helm" "$@"; }
+must helm create "$T/chart"
+push_nginx "$(helm template "$T/chart" | grep -o 'nginx:[0-9.]*')"
+layer
+push busybox:latest sh
 up() { says 'runtime: containerd' k up $MIRROR; }
 page() { on outside $CURL --max-time "${2:-30}" "http://192.0.2.2:30080/${1:-}"; }
 answers() { eventually says "^$1 [0-9]+\$" page '' 3; }
 
-step "start"
+step "the chart is installed, tested, upgraded and uninstalled"
 must up
+must helm install site "$T/chart" --wait --timeout 180s
+must says 'Phase: +Succeeded' helm test site --timeout 180s
+must helm upgrade site "$T/chart" --set replicaCount=2 --wait --timeout 180s
+must says '^2$' field deployment/site-chart .status.readyReplicas
+must helm uninstall site --wait --timeout 180s
+must fails_with NotFound k get deployment/site-chart
+must k delete pods --all
+
+step "the application starts"
 must k apply -f "$HERE/application.yaml"
 answers one
 

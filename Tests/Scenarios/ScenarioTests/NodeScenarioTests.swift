@@ -45,7 +45,7 @@ struct FullNodeScenarioTests {
 
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullApplicationTests {
-    @Test func `an application is updated, killed and restored`() throws {
+    @Test func `a chart is installed, and an application is updated, killed and restored`() throws {
         try Scenario.run("Cluster/application")
     }
 
@@ -55,14 +55,6 @@ struct FullApplicationTests {
 
     @Test func `a node keeps DNS, collects images and survives a reboot`() throws {
         try Scenario.run("Node/node")
-    }
-
-    @Test(
-        .enabled(
-            if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/helm/bin/helm"),
-            "helm is not installed"))
-    func `the chart of helm create installs and passes its test`() throws {
-        try Scenario.run("API/helm")
     }
 
     @Test func `the end-to-end tests of pods and Services pass on containerd`() throws {
