@@ -1,8 +1,8 @@
-# Three servers stay in agreement through a clone, a key that only one has, a refused removal and a deleted Node.
+# Three servers stay in agreement through clones of a server and an agent, a key that only one has, removals and a deleted Node.
 . "$(dirname "$0")/../Harness/machines.sh"
 export ETCD_ELECTION_TIMEOUT=3000
 for n in 1 2 3 4; do plug s$n 0 $n; done
-plug a1 1 1
+plug a1 1 1; plug a2 1 2
 # configure NAME LINE...
 configure() { printf '%s\n' 'roles: [store, api, controllers]' "name: $1" "api-listen: 10.9.0.${1#s}:6443" "${@:2}" > "$T/$1.yaml"; }
 serve() { start "$1" server --config "$T/$1.yaml" "${@:2}"; }
@@ -68,6 +68,24 @@ eventually fails_with 'the server at https://10.9.0.4:2380 has not finished join
 kill -KILL "${PIDS[s4]}" 2> /dev/null
 must k member remove "$(grep -o 'member remove [0-9a-f]*' "$T/heard" | head -n 1 | cut -d' ' -f3)"
 eventually says 'All is well' k status
+
+step "a clone of an agent runs nothing, and status names it"
+sleepers() { [ "$(pgrep --count --full --exact '/bin/sleep 1001')" = "$1" ]; }
+kill -STOP "${PIDS[a1]}"; cp -a "$T/a1" "$T/a2"; kill -CONT "${PIDS[a1]}"
+eventually k apply -f - <<< "{apiVersion: v1, kind: Pod, metadata: {name: sleeper}, spec: {nodeName: a1, terminationGracePeriodSeconds: 1,
+    containers: [{name: c, image: host, command: [/bin/sleep, '1001']}]}}"
+eventually sleepers 1
+launch a2 agent
+eventually fails_with 'two machines claim to be node a1: 10.9.1.1 has it, and 10.9.1.2 is refused' k status
+must sleepers 1
+stop a2
+
+step "a new token overrides a removal that the agent has missed"
+stop a1
+must k node remove a1 --force --timeout 1s
+start a1 $(invitation agent)
+eventually ready_nodes 1
+eventually sleepers 0
 
 step "a removal that would cost the majority changes nothing"
 stop s2; serve s2 --roles store,api,controllers,node --node-name s2

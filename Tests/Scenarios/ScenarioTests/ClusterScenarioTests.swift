@@ -42,7 +42,7 @@ struct FullClusterScenarioTests {
         "Backup/backup-damage",
         "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo", "Cluster/lost-servers",
         "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
-        "Cluster/components", "Cluster/rotation", "Cluster/copies", "Network/routing",
+        "Cluster/components", "Cluster/rotation", "Network/routing",
         "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands", "Packaging/archive",
         "Cluster/identity",
     ])

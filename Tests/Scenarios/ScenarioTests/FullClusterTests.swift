@@ -13,7 +13,7 @@ struct FullClusterTests {
         try Scenario.run("Cluster/diverged")
     }
 
-    @Test func `servers agree beside a clone, a new key and a refused removal`() throws {
+    @Test func `servers agree beside clones, a new key and a refused removal`() throws {
         try Scenario.run("Cluster/agreement")
     }
 
