@@ -28,12 +28,6 @@ must k delete deployments --all
 same_containers() { [ "$(field pod/on-a1 '.status.containerStatuses[*].containerID') $(field pod/on-s1 '.status.containerStatuses[*].containerID')" = "$BEFORE" ]; }
 must same_containers
 
-step "a DNS server that hangs is replaced"
-dns=$(pgrep --full "dns-server $T/a1/")
-must kill -STOP "$dns"
-eventually test ! -e "/proc/$dns/fd/0"
-eventually k exec on-a1 -- nslookup -type=a kubernetes.default.svc.cluster.local
-
 step "the children die with their parent"
 old=$(child s1 controller; child s1 node)
 stop s1 -KILL

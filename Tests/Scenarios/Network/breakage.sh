@@ -56,7 +56,7 @@ fault_cni_configuration() { must rm "$T"/a1/node/cni/*; eventually ls "$T/a1/nod
 fault_kill_node_agent() { signal KILL '^keelson node-process'; }
 fault_stop_node_agent() { signal STOP '^keelson node-process'; }
 fault_kill_dns() { signal KILL '^keelson dns-server'; }
-fault_stop_dns() { signal STOP '^keelson dns-server'; }
+fault_stop_dns() { local dns; dns=$(process '^keelson dns-server'); must kill -STOP "$dns"; eventually test ! -e "/proc/$dns/fd/0"; }
 fault_kill_containerd() { signal KILL 'containerd --config'; }
 fault_stop_containerd() { signal STOP 'containerd --config'; named 'containerd|node/a1: not ready' signal CONT 'containerd --config'; }
 fault_kill_shim() { signal KILL containerd-shim; }

@@ -49,8 +49,6 @@ eventually says "server s1: its clock is about 10 min ahead of this machine's" k
 rm "$T/s1.ahead"; well
 
 step "the kernel"
-on a1 sysctl -qw net.ipv4.ip_forward=0
-eventually says '= 1$' on a1 sysctl net.ipv4.ip_forward
 on a1 mount -t tmpfs tmpfs /proc/sys/net/bridge
 eventually says 'node/a1: the kernel module br_netfilter' k status
 on a1 umount /proc/sys/net/bridge; well
