@@ -14,6 +14,17 @@ import Testing
         ("eeeee N eeeee", true),
     ])
     func `a backend fails if enough of its recent requests do`(story: String, fails: Bool) {
+        let watch = Self.watch(story)
+        #expect((watch.failure != nil) == fails)
+        #expect(watch.needsPublishing == fails)
+    }
+
+    @Test(arguments: [("s e e N eeeee", 2), ("s e e N s eeeee", 6)])
+    func `an outage that new pods do not end keeps its start`(story: String, start: Int64) {
+        #expect(Self.watch(story).failure?.since.seconds == start)
+    }
+
+    private static func watch(_ story: String) -> BackendWatch {
         var (watch, report, replicas) = (BackendWatch(), RouteReport(), ["old"])
         for (second, word) in (" " + story).split(separator: " ", omittingEmptySubsequences: false)
             .enumerated()
@@ -29,7 +40,6 @@ import Testing
             }
             watch.observe(report, replicas: replicas, at: WallTime(seconds: Int64(second)))
         }
-        #expect((watch.failure != nil) == fails)
-        #expect(watch.needsPublishing == fails)
+        return watch
     }
 }

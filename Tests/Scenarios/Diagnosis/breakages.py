@@ -189,4 +189,6 @@ add("ready-policy-egress", "networkpolicy/guard.*service/db", policy("web", poli
 add("ready-password", "deployment/web.*requests through the Ingress", merge("secret/login", data={"password": encoded("other")}), RESTART)
 add("ready-release", "deployment/web.*requests through the Ingress", ROLLING, pause, BAD_MODE, CHECKSUM)
 add("ready-wrong-repair", "deployment/web.*requests through the Ingress", BAD_MODE, RESTART, pause, pause, merge("configmap/settings", data={"MODE": "live"}), RESTART)
+add("ready-restart-in-vain", "deployment/web.*requests through the Ingress",
+    merge("service/db", spec={"ports": [{"port": 5433, "targetPort": 5432}]}), pause, pause, RESTART)
 add("ready-ingress-deleted", "ingress/shop.*deleted while it had traffic", run("delete ingress shop"))

@@ -57,8 +57,12 @@ struct BackendWatch {
             errors: max(0, next.errors - last.errors),
             abandoned: max(0, next.abandoned - last.abandoned))
         let earlier: [String] = exchange(&replicas, with: present)
-        // Earlier failures say nothing about new pods.
-        if earlier != present, Set(earlier).isDisjoint(with: present) { return reset() }
+        // Earlier failures do not count against new pods. If those fail too, the outage has gone on
+        // since its start, which keeps the undo from taking a state in between for a good one.
+        if earlier != present, Set(earlier).isDisjoint(with: present) {
+            samples = []
+            return
+        }
         if let streak, now.seconds(since: streak.lastFailure) > Self.gapSeconds { reset() }
         guard sample.successes + sample.errors + sample.abandoned > 0 else { return }
         // A total outage ends with the first clean reading, and a partial one when under a quarter fails.
