@@ -13,14 +13,16 @@ struct CachedDiagnosis: Sendable {
     static let rules: DiagnosisRules = .all()
     /// The kinds whose whole objects it reads.
     static let kinds: Set<String> = Set(ClusterSnapshot.listedKinds + rules.kinds.map(\.kind))
-    /// The pause after a diagnosis is this many times its duration, up to a minute.
-    private static let pauseFactor: Int = 30
+    /// The pause after a diagnosis is this many times its duration, up to a minute. It is shorter
+    /// after the findings have changed, to see whether the change lasts.
+    private static let pauseFactors: (changing: Int, steady: Int) = (30, 300)
 
     private(set) var last: ClusterDiagnosis?
     private var version: Int64 = 0
     private var earliest: ContinuousClock.Instant = .now
     /// Grace periods run out without any change.
     private var latest: ContinuousClock.Instant = .now
+    private var steadyFrom: ContinuousClock.Instant = .now
 
     mutating func refresh(
         from loop: ControllerLoop, warnings: ObjectCache, _ transport: any APITransport
@@ -58,10 +60,14 @@ struct CachedDiagnosis: Sendable {
         let objects: Int = snapshot.lists.values.reduce(
             snapshot.pods.reduce(0) { $0 + $1.nodes.count }
         ) { $0 + $1.count }
+        if diagnosis.report.findings.map(\.key) != last?.report.findings.map(\.key) ?? [] {
+            steadyFrom = .now + .seconds(60)
+        }
+        let factor: Int = .now < steadyFrom ? Self.pauseFactors.changing : Self.pauseFactors.steady
         earliest =
             .now
             + min(
-                start.duration(to: .now) * Self.pauseFactor, .milliseconds(objects * 20),
+                start.duration(to: .now) * factor, .milliseconds(objects * 10),
                 .seconds(60))
         latest = .now + .seconds(isSettled ? 60 : 5)
         version = newest
