@@ -5,6 +5,7 @@ At the end a node with 100 pods falls silent, and the messages about it are coun
 """
 
 import argparse
+import collections
 import concurrent.futures
 import os
 import pathlib
@@ -25,6 +26,9 @@ REPLICAS: int = 50
 LEASES: str = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 RECEIVER: pathlib.Path = pathlib.Path(__file__).parents[4] / "Tests/Scenarios/Harness/receiver.py"
 
+# The nodes whose Leases were renewed, by the server's port.
+RENEWALS: dict[int, list[str]] = collections.defaultdict(list)
+
 
 def start_pending(server: servers.Server, application: str) -> int:
     pods: list[dict[str, Any]] = server.get(f"{PODS}?resourceVersion=0&labelSelector=app%3D{application}")["items"]
@@ -37,6 +41,7 @@ def keep_alive(server: servers.Server, nodes: set[str]) -> None:
     while names := list(nodes):
         renewal: dict[str, Any] = {"spec": {"renewTime": time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime())}}
         writes.run(server, lambda name: ("PATCH", f"{LEASES}/{name}", "merge-patch+json", renewal), names, 1)
+        RENEWALS[server.port] += names
         time.sleep(10)
 
 
@@ -61,6 +66,16 @@ def churn(server: servers.Server, applications: list[str], seconds: int, rate: i
             server.request("DELETE", f"{PODS}/{pod['metadata']['name']}?gracePeriodSeconds=0")
         time.sleep(max(0.5, start + second + 1 - time.monotonic()))
         servers.until("the replacements", lambda: start_pending(server, name) == REPLICAS, pause=0.2)
+
+
+def idle_writes(server: servers.Server, seconds: int) -> int:
+    """The store's revisions in that time, apart from this program's renewals of the nodes' Leases."""
+    def revision() -> int:
+        return int(server.get("/api/v1/namespaces?limit=1")["metadata"]["resourceVersion"])
+
+    first, renewed = revision(), len(RENEWALS[server.port])
+    time.sleep(seconds)
+    return revision() - first - (len(RENEWALS[server.port]) - renewed)
 
 
 def count_messages(server: servers.Server, nodes: set[str]) -> int:
@@ -89,6 +104,8 @@ def measure(program: str, options: argparse.Namespace, together: threading.Barri
         figures: dict[str, float] = {
             "CPU under churn, s": sum(cpu_seconds(pid).values()) - before,
             "memory, MiB": sum(map(int, re.findall(r"RssAnon:\s*(\d+)", states))) / 1024}
+        time.sleep(5)
+        print(f"writes of {program} in an idle minute:", idle_writes(server, 60))
         if os.path.samefile(program, options.keelson):
             print("Problems of the healthy cluster:", len(server.get("/apis/keelson.dev/v1alpha1/problems")["items"]))
             print("messages for a lost node with 100 pods:", count_messages(server, nodes))
