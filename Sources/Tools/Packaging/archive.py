@@ -1,7 +1,7 @@
 """`archive.py BINARY DIRECTORY` writes the relocatable archive and the OCI images.
 
 All are made of Debian unstable's packages for the binary's architecture (docs/reference/PACKAGE.md).
-Without arguments it only downloads those for this machine.
+Without arguments it only downloads those for this machine. With `--image` last, it writes only Keelson's image.
 """
 
 import json
@@ -215,7 +215,7 @@ def add_docker_manifest(layout: Path, name: str) -> None:
     (layout / "manifest.json").write_text(json.dumps([entry]))
 
 
-def main(binary: Path, output: Path) -> None:
+def main(binary: Path, output: Path, only_image: bool) -> None:
     os.umask(0o022)
     own: dict[str, Path] = replacements()
     root = Sysroot("archive", "arm64" if "AArch64" in run("readelf", "-h", binary) else "amd64", PACKAGES)
@@ -241,6 +241,8 @@ def main(binary: Path, output: Path) -> None:
         add_programs(tree, own, BACKUP_PROGRAMS)
         layer: Path = write_layer(prefix, work, root)
         write_image(layer, f"localhost/keelson:{version}", USER, version, root.architecture, output / f"{name}.oci.tar")
+        if only_image:
+            return
         # kubeadm names the image `etcd`, compares its tag with etcd's versions, and gives its keys to root.
         etcd_version: str = run(launcher, "store", "--version").split("etcd Version: ")[1].split()[0]
         file: Path = output / f"kubeadm-etcd-{version}-linux-{root.architecture}.oci.tar"
@@ -254,7 +256,7 @@ def main(binary: Path, output: Path) -> None:
 
 if __name__ == "__main__":
     if sys.argv[1:]:
-        main(Path(sys.argv[1]).resolve(), Path(sys.argv[2]))
+        main(Path(sys.argv[1]).resolve(), Path(sys.argv[2]), sys.argv[3:] == ["--image"])
     else:
         unpacked = Sysroot("archive", native(), PACKAGES)
         sources.copyrights(unpacked, sources.go_libraries(unpacked, NODE_PROGRAMS))

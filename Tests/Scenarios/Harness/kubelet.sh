@@ -1,6 +1,17 @@
 # Sourced after harness.sh: a stock Kubernetes with a kubelet, which has Keelson's image.
+# image_of BINARY DIRECTORY: puts the OCI image there. The scenarios of one binary share it, since it takes half a minute of CPU.
+image_of() (
+    cache=$ROOT/.build/test-images
+    key=$(find "$1" "$ROOT/Sources/Tools/Packaging" -type f | sort | xargs -d '\n' cat | md5sum | cut -c 1-32)
+    mkdir -p "$cache" "$2" && exec 9> "$cache/lock" && flock 9 || exit
+    if [ ! -d "$cache/$key" ]; then
+        find "$cache" -mindepth 1 -maxdepth 1 -type d -mmin +240 -exec rm -rf {} +
+        python3 -B "$ROOT/Sources/Tools/Packaging/archive.py" "$1" "$cache/new" --image && mv "$cache/new" "$cache/$key" || exit
+    fi
+    cp "$cache/$key"/*.oci.tar "$2"
+)
 # Before the default route, on which apt would wait two minutes for its mirror.
-COMPRESSION=1 must python3 -B "$ROOT/Sources/Tools/Packaging/archive.py" "$KEELSON" "$T/dist"
+must image_of "$KEELSON" "$T/dist"
 neighbour
 # The kubelet gets the containerd, the sandbox image and the pod network that this leaves behind.
 must k up --runtime containerd --pods-on-exit keep
