@@ -117,5 +117,8 @@ rm -rf "$T/.keelson"
 must k snapshot restore "$T/backup" --data-dir "$DATA"
 step "restored"
 must up
+# A snapshot has no files, so Redis waits until it is told to start empty.
+eventually fails_with 'its directory is missing' k status
+must mkdir -p -m 777 "$(grep -om1 'mkdir -p -m 777 [^ ]*' "$T/heard" | cut -d' ' -f5)"
 answers two
 passed

@@ -60,7 +60,7 @@ def first_finding(shop, breakages, user, may_be_repaired):
     named = [one for one in breakages if re.search(one.cause, report["problems"][0])]
     assert named, report["problems"]
     finding = report["findings"][0]
-    assert "undo" in finding.get("change", {}) or named[0].repair, (finding, report["notChecked"])
+    assert "undo" in finding.get("change", {}) or (named[0].repair and not named[0].is_outage), (finding, report["notChecked"])
     return named[0], finding
 
 

@@ -52,7 +52,8 @@ must inside systemd-run --unit network-stand-in --property Before=network.target
 must inside systemctl start --no-block poweroff.target --job-mode=replace-irreversibly
 eventually test ! -e "/proc/$boot"
 notes=$(grep -v ' up$' <&8 | paste -sd ,)
-for order in 'web hook.*web signal.*sidecar hook.*sidecar signal.*critical hook' 'host hook.*host signal.*critical hook' \
+# As under a kubelet, a sidecar's hook runs at once, and only its signal waits for the other containers.
+for order in 'web hook.*web signal.*sidecar signal.*critical hook' 'sidecar hook.*sidecar signal' 'host hook.*host signal.*critical hook' \
     'stubborn hook.*stubborn signal.*critical hook,critical signal,network down$'; do
     must says "$order" echo "$notes"
 done
