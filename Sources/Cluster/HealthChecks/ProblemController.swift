@@ -190,6 +190,8 @@ package struct ProblemController: Sendable {
         }
         var problem: Problem = given
         problem.record(detailed ?? confined)
+        // Without the details, nothing has been masked.
+        if detailed == nil { problem.status.log = given.status.log }
         problem.status[optional: \.manifestSet] = object(of: problem, last)?.annotation(
             "keelson.dev/manifest-set")
         let saved: Problem? = await records.save(problem)

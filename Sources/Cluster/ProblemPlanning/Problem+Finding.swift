@@ -54,13 +54,15 @@ extension Problem {
     /// Takes the facts of a finding, each cut to a bound. Details that it lacks stay as they were.
     package mutating func record(_ finding: Finding) {
         func cut(_ text: String, _ count: Int) -> String {
-            String(decoding: text.utf8.prefix(count), as: UTF8.self)
+            String(
+                decoding: text.utf8.prefix(count).map { $0 < 0x20 || $0 == 0x7F ? 0x20 : $0 },
+                as: UTF8.self)
         }
         func bounded(_ lines: [String]) -> [String] {
             lines.prefix(Self.linesMax).map { cut($0, 300) }
         }
         // The further lines of a message quote a program's output.
-        let lines: [String] = finding.headline.split(separator: "\n").map(String.init)
+        let lines: [String] = finding.summary.split(separator: "\n").map(String.init)
         if severity != .outage, finding.severity != .note || status.severity.isEmpty {
             status.severity = finding.severity.rawValue
         }
@@ -70,7 +72,8 @@ extension Problem {
                 $0.namespace == finding.object.namespace ? $0.shortName : $0.description
             })
         status.evidence = bounded(finding.evidence + lines.dropFirst())
-        if !finding.logLines.isEmpty { status.log = bounded(finding.logLines) }
+        let log: [String] = (finding.output.isEmpty ? [] : [finding.output]) + finding.logLines
+        if !log.isEmpty { status.log = bounded(log) }
         guard let change = finding.change else { return }
         status.changes = bounded(
             ([change] + change.others).map {
@@ -93,8 +96,9 @@ extension Finding {
         var finding: Finding = self
         let own = Set(([object] + affects).filter { $0.namespace == home }.map(\.shortName))
         let foreign: [String] = affects.map(\.shortName).filter { !own.contains($0) }
-        finding.message = foreign.reduce(message) {
-            $0.replacing($1, with: "an object outside this namespace")
+        for name in foreign {
+            finding.message.replace(name, with: "an object outside this namespace")
+            finding.output.replace(name, with: "an object outside this namespace")
         }
         finding.evidence.removeAll { line in
             outsideEvidence.contains(line) || foreign.contains { line.contains($0) }

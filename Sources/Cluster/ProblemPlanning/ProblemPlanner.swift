@@ -129,7 +129,9 @@ package struct ProblemPlanner: Sendable {
     package func announcements(stored: [Problem], at now: WallTime) -> [Problem] {
         let seen = Set(present.map(\.key))
         let untold: [Problem] = stored.filter { problem in
-            if !problem.isOpen, problem.notification == .opened { return true }
+            if let end = problem.status.endTime, problem.notification == .opened {
+                return !problem.isSilenced(at: end)
+            }
             guard problem.severity != .note, !problem.isSilenced(at: now) else { return false }
             return problem.notification == .pending
                 || problem.notification == nil && problem.isOpen && seen.contains(problem.identity)

@@ -74,8 +74,11 @@ final class Analyzer {
             findingIndices[finding.object, default: []].append(findings.count)
             return findings.append(finding)
         }
+        let wasSparing: Bool = findings[index].isLatent || findings[index].sparesUsers
         findings[index].pods += finding.pods
         findings[index].isLatent = findings[index].isLatent && finding.isLatent
+        // A latent finding spares users too.
+        findings[index].sparesUsers = wasSparing && (finding.isLatent || finding.sparesUsers)
         findings[index].isNote = findings[index].isNote && finding.isNote
         findings[index].isHarmlessAlone = findings[index].isHarmlessAlone && finding.isHarmlessAlone
         let isNew: Bool =

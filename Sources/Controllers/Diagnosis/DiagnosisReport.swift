@@ -70,6 +70,8 @@ package struct DiagnosisReport: Sendable {
                 findings[cause].outsideEvidence.insert(line)
             }
             findings[cause].isNote = findings[cause].isNote && symptom.isNote
+            findings[cause].sparesUsers = findings[cause].sparesUsers && symptom.severity != .outage
+            findings[cause].secrets += symptom.secrets
             findings[cause].pods += symptom.pods
         }
         let causes: [Finding] = remaining.values.joined().sorted().map { index in

@@ -29,8 +29,6 @@ package struct Finding: Sendable {
         package let pod: ObjectID
         package let container: String
         package let isPrevious: Bool
-        /// Their values are masked in the lines.
-        package let secrets: [ObjectID]
         /// Stands in for the lines, if the container has left one.
         package var terminationMessage: String = ""
     }
@@ -40,6 +38,10 @@ package struct Finding: Sendable {
     /// The name of an enum's case, such as `OOMKilled`.
     package let reason: String
     package var message: String
+    /// The end of `message`, if that is a program's output or command line, which may hold a credential.
+    package var output: String = ""
+    /// The values of these Secrets are masked in the message, the evidence and the log.
+    package var secrets: [ObjectID] = []
     package var evidence: [String] = []
     package var nextCommand: String
     /// The objects that need it, the nearest first.
@@ -58,6 +60,8 @@ package struct Finding: Sendable {
     package var mayBeTransient: Bool = false
     /// Whether everything still runs, and only a later restart, drain or rise in load will fail.
     package var isLatent: Bool = false
+    /// Whether something has failed while users are still served, as in a rollout that old pods outlast.
+    package var sparesUsers: Bool = false
     /// Whether it is only untidy, unless another object needs this one.
     package var isHarmlessAlone: Bool = false
     /// Whether it is only untidy.
@@ -99,9 +103,25 @@ package struct Finding: Sendable {
     }
 
     package var headline: String { needsSubject ? "\(object): \(message)" : message }
-    package var severity: Severity { isNote ? .note : isLatent ? .atRisk : .outage }
+    package var severity: Severity { isNote ? .note : isLatent || sparesUsers ? .atRisk : .outage }
+    /// The headline without `output`, for messages that leave the cluster.
+    package var summary: String {
+        output.isEmpty
+            ? headline
+            : String(decoding: headline.utf8.dropLast(output.utf8.count + 2), as: UTF8.self)
+    }
     /// What stays the same while the problem lasts. The text is no part of it.
     package var key: String { Self.key(object, reason) }
+
+    /// Appends what a pod's program or runtime has said to the message.
+    func quoting(_ text: String?, of pod: Pod) -> Finding {
+        guard let text, !text.isEmpty else { return self }
+        var finding: Finding = self
+        finding.message += ": " + text
+        finding.output = text
+        finding.secrets = pod.secretIDs
+        return finding
+    }
 
     package static func key(_ object: ObjectID, _ reason: String) -> String {
         [object.kind, object.namespace, object.name, reason].joined(separator: "/")

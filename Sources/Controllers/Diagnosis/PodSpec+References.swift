@@ -67,3 +67,9 @@ extension Pod {
         .map { ObjectID("PersistentVolumeClaim", namespace, $0) }
     }
 }
+
+extension Pod {
+    var secretIDs: [ObjectID] {
+        Set(spec.references(in: namespace).map(\.object)).filter { $0.kind == "Secret" }.sorted()
+    }
+}

@@ -45,7 +45,8 @@ package struct PrecedingChange: Sendable {
         action = .changed
         fields = FieldChanges.between(before, after, pairsItems: true).filter {
             // Only a scheduler sets the node of a pod that exists.
-            !Self.isRestart($0) && !(object.kind == "Pod" && $0.path == "spec.nodeName")
+            !Self.isRestart($0) && $0.path != Self.revisionPath
+                && !(object.kind == "Pod" && $0.path == "spec.nodeName")
         }.map { field in
             guard object.kind == "Secret" else { return field }
             return FieldChanges.Change(
@@ -70,6 +71,10 @@ package struct PrecedingChange: Sendable {
         time = written.text
         manager = last.manager
     }
+
+    /// The Deployment controller counts rollouts here.
+    private static let revisionPath: String =
+        "metadata.annotations.deployment.kubernetes.io/revision"
 
     /// `rollout restart` only reveals what an earlier change has broken.
     private static func isRestart(_ field: FieldChanges.Change) -> Bool {

@@ -45,6 +45,18 @@ final class Workload {
         }
     }
 
+    /// Whether it is a Deployment with at least half of its replicas ready. The pods of other kinds
+    /// cannot stand in for each other.
+    func isServing(without failing: Set<ObjectID> = []) -> Bool {
+        guard id.kind == "Deployment", let desired = replicas?.desired else { return false }
+        var ready: Int = 0
+        for group in groups
+        where group.pod.isReady && group.pod.isActive && !failing.contains(ObjectID(group.pod)) {
+            ready += group.nodes.count
+        }
+        return ready > 0 && ready >= desired - ready
+    }
+
     /// Whether it starts no pods on purpose: scaled to zero, suspended, finished or being deleted.
     var isIdle: Bool {
         if object.isTerminating { return true }

@@ -38,9 +38,11 @@ package struct FindingDetails: Sendable {
                     "it takes too long; name one object"
                 break
             }
+            let secrets: [String] = await secretValues(of: Set(given[index].secrets).sorted())
+            findings[index].mask(secrets)
             do throws(APIFailure) {
                 if let source = findings[index].logSource {
-                    findings[index].logLines = try await lastLines(source)
+                    findings[index].logLines = try await lastLines(source, masking: secrets)
                 }
             } catch {
                 omissions["logs"] = error.message
@@ -54,7 +56,9 @@ package struct FindingDetails: Sendable {
         return (findings, omissions)
     }
 
-    private func lastLines(_ source: Finding.LogSource) async throws(APIFailure) -> [String] {
+    private func lastLines(_ source: Finding.LogSource, masking secrets: [String])
+        async throws(APIFailure) -> [String]
+    {
         var text: String = source.terminationMessage
         if text.isEmpty {
             let query: String =
@@ -63,9 +67,13 @@ package struct FindingDetails: Sendable {
                 SnapshotReader.path(.pod, source.pod.namespace, source.pod.name) + "/log?" + query
             text = String(decoding: try await client.stream(target).body(), as: UTF8.self)
         }
-        let secrets: [String] = await secretValues(of: source.secrets)
-        return text.split(whereSeparator: \.isNewline).suffix(Self.logLineCount).map { line in
-            String(secrets.reduce(String(line)) { $0.replacing($1, with: "***") }.prefix(300))
+        // A terminal's colours and titles.
+        let escapes = #/\u{1B}(?:\[[0-9;?]*[@-~]|\][^\u{07}\u{1B}\n]*\u{07})/#
+        let lines: [Substring] = text.split { $0 == "\n" || $0 == "\r\n" }
+        return lines.suffix(Self.logLineCount).map { line in
+            let plain: String =
+                line.contains("\u{1B}") ? String(line).replacing(escapes, with: "") : String(line)
+            return String(plain.masking(secrets).prefix(300))
         }
     }
 
@@ -80,9 +88,26 @@ package struct FindingDetails: Sendable {
         for entry in objects.flatMap({ CoreV1.Secret($0).data.entries }) {
             let text = String(decoding: Base64.decode(entry.value) ?? [], as: UTF8.self)
             for line in text.split(whereSeparator: \.isNewline) where line.count >= 4 {
-                lines.append(String(line))
+                // A runtime quotes the command that it cannot start.
+                lines += [String(line), String(GoText.quoted(String(line)).dropFirst().dropLast())]
             }
         }
         return lines.sorted { $0.count > $1.count }
+    }
+}
+
+extension Finding {
+    fileprivate mutating func mask(_ secrets: [String]) {
+        evidence = evidence.map { $0.masking(secrets) }
+        guard !output.isEmpty else { return }
+        let start = String(decoding: message.utf8.dropLast(output.utf8.count), as: UTF8.self)
+        output = output.masking(secrets)
+        message = start + output
+    }
+}
+
+extension String {
+    fileprivate func masking(_ secrets: [String]) -> String {
+        secrets.reduce(self) { $0.replacing($1, with: "***") }
     }
 }

@@ -89,6 +89,23 @@ private struct Cluster {
         #expect(cluster.stored.map(\.status.evidence) == [["another fails"]])
     }
 
+    @Test func `a silenced problem does not send its end`() {
+        var cluster = Cluster()
+        cluster.run([finding()], for: 60)
+        cluster.stored[0].spec.silencedUntil = WallTime(seconds: cluster.now.seconds + 100)
+        cluster.run([], for: 200)
+        #expect(cluster.messages == [["+web"]])
+    }
+
+    @Test func `a program's output is kept as a log line, without control characters`() {
+        var quoting = finding("web", "fails its probe: a\u{7}b")
+        quoting.output = "a\u{7}b"
+        var cluster = Cluster()
+        cluster.run([quoting], for: 20)
+        #expect(cluster.stored.map(\.status.message) == ["deployment/web in shop: fails its probe"])
+        #expect(cluster.stored.map(\.status.log) == [["a b"]])
+    }
+
     @Test func `problems that begin together are one message`() {
         var cluster = Cluster()
         cluster.run([finding("a")], for: 6)

@@ -35,8 +35,9 @@ private struct Server: APITransport {
     private static let crash =
         "Pod/web: {status: {conditions: [{type: Ready, status: 'False'}], containerStatuses: [{name: c, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}}]}}"
 
-    private func diagnose(_ server: Server) async throws -> ClusterDiagnosis {
-        var snapshot = try Site([Self.crash]).snapshot
+    private func diagnose(_ server: Server, _ edit: String = crash) async throws -> ClusterDiagnosis
+    {
+        var snapshot = try Site([edit]).snapshot
         snapshot.answers = [:]
         return try await ClusterDiagnosis(snapshot, server, rules: DiagnosisRules()) {
             DiagnosisReport($0)
@@ -47,7 +48,8 @@ private struct Server: APITransport {
         let value = Base64.encode("hunter2\nsecond-line".utf8)
         let server = Server(bodies: [
             Self.secret: #"{"kind": "Secret", "data": {"password": "\#(value)"}}"#,
-            "/api/v1/namespaces/shop/pods/web/log": "login hunter2 or second-line failed\n",
+            "/api/v1/namespaces/shop/pods/web/log":
+                "\u{1B}[31mlogin\u{1B}[0m hunter2 or second-line failed\n",
         ])
         let diagnosis = try await diagnose(server)
         let answer = diagnosis.reader.snapshot.answers[.object(ObjectID("Secret", "shop", "login"))]
@@ -58,6 +60,23 @@ private struct Server: APITransport {
         let details = await FindingDetails(server).adding(
             to: diagnosis.report.findings, of: diagnosis)
         #expect(details.findings.map(\.logLines) == [["login *** or *** failed"]])
+    }
+
+    @Test func `a runtime's error is masked, and is no part of the summary`() async throws {
+        let value = Base64.encode(#"pass"word"#.utf8)
+        let server = Server(bodies: [
+            Self.secret: #"{"kind": "Secret", "data": {"password": "\#(value)"}}"#
+        ])
+        let diagnosis = try await diagnose(
+            server,
+            Self.crash.replacing(
+                "exitCode: 1",
+                with: #"exitCode: 128, reason: StartError, message: 'exec "pass\"word"'"#))
+        let details = await FindingDetails(server).adding(
+            to: diagnosis.report.findings, of: diagnosis)
+        #expect(details.findings.map(\.message) == [#"container c cannot start: exec "***""#])
+        #expect(
+            details.findings.map(\.summary) == ["deployment/web in shop: container c cannot start"])
     }
 
     @Test func `a Secret that the user may not read is not checked, and not missing`() async throws

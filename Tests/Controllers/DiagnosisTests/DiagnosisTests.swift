@@ -229,6 +229,18 @@ private let healthyStates: [[String]] = [
         }
     }
 
+    @Test(arguments: [(1, Finding.Severity.atRisk), (2, .atRisk), (3, .outage)])
+    func `a failing pod is an outage unless half of the replicas still serve`(
+        replicas: Int, severity: Finding.Severity
+    ) throws {
+        let site = try Site([
+            "Deployment/web: {spec: {replicas: \(replicas)}}",
+            "Pod/new: {metadata: {ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web-1, controller: true}]}, spec: {nodeName: 'n', containers: [{name: c}]}}",
+            unready("new", "state: {waiting: {reason: ErrImagePull}}", phase: "Pending"),
+        ])
+        #expect(site.diagnose().findings.map(\.severity) == [severity])
+    }
+
     @Test func `what cannot be read is not missing`() throws {
         var site = try Site(["Secret/login: null"])
         site.unreadable = ["Secret", "Service", "EndpointSlice", "Node"]

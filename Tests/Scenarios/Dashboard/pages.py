@@ -81,7 +81,7 @@ def a_stuck_rollout_opens_its_path_with_the_log_and_the_change(page):
     visit(page, "object?kind=deployments.apps&in=default&name=shop")
     expect(page.get_by_role("region", name="Its pods")).to_contain_text("shop-")
     expect(page.get_by_role("region", name="Its changes")).to_contain_text("kubernetes-admin")
-    expect(page.get_by_role("region", name="Timeline of problems")).to_contain_text(re.compile("Outage.*code 2"))
+    expect(page.get_by_role("region", name="Timeline of problems")).to_contain_text(re.compile("AtRisk.*code 2"))
     is_accessible(page)
     confirm(page, "Undo", "keelson restore deployment/shop -n default --to r", "Plan: ")
     shows(page, "All is well")

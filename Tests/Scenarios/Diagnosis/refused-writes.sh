@@ -2,6 +2,8 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 cluster s1
 receive_problems
+must fails_with 'The earlier setting stays' k problem notify --format ntfy --url http://10.9.0.254:1/
+must k problem test
 must k apply -f - <<'END'
 {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: everything}, webhooks: [
  {name: all.example.org, sideEffects: None, admissionReviewVersions: [v1], clientConfig: {service: {namespace: default, name: gone}},
@@ -13,4 +15,8 @@ must k delete validatingwebhookconfiguration everything
 eventually says '^  End(ing|ed) .*Service `gone` does not exist' k status --since 1h
 eventually says 'Ended .*Service `gone` does not exist' messages
 must test "$(messages | grep -c 'Service `gone`')" = 2
+must says 'silenced until' k problem silence svc/gone --for 1h
+must says 'NotFound +Outage +Ended +20[0-9-]+T' k get problems
+must says 'no longer silenced' k problem silence "$(k get problems -o name)" --off
+must k status -A
 passed

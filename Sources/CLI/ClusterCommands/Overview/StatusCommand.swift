@@ -30,6 +30,8 @@ package struct StatusCommand: ClusterCommand {
     var output: String?
     @Option(help: "Also list the problems that have ended in this time, such as 12h or 7d.")
     var since: String?
+    @Flag(name: [.customShort("A"), .long], help: "Check all namespaces, as without --namespace.")
+    var allNamespaces: Bool = false
     @Flag(help: "Skip pod logs and the search for the last change.") var brief: Bool = false
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
@@ -43,8 +45,9 @@ package struct StatusCommand: ClusterCommand {
         guard !brief || backup.flags.isEmpty else { throw CommandFailure("--brief cannot be combined with --from") }
         let recording: Session? = backup.flags.isEmpty ? nil : try backup.session(cluster, needsHistory: true)
         let period: Int64? = try since.map { try RecordedProblems.seconds($0, flag: "since") }
+        guard !allNamespaces || resources.isEmpty else { throw CommandFailure("--all-namespaces cannot be combined with named objects") }
         var status = ClusterStatus()
-        let isWhole: Bool = resources.isEmpty && !session.namespaceIsGiven
+        let isWhole: Bool = allNamespaces || resources.isEmpty && !session.namespaceIsGiven
         if isWhole || endpoints != nil { try status.checkServers(cluster, endpoints: endpoints, session) }
         for warning in status.servers.warnings { Standard.complain("Warning: " + warning) }
         if resources.isEmpty {

@@ -24,7 +24,7 @@ struct ProblemNotifyCommand: ClusterCommand {
         commandName: "notify",
         abstract: "Set the receiver of problems, and send it a test message.",
         discussion: """
-            The URLs go into a Secret in kube-system, and the rest into ClusterSettings. The command replaces the earlier setting.
+            The URLs go into a Secret in kube-system, and the rest into ClusterSettings. The command replaces the earlier setting, unless the test message is not delivered.
 
             keelson problem notify --format ntfy --url https://ntfy.example.org/shop
             keelson problem notify --format alertmanager --url http://10.0.0.5:9093/api/v2/alerts
@@ -66,6 +66,9 @@ struct ProblemNotifyCommand: ClusterCommand {
             $0.stringData["url"] = url
             $0.stringData["heartbeatURL"] = heartbeatURL
         }
+        let earlier = ClusterSettings(try session.get(settings)).spec.notifications
+        let earlierSecret: JSON? = try session.client.callIfFound(
+            "GET", secrets + "/" + Self.secretName)
         do {
             _ = try session.client.call("POST", secrets, secret.json)
         } catch let failure as APIFailure where failure.reason == .alreadyExists {
@@ -77,19 +80,43 @@ struct ProblemNotifyCommand: ClusterCommand {
         ]
         _ = try session.patch(
             settings, ["spec": ["notifications": notifications]], type: .merge, manager: "keelson")
+        do {
+            if url != nil { try ProblemTestCommand.send(session) }
+        } catch  where !earlier.isAbsent {
+            if var old = earlierSecret.map(Resource.init) {
+                old.metadata.resourceVersion = ""
+                _ = try session.client.call("PUT", secrets + "/" + Self.secretName, old.json)
+            }
+            for value in [JSON.null, earlier.json] {
+                _ = try session.patch(
+                    settings, ["spec": ["notifications": value]], type: .merge, manager: "keelson")
+            }
+            Standard.complain(
+                "The earlier setting stays. To replace it all the same, first run: keelson problem notify --off"
+            )
+            throw error
+        } catch {
+            Standard.say("The setting is saved.")
+            throw error
+        }
         Standard.say("The setting is saved.")
-        if url != nil { try ProblemTestCommand.send(session) }
     }
 
     private func checkFlags() throws {
         guard off == (url == nil && heartbeatURL == nil) else {
-            throw CommandFailure("give --url, --heartbeat-url or both, or else --off")
+            throw CommandFailure(
+                off
+                    ? "--off cannot be combined with a URL"
+                    : "give --url, --heartbeat-url or both, or else --off")
         }
         guard url != nil || format == nil && clusterName == nil && !includeLogs else {
             throw CommandFailure("--format, --cluster-name and --include-logs need --url")
         }
         guard url == nil || ProblemMessage.Format(rawValue: format ?? "") != nil else {
-            throw CommandFailure("--url needs --format alertmanager, slack or ntfy")
+            throw CommandFailure(
+                (format.map { "invalid --format \(GoText.quoted($0)): expected" }
+                    ?? "--url needs --format")
+                    + " alertmanager, slack or ntfy")
         }
         guard
             [url, heartbeatURL].allSatisfy({
@@ -164,14 +191,16 @@ struct ProblemSilenceCommand: ClusterCommand {
             try RecordedProblems.all(in: session.namespace, session)
             + RecordedProblems.visible(in: Problem.systemNamespace, session).filter(
                 \.subject.namespace.isEmpty)
+        let named: [Problem] = problems(among: all, session).filter {
+            !off || $0.isSilenced(at: now)
+        }
+        // A problem that has ended is silenced for its return.
         let meant = Set(
-            all.filter {
-                $0.name == name
-                    || $0.subject.shortName == name && (off ? $0.isSilenced(at: now) : $0.isOpen)
-            }.map(\.identity))
+            (off || !named.contains(where: \.isOpen) ? named : named.filter(\.isOpen)).map(
+                \.identity))
         guard !meant.isEmpty else {
             throw CommandFailure(
-                "\(GoText.quoted(name)) has no \(off ? "silenced" : "open") problem in namespace \(session.namespace); see keelson get problems -A"
+                "\(GoText.quoted(name)) has no \(off ? "silenced" : "recorded") problem in namespace \(session.namespace); see keelson get problems -A"
             )
         }
         let patch: JSON = [
@@ -184,7 +213,25 @@ struct ProblemSilenceCommand: ClusterCommand {
                 try session.directory.kind(named: "problems.keelson.dev"),
                 namespace: problem.namespace, name: problem.name)
             _ = try session.patch(place, patch, type: .merge, manager: "keelson")
-            Standard.say("problem/\(problem.name) " + (off ? "is no longer silenced" : "silenced"))
+            Standard.say(
+                "problem/\(problem.name) "
+                    + (off
+                        ? "is no longer silenced"
+                        : "silenced " + (end?.stringValue.map { "until " + $0 } ?? "for good")))
+        }
+    }
+
+    private func problems(among all: [Problem], _ session: Session) -> [Problem] {
+        guard let slash = name.firstIndex(of: "/") else { return all.filter { $0.name == name } }
+        let (type, object): (String, String) = (
+            String(name[..<slash]), String(name[slash...].dropFirst())
+        )
+        // A server, for one, is no kind of the API.
+        let kind: String = ((try? session.directory.kind(named: type))?.kind ?? type).lowercased()
+        return all.filter {
+            kind == "problem"
+                ? $0.name == object
+                : $0.subject.kind.lowercased() == kind && $0.subject.name == object
         }
     }
 }

@@ -17,6 +17,10 @@ extension KindDefinition {
             .shown("State", "Whether it lasts.") {
                 Problem($0).status.endTime == nil ? "Open" : "Ended"
             },
+            .shown("Silenced", "Until when no message is sent about it.") {
+                let spec: ClusterV1alpha1.ProblemSpec = Problem($0).spec
+                return spec.silenced ? "for good" : spec.silencedUntil?.json.stringValue ?? "no"
+            },
             .age,
         ],
         strategy: Strategy())

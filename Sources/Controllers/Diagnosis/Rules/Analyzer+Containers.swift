@@ -48,7 +48,8 @@ extension Analyzer {
         guard reason.contains("Image") else {
             var finding = Finding(
                 workload.id, Finding.ReportedReason(rawValue: reason),
-                "container \(status.name) cannot start: " + reason.detailed(waiting.message))
+                "container \(status.name) cannot start: " + reason
+            ).quoting(waiting.message, of: pod)
             finding.suspects = [Suspect(workload.id, ["template"])]
             finding.explainedBy = pod.spec.references(in: pod.namespace).map(\.object)
             return finding
@@ -88,7 +89,8 @@ extension Analyzer {
         }
         if ["StartError", "ContainerCannotRun"].contains(end.reason) {
             var finding = Finding(
-                workload.id, .startError, "\(subject) cannot start".detailed(end.message))
+                workload.id, .startError, "\(subject) cannot start"
+            ).quoting(end.message, of: pod)
             finding.suspects = [Suspect(workload.id, ["template"])]
             return finding
         }
@@ -107,7 +109,8 @@ extension Analyzer {
         } else if let hook = lastEvent(of: pod, where: { $0.reason == "FailedPostStartHook" }) {
             finding = Finding(
                 workload.id, .postStartHookError,
-                "the postStart hook of \(subject) fails".detailed(hook.message))
+                "the postStart hook of \(subject) fails"
+            ).quoting(hook.message, of: pod)
         } else if pod.isFinished {
             finding = Finding(workload.id, .failed, "\(subject) exited with code \(end.exitCode)")
             // An interactive pod ends with the code of its user's last command.
@@ -174,8 +177,12 @@ extension Analyzer {
         }
         var finding = Finding(
             workload.id, reason,
-            "container \(status.name) fails its \(purpose.lowercased()) probe\(target)".detailed(
-                response))
+            "container \(status.name) fails its \(purpose.lowercased()) probe\(target)")
+        if probe?.exec == nil {
+            finding.message = finding.message.detailed(response)
+        } else {
+            finding = finding.quoting(response, of: pod)
+        }
         let declared: [Int] = pod.spec.container(status.name).ports.map(\.containerPort)
         if let number = port.integerValue, !declared.isEmpty, !declared.contains(Int(number)),
             response?.contains("refused") == true
@@ -196,8 +203,8 @@ extension Analyzer {
         let configuration: [ObjectID] = Set(pod.spec.references(in: pod.namespace).map(\.object))
             .sorted()
         finding.logSource = Finding.LogSource(
-            pod: ObjectID(pod), container: status.name, isPrevious: isPrevious,
-            secrets: configuration.filter { $0.kind == "Secret" })
+            pod: ObjectID(pod), container: status.name, isPrevious: isPrevious)
+        finding.secrets = pod.secretIDs
         finding.nextCommand =
             "keelson logs \(ObjectID(pod).arguments) -c \(status.name.shellQuoted)"
             + (isPrevious ? " --previous" : "")

@@ -12,6 +12,7 @@ extension Analyzer {
         let stillRuns: Bool = workload.activePods.allSatisfy(\.isReady)
         func noteLatency(_ finding: inout Finding) {
             finding.isLatent = stillRuns
+            finding.sparesUsers = workload.isServing()
             if stillRuns {
                 finding.evidence.append("no pod fails yet, but the next one cannot start")
             }

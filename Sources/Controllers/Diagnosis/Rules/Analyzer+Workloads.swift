@@ -6,7 +6,9 @@ extension Analyzer {
     func checkWorkloads() {
         for workload in workloads {
             let services: [ObjectID] = workload.isIdle ? [] : checkReferences(of: workload)
-            let failures: [Finding] = podFindings(of: workload)
+            var failures: [Finding] = podFindings(of: workload)
+            let isServing: Bool = workload.isServing(without: Set(failures.flatMap(\.pods)))
+            for index in failures.indices { failures[index].sparesUsers = isServing }
             checkCalls(
                 from: workload, to: services, failures: failures + trafficFindings(of: workload))
             guard workload.id.kind != "Pod" else { continue }
@@ -52,6 +54,7 @@ extension Analyzer {
             return
         }
         finding.explainedBy = [workload.id]
+        finding.sparesUsers = workload.isServing()
         report(finding)
     }
 
@@ -126,6 +129,7 @@ extension Analyzer {
             require(needed, for: id, fields: ["serviceAccount", "ClassName"])
             finding.explainedBy.append(needed)
         }
+        finding.sparesUsers = workload.isServing()
         report(finding)
     }
 
@@ -147,6 +151,7 @@ extension Analyzer {
         )
         finding.nextCommand = "keelson logs " + ObjectID(job).arguments
         finding.explainedBy = [workload.id]
+        finding.sparesUsers = true
         finding.suspects = []
         report(finding)
     }
@@ -173,10 +178,12 @@ extension Analyzer {
             finding.message = finding.message.detailed(detail.message)
             finding.pods = [ObjectID(pod)]
             finding.logSource = detail.logSource
+            (finding.output, finding.secrets) = (detail.output, detail.secrets)
             finding.nextCommand = detail.nextCommand
             finding.suspects = detail.suspects
         }
         finding.since = failure.lastTransitionTime
+        finding.sparesUsers = true
         report(finding)
     }
 }

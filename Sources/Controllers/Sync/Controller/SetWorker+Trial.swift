@@ -49,7 +49,7 @@ extension SetWorker {
                 .waiting(let cause) where state == .progressing && isLate:
                 // Without a diagnosis, the symptom has to do.
                 let finding: Finding? = set.status.applied ? try? await findings().first : nil
-                try await fail(because: finding?.headline ?? cause)
+                try await fail(because: finding?.summary ?? cause)
             default: break
             }
             return
@@ -68,7 +68,7 @@ extension SetWorker {
         {
             enforced.trial.obstacle = finding.headline
             enforced.trial.nextDiagnosis = state == .progressing ? .now + .seconds(2) : nil
-            if isLate, state == .progressing { try await fail(because: finding.headline) }
+            if isLate, state == .progressing { try await fail(because: finding.summary) }
         } else if currentHealth == health {
             set.status.markReady()
             enforced.trial = Trial()
