@@ -246,7 +246,7 @@ def an_alias_in_mlflow_is_followed():
 
 def a_prefetched_model_is_found_in_the_cache():
     apply(thing("Model", "ahead", {"version": "1", "format": {"name": "stub"}, "uri": URL + "/web/one/iris.joblib"}))
-    contains(attempt("model", "prefetch", "ahead", "--node-selector", "no=where")[1], "no node")
+    contains(attempt("model", "prefetch", "ahead", "--node-selector", "no=where")[1], "no ready node has these labels")
     contains(k("model", "prefetch", "ahead"), "is on 1 of 1 nodes")
     until(lambda: "ahead-prefetch" not in k("get", "pods"))
     served = Served("ahead", template={"metadata": {"labels": {"team": "a"}}, "spec": {"containers": [

@@ -65,6 +65,6 @@ must inside systemctl is-active keelson-server
 must inside dpkg --remove keelson
 eventually not says 'keelson|containerd|pause|httpd' inside ps -e -o comm=
 must fails_with 'does not exist' inside ip link show kbr0
-must not says keelson inside ls /etc/systemd/system/multi-user.target.wants
+must not says keelson inside find /etc/systemd/system -path '*.wants/*'
 must inside test -d $D/member
 passed
