@@ -220,7 +220,16 @@ struct PodTests {
                 "ctr", "-a", cluster.data + "/node/runtime-endpoint", "-n", "k8s.io", "tasks", "ls",
                 "-q",
             ])
-            for task in tasks.split(separator: "\n") { try signal(String(task)) }
+            for task in tasks.split(separator: "\n") {
+                do {
+                    try signal(String(task))
+                } catch let failure as Failure
+                    where ["not found", "already finished"].contains(
+                        where: failure.description.contains)
+                {
+                    // containerd ends a pod's containers with its sandbox, which may have come first.
+                }
+            }
             kill(try #require(cluster.containerd()), SIGKILL)
             try cluster.startServer()
             let after = try cluster.status(of: "web") {
