@@ -73,6 +73,11 @@ struct ImageCommand: ParsableCommand {
                     } ?? []
             }
             var clients: [CRIClient] = []
+            // The containerd of a lost data directory runs until the new server ends it, and would lose the image.
+            sockets.removeAll {
+                ContainerdPaths(socket: $0).map { HostFiles.status($0.configuration) == nil }
+                    ?? false
+            }
             for client in sockets.map(CRIClient.init) where (try? await client.allImages()) != nil {
                 clients.append(client)
             }
