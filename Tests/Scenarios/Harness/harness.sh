@@ -16,7 +16,7 @@ HERE=$(dirname "$(readlink -f "$0")")
 ROOT=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../../..")
 SCENARIOS=$ROOT/Tests/Scenarios
 T=$(mktemp -d)
-export HOME=$T ETCD_WAL_SEGMENT_BYTES=4194304
+export HOME=$T ETCD_WAL_SEGMENT_BYTES=4194304 PYTHONDONTWRITEBYTECODE=1
 DATA=$T/.keelson/server
 declare -A PIDS=()
 if [ -z "${HOST_NETWORK:-}" ]; then

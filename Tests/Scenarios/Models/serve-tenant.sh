@@ -47,13 +47,15 @@ for file in iris.joblib iris.onnx; do
 done
 
 step "broken versions are rolled back"
-must fails_with 'rolled back: check 1 .* got 400' team model serve "$TRAINED/sklearn-1/columns/m.joblib" --name iris
-must fails_with 'rolled back: check 1 .* got 400' team model serve "$TRAINED/onnx-3/images/m.onnx" --name net
+must fails_with 'rolled back: it fails rows that version 1 answers' team model serve "$TRAINED/sklearn-1/columns/m.joblib" --name iris
+must fails_with 'rolled back: it fails rows that version 1 answers' team model serve "$TRAINED/onnx-3/images/m.onnx" --name net
 must fails_with 'not within the file bounds' team model serve cut.gguf --name chat
 must grep -q 'was rolled back' "$T/heard"
 answers
 
 step "each library answers as in training"
+# The node's disk is in memory here, so a pod is charged for the packages that it installs.
+must k patch limitrange tenant -n team --type json -p '[{"op": "replace", "path": "/spec/limits/0/default/memory", "value": "3Gi"}]'
 for model in sklearn-1-module xgboost-3-categories lightgbm-3-classifier onnx-3-external mlflow-3-sklearn torch-2-network torch-2-encoder; do
     must as_tenant team run_python predictions $model
 done
