@@ -394,7 +394,7 @@ let dashboard: [Module] = [
 
 let cli: [Module] = [
     module(.cli, "CBuildInfo", .c),
-    module(.cli, "Server", .library, "CBuildInfo ClusterHost ModelContainers StoreCommands", release: "-Onone"),
+    module(.cli, "Server", .library, "CBuildInfo ClusterHost CommandSupport ModelContainers StoreCommands", release: "-Onone"),
     module(.cli, "keelson", .executable, "Commands Server", release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "Objects", release: "-Onone"),
@@ -408,7 +408,7 @@ let cli: [Module] = [
     module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
-    module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
+    module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder Sync", release: "-Onone"),
     module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer HealthChecks Sync", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(

@@ -15,12 +15,14 @@ package enum RecordKey {
     package static let restorePoint: String = root + "restore-point"
     package static let lineage: String = root + "lineage"
     package static let backupFlags: String = root + "backup-flags"
+    package static let recoveryFile: String = root + "recovery-file"
     package static let recordingScope: String = root + "recording/scope"
 
     // Prefixes.
     package static let slots: String = root + "slots/"
     package static let usage: String = root + "usage/"
     package static let keptVolumes: String = root + "kept-volumes/"
+    package static let savedImages: String = root + "saved-images/"
     package static let volumeRequests: String = root + "volume-requests/"
     package static let recordingPositions: String = root + "recording/positions/"
 

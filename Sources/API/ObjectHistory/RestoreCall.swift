@@ -17,6 +17,8 @@ package struct RestoreOptions: Sendable {
     package var isDryRun: Bool = false
     /// A label selector, resources and storage classes.
     package var filter: KeelsonV1.RestoreFilter?
+    /// The backup that the user has named. Volumes get exactly its data.
+    package var backup: KeelsonV1.Snapshot?
     /// The `next` of the previous response.
     package var after: String?
 
@@ -39,6 +41,7 @@ package struct RestoreOptions: Sendable {
         isDryRun = request.dryRun
         after = request.after
         filter = request.filter
+        backup = request.backup
         for case let name? in [namespace, toNamespace] where !NameRule.dns1123Label.allows(name) {
             throw .badRequest("invalid namespace \(GoText.quoted(name)): expected a DNS label")
         }
@@ -53,7 +56,7 @@ package struct RestoreOptions: Sendable {
             time: Moment.time(milliseconds: milliseconds).description,
             objects: objects.map { KeelsonV1.RestoreTarget(resource: $0.kind, name: $0.name) },
             overwriteVolumes: overwritesVolumes, dryRun: isDryRun, namespace: namespace,
-            toNamespace: toNamespace, after: after, filter: filter
+            toNamespace: toNamespace, after: after, filter: filter, backup: backup
         ).json
     }
 }

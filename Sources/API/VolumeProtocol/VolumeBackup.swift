@@ -35,6 +35,11 @@ package struct VolumeBackup: Sendable, Equatable {
     package var isSparse: Bool { dataBytes < bytes }
     package var summary: String { "the backup of \(time) (\(VolumeKeys.size(dataBytes)))" }
 
+    /// The summary, and how old the data is.
+    package func summary(nowSeconds: Int64) -> String {
+        "\(summary), \(HumanDuration.text(seconds: max(0, nowSeconds - seconds))) old"
+    }
+
     /// What a plan adds about a restore in place; empty if the volume has room for both copies.
     package func remark(onCapacity capacity: Quantity?, usedBytes: Int64) -> String {
         guard let capacity, capacity.roundedUp - usedBytes < dataBytes else { return "" }

@@ -30,6 +30,8 @@ package enum VolumeKeys {
     package static let keptPrefix: String = RecordKey.keptVolumes
     /// In such a record: the directories that have no PersistentVolume. No volume has this name.
     package static let orphans: String = "_orphans"
+    /// The outcome of an overwrite that its command has taken back.
+    package static let cancelled: String = "the restore was cancelled, and the volume is unchanged"
     /// How the outcome of a request begins if there is nothing to back up.
     package static let noDirectory: String = "the volume has no directory"
     package static let overwriteAdvice: String =

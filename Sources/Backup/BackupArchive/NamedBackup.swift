@@ -1,7 +1,8 @@
 internal import Environment
 internal import ResourceModel
 
-/// A name that keeps a snapshot from retention until it expires. It is stored as an empty file,
+/// A name for a snapshot and its record, which keeps them from retention until it expires.
+/// It is stored as an empty file,
 /// `named/NAME_EXPIRY_SNAPSHOT`, so that one listing tells all and needs no key.
 package struct NamedBackup: Sendable, Equatable {
     fileprivate static let directory: String = "named"

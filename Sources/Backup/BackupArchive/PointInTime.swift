@@ -65,6 +65,7 @@ package struct PointInTime {
     private func revision(of target: RestoreTarget) throws -> Revision {
         switch target {
         case .newest: return timeline.newestRevision
+        case .named(let name): throw ArchiveError.failed("no backup is named \(name)")
         case .revision(let revision):
             guard revision <= timeline.newestRevision else {
                 throw failure(

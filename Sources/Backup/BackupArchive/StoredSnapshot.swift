@@ -11,6 +11,8 @@ package struct LocalSnapshot {
     package var milliseconds: Int64?
     /// How many later revisions its location has, also of clusters that were restored from it.
     package var revisionsAhead: Int64 = 0
+    /// The ID in the names of its cluster's backups, if it comes from a location.
+    package var cluster: String?
     /// Set if it is unpacked while it is read.
     package var pack: PackFile?
 

@@ -6,6 +6,8 @@ package enum RestoreTarget: Sendable, Equatable {
     case revision(Revision)
     /// Since 1970.
     case time(milliseconds: Int64)
+    /// Whoever opens a location turns it into the revision of that backup.
+    case named(String)
 }
 
 extension Timeline {
@@ -25,6 +27,7 @@ extension Timeline {
         let able: [Timeline] = all.filter { timeline in
             switch target {
             case .newest: true
+            case .named: false
             case .revision(let revision):
                 (timeline.snapshots[0].revision...timeline.newestRevision).contains(revision)
             case .time(let milliseconds): timeline.oldestMilliseconds <= milliseconds

@@ -20,10 +20,13 @@ package struct BackupPolicy: Sendable, Equatable {
     package static let restoredToAnnotation: String = "backup.keelson.dev/restored-to"
     /// Only for what is shown and scheduled: `ClusterLineage` keeps a rehearsal from writing.
     package static let rehearsalAnnotation: String = "backup.keelson.dev/rehearsal"
+    package static let savedKeyAnnotation: String = "backup.keelson.dev/encryption-config-saved"
     /// The Secret that flags seed.
     package static let seededSecretName: String = "keelson-backup"
 
     package let object: BackupV1alpha1.BackupPolicy
+    /// Whether the cluster has several servers, which cannot share a directory.
+    package var hasOtherServers: Bool = false
 
     package init(_ object: JSON) { self.object = BackupV1alpha1.BackupPolicy(object) }
 
@@ -62,7 +65,24 @@ package struct BackupPolicy: Sendable, Equatable {
         object.annotation(Self.rehearsalAnnotation) != nil
     }
     package var backsUpVolumes: Bool {
-        !isRehearsal && spec.volumes[optional: \.enabled] ?? isRemote
+        !isRehearsal
+            && spec.volumes[optional: \.enabled]
+                ?? (isRemote || (isOnByDefault && !hasOtherServers))
+    }
+
+    /// Whether volumes go to a directory only because that is the default of a new cluster.
+    package var isOnByDefault: Bool {
+        spec.volumes[optional: \.enabled] == nil && volumeBytesMax != nil
+    }
+
+    /// The disk space for volumes, models and images; nil for no limit, as in a bucket.
+    package var volumeBytesMax: Int64? {
+        // The API has validated it.
+        isRemote
+            ? nil
+            : spec.volumes[optional: \.maxLocalSize].flatMap {
+                try? Quantity(parsing: $0).roundedUp
+            }
     }
 
     package var keepDeletedMilliseconds: Int64 {
@@ -134,19 +154,19 @@ package struct BackupPolicy: Sendable, Equatable {
 
     /// No backup has the file of encryption at rest, so only the operator can tell that it is safe.
     package func unsavedKeyProblem(_ atRestKey: String?) -> String? {
-        let annotation: String = "backup.keelson.dev/encryption-config-saved"
+        let annotation: String = Self.savedKeyAnnotation
         guard let mark = atRestKey.map(Self.mark),
             object.annotation(annotation) != mark
         else { return nil }
         return
             "a restore needs the file of --encryption-provider-config, which no backup has. Keep a copy "
-            + "outside the cluster, then run: keelson annotate --overwrite backuppolicy default \(annotation)=\(mark)"
+            + "outside the cluster, which keelson backup recovery-file FILE does, or copy it and run: keelson annotate --overwrite backuppolicy default \(annotation)=\(mark)"
     }
 
     /// Stands for the location where tenants and nodes may see it.
     package var locationMark: String { Self.mark(location) }
 
-    private static func mark(_ text: String) -> String {
+    package static func mark(_ text: String) -> String {
         var digest: Digest = Digest()
         digest.update(Bytes(text.utf8))
         return String(digest.text.prefix(12))

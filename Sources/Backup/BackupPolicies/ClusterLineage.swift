@@ -13,6 +13,8 @@ package struct ClusterLineage: Sendable, Equatable {
         package var secretName: String?
         /// When it was copied, since 1970. Its later backups are of another history.
         package var untilSeconds: Int64
+        /// The ID in the names of its snapshots; nil if that is not known.
+        package var cluster: String?
     }
 
     package static let key: String = RecordKey.lineage
@@ -36,7 +38,8 @@ package struct ClusterLineage: Sendable, Equatable {
             Ancestor(
                 id: $0["id"].stringValue ?? "", location: $0["location"].stringValue ?? "",
                 secretName: $0["secretName"].stringValue,
-                untilSeconds: $0["untilSeconds"].integerValue ?? 0)
+                untilSeconds: $0["untilSeconds"].integerValue ?? 0,
+                cluster: $0["cluster"].stringValue)
         }
     }
 
@@ -47,6 +50,7 @@ package struct ClusterLineage: Sendable, Equatable {
                 "untilSeconds": .integer($0.untilSeconds),
             ]
             entry["secretName"] = $0.secretName.map(JSON.string)
+            entry["cluster"] = $0.cluster.map(JSON.string)
             return entry
         }
         return [
@@ -62,11 +66,12 @@ package struct ClusterLineage: Sendable, Equatable {
 
     /// Makes this the lineage of a cluster that was restored from it.
     /// - Parameter location: of the restored policy; nil if there is none.
-    package mutating func fork(as id: String, storeID: String, location: String?, nowSeconds: Int64)
-    {
+    package mutating func fork(
+        as id: String, storeID: String, location: String?, cluster: String? = nil, nowSeconds: Int64
+    ) {
         if let location {
             let parent: Ancestor = Ancestor(
-                id: self.id, location: location, untilSeconds: nowSeconds)
+                id: self.id, location: location, untilSeconds: nowSeconds, cluster: cluster)
             ancestors = Array(([parent] + ancestors).prefix(Self.ancestorsMax))
         }
         (self.id, self.storeID) = (id, storeID)

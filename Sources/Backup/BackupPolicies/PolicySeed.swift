@@ -16,6 +16,7 @@ package import StoreModel
 /// flags of each server for that.
 package struct PolicySeed: Sendable {
     package static let recordKey: String = RecordKey.backupFlags
+    package static let defaultVolumeSize: String = "10Gi"
     /// Among the remembered flags, the digests of what goes into the Secret.
     private static let secretFields: [String] = ["key", "s3"]
 
@@ -142,6 +143,9 @@ package struct PolicySeed: Sendable {
             !fields.keys.contains(where: { $0.hasPrefix("retention.") })
         {
             policy.spec.retention.daily = BackupSettings.defaultDays
+        }
+        if stored == nil, isNewCluster {
+            policy.spec.volumes.maxLocalSize = Self.defaultVolumeSize
         }
         for path in news where !Self.secretFields.contains(path) {
             policy.json.setValue(own[path], at: "spec." + path)

@@ -92,7 +92,7 @@ package enum BackupSecret {
         "AWS_REGION", addressingStyle, authorities,
     ]
 
-    static let locationKeys: [String] =
+    package static let locationKeys: [String] =
         s3Keys + RcloneLocation.settingNames.values.joined().sorted()
 
     package static func key(_ name: String) -> String {

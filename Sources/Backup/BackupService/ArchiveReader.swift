@@ -16,6 +16,7 @@ final class ArchiveReader {
 
     private let store: any BackupStore
     private let cluster: String
+    private let ancestors: [String]
     private let keys: BackupKeys
     private let onFault: @Sendable (BackendError) -> Never
     private var listed: Timeline?
@@ -25,10 +26,11 @@ final class ArchiveReader {
 
     /// - Parameter onFault: told if a scratch file cannot be read, and must end the process.
     init(
-        _ store: any BackupStore, cluster: String, keys: BackupKeys,
+        _ store: any BackupStore, cluster: String, ancestors: [String] = [], keys: BackupKeys,
         onFault: @escaping @Sendable (BackendError) -> Never
     ) {
         (self.store, self.cluster, self.keys, self.onFault) = (store, cluster, keys, onFault)
+        self.ancestors = ancestors
     }
 
     func revision(at time: Int64) throws -> Revision {
@@ -176,7 +178,7 @@ final class ArchiveReader {
     /// Lists only the segments that are new.
     private func timeline() throws -> Timeline {
         let snapshots: [SnapshotName] = try store.scheduledSnapshots()
-            .filter { $0.cluster == cluster }
+            .filter { $0.cluster == cluster || ancestors.contains($0.cluster) }
         guard let oldest = snapshots.map(\.revision).min() else {
             throw APIFailure.expired("the backup has no snapshot yet")
         }

@@ -1,5 +1,6 @@
 internal import BackupArchive
 internal import BackupPolicies
+internal import ClusterRecords
 internal import EtcdServer
 internal import HostSystem
 internal import Logging
@@ -16,11 +17,21 @@ final class Archiver {
     /// After a segment of this size the next follows without a pause.
     private static let backlogBytes: Int = 8 << 20
 
+    /// Heartbeats alone are archived this often. It is less than the five minutes that compaction leaves, so
+    /// that a new leader still finds them.
+    private static let heartbeatMilliseconds: Int64 = 270_000
+    private static let heartbeatPrefixes: [Bytes] = [
+        "/registry/coordination.k8s.io/leases/", RecordKey.usage,
+    ].map { Bytes($0.utf8) }
+    private static let heldMax: Int = 10_000
+
     private struct Position {
         let cluster: String
-        /// The first revision that is neither stored nor pending.
+        /// The first revision that has not been taken from the source.
         var next: Revision
         var milliseconds: Int64
+        /// Changes before `next` that only renew Leases or report usage, and wait for another to share a segment with.
+        var held: [RevisionChange] = []
         /// Sent again unchanged until it is known to be stored.
         var pending: Segment?
         /// How much may be written before the archive is measured again.
@@ -106,10 +117,11 @@ final class Archiver {
             try store.put(segment)
         }
         position.pending = nil
-        let archived: Revision = position.next.previous
+        let archived: Revision = (position.held.first?.revision ?? position.next).previous
+        let taken: Revision = position.next.previous
         service.report.withLock { report in
             report.archivedRevision = archived
-            if archived >= state.revision || report.archivedMilliseconds == nil {
+            if taken >= state.revision || report.archivedMilliseconds == nil {
                 report.archivedMilliseconds = now
             }
         }
@@ -145,10 +157,24 @@ final class Archiver {
 
     /// Makes the collected changes the pending segment; returns their size.
     private func collect(_ position: inout Position) throws -> Int {
-        var changes: [RevisionChange] = try source.takeChanges()
-        guard let first = changes.first?.revision else { return 0 }
-        guard first == position.next else {
+        let mustFlush: Bool =
+            service.needsFlush.exchange(false, ordering: .relaxed) || service.isStopping
+        let taken: [RevisionChange] = try source.takeChanges()
+        if let first = taken.first?.revision, first != position.next {
             throw ArchiveError.failed("expected revision \(position.next), got \(first)")
+        }
+        var changes: [RevisionChange] = position.held + taken
+        guard let oldest = changes.first, let newest = changes.last else { return 0 }
+        let isQuiet: Bool = taken.allSatisfy { change in
+            change.events.map(\.keyValue).allSatisfy {
+                $0.version > 1 && Self.heartbeatPrefixes.contains(where: $0.key.starts(with:))
+            }
+        }
+        if isQuiet, !mustFlush, changes.count < Self.heldMax,
+            abs(BackupService.now - oldest.milliseconds) < Self.heartbeatMilliseconds
+        {
+            (position.held, position.next) = (changes, newest.revision.next)
+            return 0
         }
         var (bytes, time): (Int, Int64) = (0, position.milliseconds)
         for index in changes.indices {
@@ -162,6 +188,7 @@ final class Archiver {
         }
         let segment: Segment = try Segment(changes, cluster: position.cluster, keys: service.keys)
         (position.pending, position.next) = (segment, segment.name.last.next)
+        position.held = []
         // One change dated by a clock that was far ahead must not date all later ones.
         position.milliseconds = min(time, BackupService.now + 60_000)
         return bytes
@@ -200,7 +227,8 @@ final class Archiver {
 
     /// Compaction removed changes that were not archived: go on behind them, on a new snapshot.
     private func skipGap(_ position: inout Position) throws {
-        let lost: Revision = position.next
+        let lost: Revision = position.held.first?.revision ?? position.next
+        position.held = []
         position.next = try source.follow(from: nil)
         want(position.next.previous)
         let message: String =

@@ -6,6 +6,7 @@ package import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
+internal import Storage
 
 /// The backups of a location, as `keelson backup` lists and prunes them. It blocks.
 package struct BackupCatalog {
@@ -13,17 +14,68 @@ package struct BackupCatalog {
     private let timelines: [Timeline]
     private let names: [NamedBackup]
 
-    /// - Parameter cluster: nil for the backups of all clusters.
-    package init(_ store: any BackupStore, cluster: String?) throws {
+    private let ancestors: [String]
+    private let keys: BackupKeys
+
+    /// - Parameters:
+    ///   - cluster: nil for the backups of all clusters.
+    ///   - ancestors: the clusters that it was restored from, whose backups are listed too.
+    ///   - keys: without them, the state of an encrypted backup is unknown.
+    package init(
+        _ store: any BackupStore, cluster: String?, ancestors: [String] = [],
+        keys: BackupKeys = BackupKeys()
+    ) throws {
         self.store = store
-        timelines = try Timeline.all(in: store).filter { $0.cluster == cluster ?? $0.cluster }
+        self.ancestors = ancestors
+        self.keys = keys
+        timelines = try Timeline.all(in: store).filter {
+            $0.cluster == cluster ?? $0.cluster || ancestors.contains($0.cluster)
+        }
         let snapshots: [SnapshotName] = timelines.flatMap(\.snapshots)
         names = try store.namedBackups().filter { snapshots.contains($0.snapshot) }
     }
 
-    package var list: KeelsonV1.SnapshotList {
-        var list: KeelsonV1.SnapshotList = list(of: timelines.flatMap(\.snapshots))
-        list.ranges = timelines.flatMap { timeline in
+    func has(_ name: String) -> Bool { names.contains { $0.name == name } }
+
+    /// The backups of a name, with their records. Only several clusters have several.
+    package func named(_ name: String) throws -> KeelsonV1.SnapshotList {
+        let snapshots: [SnapshotName] = names.filter { $0.name == name }.map(\.snapshot)
+        return try described(
+            snapshots.sorted { $0.milliseconds > $1.milliseconds }, withRecords: true)
+    }
+
+    private func described(_ snapshots: [SnapshotName], withRecords: Bool) throws
+        -> KeelsonV1.SnapshotList
+    {
+        var list: KeelsonV1.SnapshotList = list(of: snapshots)
+        let recorded: [SnapshotName] = try store.recordedSnapshots()
+        list.items = try list.items.map { given in
+            var item: KeelsonV1.Snapshot = given
+            let record: BackupRecord? = try SnapshotName(item.file).flatMap {
+                recorded.contains($0) ? try readableRecord(of: $0) : nil
+            }
+            item.state = (record?.state ?? .unknown).rawValue
+            item.purpose = record?.purpose
+            if let gaps = record?.gaps, !gaps.isEmpty { item.gaps = gaps }
+            if withRecords { item.record = record }
+            return item
+        }
+        return list
+    }
+
+    /// Damage is for `verify` to report.
+    private func readableRecord(of snapshot: SnapshotName) throws -> BackupRecord? {
+        do {
+            return try store.record(of: snapshot, keys: keys)
+        } catch ArchiveError.wrongKey, ArchiveError.missingKey, is SnapshotError {
+            return nil
+        }
+    }
+
+    package func list() throws -> KeelsonV1.SnapshotList {
+        var list: KeelsonV1.SnapshotList = try described(
+            timelines.flatMap(\.snapshots), withRecords: false)
+        list.ranges = timelines.filter { !ancestors.contains($0.cluster) }.flatMap { timeline in
             timeline.windows.filter { $0.first < $0.last }.map {
                 KeelsonV1.TimeRange(
                     cluster: timeline.cluster, first: ArchiveTime.text($0.firstMilliseconds),
@@ -33,7 +85,7 @@ package struct BackupCatalog {
         return list
     }
 
-    func list(of snapshots: [SnapshotName]) -> KeelsonV1.SnapshotList {
+    private func list(of snapshots: [SnapshotName]) -> KeelsonV1.SnapshotList {
         let items: [KeelsonV1.Snapshot] = snapshots.sorted { $0.milliseconds > $1.milliseconds }.map
         { snapshot in
             let named: NamedBackup? = names.first { $0.snapshot == snapshot }
@@ -50,9 +102,10 @@ package struct BackupCatalog {
     package func prune(_ request: KeelsonV1.PruneRequest, otherwise settings: BackupSettings?)
         throws -> KeelsonV1.SnapshotList
     {
-        guard timelines.count == 1, let timeline = timelines.first else {
+        let own: [Timeline] = timelines.filter { !ancestors.contains($0.cluster) }
+        guard own.count == 1, let timeline = own.first else {
             throw BackupError(
-                description: timelines.isEmpty
+                description: own.isEmpty
                     ? "\(store.path(of: "")) has no backups of that cluster"
                     : "\(store.path(of: "")) has backups of several clusters: choose one with --from-cluster"
             )
@@ -81,9 +134,40 @@ package struct BackupCatalog {
         }
         if !request.dryRun {
             try store.remove(names.filter { request.names.contains($0.name) }.map(\.path))
-            try plan.perform(in: store)
+            try plan.perform(in: store, orphans: try store.orphanedRecords(of: timeline.cluster))
         }
         return list(of: plan.snapshots.compactMap { SnapshotName($0.name) })
+    }
+}
+
+extension BackupStore {
+    /// The snapshots that someone else has deleted. The record of a named one stays with its name, for `verify` to report.
+    func orphanedRecords(of cluster: String) throws -> [SnapshotName] {
+        // A record is written after its snapshot, so it has to be listed before.
+        let recorded: [SnapshotName] = try recordedSnapshots().filter { $0.cluster == cluster }
+        guard !recorded.isEmpty else { return [] }
+        let present: [SnapshotName] = try scheduledSnapshots()
+        let lost: [SnapshotName] = recorded.filter { !present.contains($0) }
+        guard !lost.isEmpty else { return [] }
+        let named: [SnapshotName] = try namedBackups().filter {
+            $0.expirySeconds > BackupService.now / 1_000
+        }.map(\.snapshot)
+        return lost.filter { !named.contains($0) }
+    }
+}
+
+extension KeelsonV1.SnapshotList {
+    /// The backup that `--to` names.
+    package func only(_ name: String) throws -> KeelsonV1.Snapshot {
+        let found: [KeelsonV1.Snapshot] = items.filter { $0.name == name }
+        guard let first = found.first, Set(found.map(\.cluster)).count == 1 else {
+            throw BackupError(
+                description: found.isEmpty
+                    ? "invalid --to \(GoText.quoted(name)): expected an RFC 3339 time, an age such as 10m, a revision such as r4711, or a name from keelson backup list"
+                    : "several clusters have a backup named \(name): choose one with --from-cluster"
+            )
+        }
+        return first
     }
 }
 

@@ -1,9 +1,11 @@
 package import BackupArchive
 internal import BackupPolicies
+internal import Backups
 internal import Dispatch
 internal import Glibc
 internal import HostSystem
 package import Logging
+internal import Messages
 package import ObjectHistory
 package import Primitives
 package import ResourceModel
@@ -17,6 +19,8 @@ struct ArchiveAccess: Sendable, Equatable {
     var resolved: ResolvedBackupPolicy
     /// Another server archives the changes, perhaps on a disk of its own.
     var mayLackSegments: Bool = false
+    /// The clusters that it was restored from. Their snapshots can be read too.
+    var ancestors: [String] = []
 
     /// The policy's status changes often, and does not matter here.
     static func == (left: Self, right: Self) -> Bool {
@@ -53,6 +57,7 @@ package final class BackupHistory: HistoryArchive {
 
     private let currentAccess: @Sendable () async -> ArchiveAccess?
     private let service: @Sendable () async -> BackupService?
+    private let supervisor: BackupSupervisor?
     private let decrypt: Decryption
     private let log: Logger
     private let queue: DispatchQueue = DispatchQueue(label: "keelson.history")
@@ -62,6 +67,7 @@ package final class BackupHistory: HistoryArchive {
 
     package init(_ supervisor: BackupSupervisor, log: Logger, decrypt: @escaping Decryption) {
         (self.log, self.decrypt) = (log, decrypt)
+        self.supervisor = supervisor
         currentAccess = { await supervisor.archiveAccess() }
         service = { await supervisor.service }
     }
@@ -72,6 +78,7 @@ package final class BackupHistory: HistoryArchive {
         decrypt: @escaping Decryption, service: @escaping @Sendable () -> BackupService? = { nil }
     ) throws {
         self.service = service
+        supervisor = nil
         let policy = BackupPolicy(location: location, isContinuous: true)
         var resolved: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
         resolved.keys = keys
@@ -86,6 +93,8 @@ package final class BackupHistory: HistoryArchive {
         guard let access = await currentAccess(),
             access.resolved.policy.settings.isContinuous, !access.mayLackSegments
         else { return nil }
+        // The client may go on to name the newest revision to a command that reads the location.
+        await service()?.needsFlush.store(true, ordering: .relaxed)
         if let known = start.withLock({ $0 }), known.access == access,
             .now - known.asked < .seconds(30), known.result != .success(nil)
         {
@@ -144,7 +153,21 @@ package final class BackupHistory: HistoryArchive {
                 424, .unknown, "the cluster takes no backups: see keelson backup status")
         }
         do {
-            return try await runBlocking { try service.respond(to: request) }
+            guard request.map(KeelsonV1.SnapshotRequest.init)?.recoveryFile != true else {
+                guard let supervisor else {
+                    throw BackupError(
+                        description:
+                            "only a Keelson cluster has a recovery file: for a recorder, keep its location and key"
+                    )
+                }
+                return KeelsonV1.SnapshotList(
+                    recoveryFile: try await supervisor.issueRecoveryFile()
+                ).json
+            }
+            var list = KeelsonV1.SnapshotList(
+                try await runBlocking { try service.respond(to: request) })
+            if request == nil { list.recoveryNote = try await supervisor?.recoveryNote() }
+            return list.json
         } catch {
             throw error as? APIFailure ?? APIFailure(424, .unknown, "\(error)")
         }
@@ -176,7 +199,10 @@ package final class BackupHistory: HistoryArchive {
     }
 
     private func reader(_ access: ArchiveAccess) throws -> sending ArchiveReader {
-        ArchiveReader(try access.open(), cluster: access.cluster, keys: access.resolved.keys) {
+        ArchiveReader(
+            try access.open(), cluster: access.cluster, ancestors: access.ancestors,
+            keys: access.resolved.keys
+        ) {
             [log] error in
             log.critical("failed to read a scratch file", metadata: ["reason": "\(error)"])
             exit(1)

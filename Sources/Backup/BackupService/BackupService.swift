@@ -1,5 +1,6 @@
 package import BackupArchive
 internal import BackupPolicies
+package import Backups
 internal import Dispatch
 internal import Environment
 package import EtcdServer
@@ -8,7 +9,8 @@ package import Logging
 internal import Messages
 internal import Primitives
 internal import ResourceModel
-internal import Synchronization
+package import Synchronization
+internal import Transport
 
 /// The backups of a running member: scheduled snapshots with retention, the continuous archive, and
 /// their status. Each has a thread of its own, so that none waits for another and no write waits
@@ -17,6 +19,21 @@ package final class BackupService: Sendable {
     package typealias StoreOpener =
         @Sendable (_ isStopped: @escaping () -> Bool) throws -> any BackupStore
 
+    /// Says what the backup of a moment holds besides the store. With `since`, only volume backups from then on count.
+    package typealias Describer =
+        @Sendable (_ seconds: Int64, _ since: Int64?) async throws -> BackupRecord
+
+    /// What a cluster knows and its store does not.
+    package struct Cluster: Sendable {
+        /// Nil for a store without a cluster, whose backups have no records.
+        package var describer: Describer?
+        /// The IDs of the clusters that it was restored from, the parent first.
+        var ancestors: [String] = []
+    }
+
+    package let cluster = Mutex(Cluster())
+    /// Whether the archiver has to write the heartbeats that it holds back.
+    let needsFlush = Atomic(false)
     let settings: BackupSettings
     let member: String
     /// A name under which this member's older snapshots may be.
@@ -134,7 +151,26 @@ package final class BackupService: Sendable {
         var list: KeelsonV1.SnapshotList = try Snapshotter(self, source).respond(
             to: request.map { .init($0) })
         list.retention = settings.retentionText
+        list.now = Self.now
         return list.json
+    }
+
+    /// Nil without a describer. Blocks.
+    func describe(at seconds: Int64, since: Int64?) throws -> BackupRecord? {
+        guard let describer = cluster.withLock({ $0.describer }) else { return nil }
+        return try EventLoops.shared().makeFutureWithTask {
+            try await withThrowingTaskGroup(of: BackupRecord.self) { group in
+                group.addTask { try await describer(seconds, since) }
+                group.addTask {
+                    for _ in 0..<1_500 where !self.isStopping {
+                        try await Task.sleep(for: .milliseconds(200))
+                    }
+                    throw ArchiveError.failed("the cluster has not listed its volumes in time")
+                }
+                defer { group.cancelAll() }
+                return try await group.next()
+            }
+        }.wait()
     }
 
     package var metrics: String { report.withLock { $0.metrics(now: Self.now) } }

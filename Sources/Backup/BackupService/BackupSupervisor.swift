@@ -1,8 +1,11 @@
 internal import BackupArchive
 package import BackupPolicies
+internal import Backups
+internal import ClusterRecords
 package import EtcdServer
 internal import HostSystem
 package import Logging
+internal import Messages
 internal import ObjectStorage
 internal import Objects
 internal import Primitives
@@ -35,6 +38,9 @@ package actor BackupSupervisor {
     private let atRestKey: String?
     private let drill: Drill
     private let log: Logger
+    /// This server's flags, as a recovery file has them.
+    private let flags: RecoveryFile
+    private var describer: BackupService.Describer?
     private var seed: PolicySeed
     private var isPlanted: Bool = false
     private var isStopped: Bool = false
@@ -52,7 +58,8 @@ package actor BackupSupervisor {
     package init(
         _ node: StoreNode, store: any KeyValueClient,
         storeID: @escaping @Sendable () throws -> String, seed: PolicySeed, member: String,
-        formerMember: String?, atRestKey: String?, log: Logger, drill: @escaping Drill
+        formerMember: String?, atRestKey: String?, flags: RecoveryFile = RecoveryFile(),
+        log: Logger, drill: @escaping Drill
     ) {
         self.node = node
         self.store = store
@@ -61,6 +68,7 @@ package actor BackupSupervisor {
         self.member = member
         self.formerMember = formerMember
         self.atRestKey = atRestKey
+        self.flags = flags
         self.log = log
         self.drill = drill
     }
@@ -73,7 +81,8 @@ package actor BackupSupervisor {
     }
 
     /// Runs until the task is cancelled.
-    package func run() async {
+    package func run(describer: BackupService.Describer? = nil) async {
+        self.describer = describer
         await withDiscardingTaskGroup { group in
             group.addTask { await self.runDrills() }
             repeat {
@@ -95,7 +104,44 @@ package actor BackupSupervisor {
         return ArchiveAccess(
             location: running.service.settings.location, cluster: cluster,
             resolved: running.resolved,
-            mayLackSegments: running.service.writers == .leaderArchives && !state.isLeader)
+            mayLackSegments: running.service.writers == .leaderArchives && !state.isLeader,
+            ancestors: running.service.cluster.withLock { $0.ancestors })
+    }
+
+    private var recoveryFile: RecoveryFile? {
+        running.map { flags.opening($0.service.settings.location, with: $0.resolved) }
+    }
+
+    /// Remembers what the file holds, so that a later change is reported.
+    func issueRecoveryFile() async throws -> RecoveryFile {
+        await follow()
+        guard let file = recoveryFile, problem == nil else {
+            throw BackupError(
+                description: "backuppolicy/default is not in effect: see keelson backup status")
+        }
+        let hasAtRestKey: Bool = file.files.contains { $0.flag == "encryption-provider-config" }
+        while true {
+            var stamp: StoredDocument = try await store.document(RecordKey.recoveryFile)
+            var policy: StoredDocument = try await store.document(BackupPolicy.key)
+            stamp.value = file.stamp(member: member).json
+            if let atRestKey, hasAtRestKey {
+                policy.value?[as: Resource.self].metadata.annotations[
+                    BackupPolicy.savedKeyAnnotation] = BackupPolicy.mark(atRestKey)
+            }
+            if try await store.save([stamp, policy]) { return file }
+        }
+    }
+
+    func recoveryNote() async throws -> String {
+        guard let stamp = try await lastStamp() else {
+            return "There is no recovery file. To get one, run: keelson backup recovery-file FILE"
+        }
+        return "The last recovery file was written at \(stamp.time)."
+    }
+
+    private func lastStamp() async throws -> StoredV1.RecoveryStamp? {
+        try await store.document(RecordKey.recoveryFile, isLocal: true).value.map(
+            StoredV1.RecoveryStamp.init)
     }
 
     private func follow() async {
@@ -154,6 +200,12 @@ package actor BackupSupervisor {
                 }
             }
         }
+        let lineage = ClusterLineage(
+            try await store.document(ClusterLineage.key, isLocal: true).value)
+        service.cluster.withLock { [describer] in
+            $0.describer = describer
+            $0.ancestors = lineage.ancestors.compactMap(\.cluster)
+        }
         await stopService()
         guard !isStopped else { return }
         try await runBlocking { [node] in try service.start(node, publishes: true) }
@@ -188,6 +240,13 @@ package actor BackupSupervisor {
         errors +=
             policy.value.flatMap { BackupPolicy($0).unsavedKeyProblem(atRestKey) }.map { [$0] }
             ?? []
+        if let stamp = try await lastStamp(), var present = recoveryFile?.stamp(member: member) {
+            // Each server may have a directory of its own.
+            if stamp.member != member, running?.resolved.policy.isRemote == false {
+                present.access = stamp.access
+            }
+            errors += [stamp.problem(comparedTo: present)].compactMap(\.self)
+        }
         if let problem { errors.append("backuppolicy/default is not in effect: \(problem.text)") }
         status[optional: \.errors] = errors.isEmpty ? nil : errors
         let result: BackupV1alpha1.DrillResult? = drillResult

@@ -14,6 +14,7 @@ internal import Synchronization
 /// location only the leader does, for the whole cluster.
 final class Snapshotter {
     private static let pollMilliseconds: Int64 = 200
+    private static let silenceMilliseconds: Int64 = 7 * 86_400_000
 
     private let service: BackupService
     private let source: any ChangeSource
@@ -85,6 +86,14 @@ final class Snapshotter {
         review(own, cluster, store)
         if try isDue(own, wanted, store) {
             let name: SnapshotName = try take(cluster, store)
+            do {
+                try record(name, .scheduled, since: nil, in: store)
+            } catch {
+                // The snapshot restores all the same, and is listed as unknown.
+                service.log.warning(
+                    "failed to record what a backup holds",
+                    metadata: ["name": "\(name.text)", "reason": "\(error)"])
+            }
             own = own.filter { $0 != name } + [name]
             note(own)
             prune(own, cluster, store)
@@ -99,9 +108,20 @@ final class Snapshotter {
     func respond(to request: KeelsonV1.SnapshotRequest?) throws -> KeelsonV1.SnapshotList {
         let store: any BackupStore = try service.openStore { [service] in service.isStopping }
         let cluster: String = try service.identity(source)
-        guard let request else { return try BackupCatalog(store, cluster: cluster).list }
+        func open() throws -> BackupCatalog {
+            try BackupCatalog(
+                store, cluster: cluster, ancestors: service.cluster.withLock { $0.ancestors },
+                keys: service.keys)
+        }
+        guard let request else { return try open().list() }
+        if let name = request.show { return try open().named(name) }
+        guard !request.dryRun else {
+            let record: BackupRecord? = try service.describe(
+                at: BackupService.now / 1_000, since: request.since)
+            return KeelsonV1.SnapshotList(items: [KeelsonV1.Snapshot(record: record)])
+        }
         return try service.snapshotting.withLock { _ in
-            let catalog = try BackupCatalog(store, cluster: cluster)
+            let catalog: BackupCatalog = try open()
             guard request.prune.isAbsent else {
                 return try catalog.prune(request.prune, otherwise: service.settings)
             }
@@ -110,11 +130,14 @@ final class Snapshotter {
             else {
                 throw APIFailure.badRequest("a backup needs a valid name, and a time to keep it")
             }
-            guard !catalog.list.items.contains(where: { $0.name == name }) else {
+            guard !catalog.has(name) else {
                 throw BackupError(description: "a backup named \(name) exists already")
             }
             try source.catchUp()
             let snapshot: SnapshotName = try take(cluster, store)
+            try record(
+                snapshot, request.purpose.flatMap(BackupRecord.Purpose.init) ?? .named,
+                since: request.since, in: store)
             try store.save(
                 NamedBackup(
                     name, of: snapshot, expirySeconds: snapshot.milliseconds / 1_000 + seconds))
@@ -123,8 +146,23 @@ final class Snapshotter {
                 throw BackupError(
                     description: "retention removed the snapshot before it had its name: try again")
             }
-            return try BackupCatalog(store, cluster: cluster).list(of: [snapshot])
+            return try open().named(name)
         }
+    }
+
+    private func record(
+        _ snapshot: SnapshotName, _ purpose: BackupRecord.Purpose, since: Int64?,
+        in store: any BackupStore
+    ) throws {
+        guard var record = try service.describe(at: snapshot.milliseconds / 1_000, since: since)
+        else { return }
+        record.version = BackupRecord.currentVersion
+        record.purpose = purpose.rawValue
+        record.time = ArchiveTime.text(snapshot.milliseconds)
+        record.revision = snapshot.revision.rawValue
+        record.cluster = snapshot.cluster
+        record.parent = service.cluster.withLock { $0.ancestors.first }
+        try store.save(record, of: snapshot, keys: service.keys)
     }
 
     private func review(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
@@ -202,6 +240,7 @@ final class Snapshotter {
             if !service.isStopping { try? store.remove([name.text]) }
             throw error
         }
+        service.needsFlush.store(true, ordering: .relaxed)
         service.log.info("made backup", metadata: ["name": "\(name.text)", "bytes": "\(bytes)"])
         let (message, time): (String, Int64) =
             ("saved \(store.path(of: name.text))", name.milliseconds)
@@ -210,6 +249,23 @@ final class Snapshotter {
             report.notice("BackupCompleted", message, isWarning: false, now: time)
         }
         return name
+    }
+
+    /// The backups of an ancestor age out with this cluster's, once it has been silent for so long that it no longer runs.
+    private func pruneAncestors(after own: [BackupFolder.Entry], _ store: any BackupStore) throws {
+        let ancestors: [String] = service.cluster.withLock { $0.ancestors }
+        guard !ancestors.isEmpty else { return }
+        let now: Int64 = BackupService.now
+        for timeline in try Timeline.all(in: store)
+        where ancestors.contains(timeline.cluster)
+            && now - timeline.newestMilliseconds > Self.silenceMilliseconds
+        {
+            try RetentionPlan(
+                own + timeline.snapshots.reversed().map(BackupFolder.Entry.init),
+                segments: timeline.segments,
+                service.settings.retention, names: try store.namedBackups(), nowSeconds: now / 1_000
+            ).perform(in: store)
+        }
     }
 
     private func prune(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
@@ -229,7 +285,8 @@ final class Snapshotter {
                 segments: try store.segments(of: cluster).filter { $0.last <= needed ?? $0.last },
                 settings.retention, names: try store.namedBackups(),
                 nowSeconds: BackupService.now / 1_000
-            ).perform(in: store)
+            ).perform(in: store, orphans: try store.orphanedRecords(of: cluster))
+            try pruneAncestors(after: entries, store)
             service.succeeded(.retention)
         } catch ArchiveError.deletionDenied(let path) {
             service.succeeded(.retention)

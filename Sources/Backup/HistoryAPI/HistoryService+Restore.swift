@@ -23,7 +23,8 @@ extension HistoryService {
             revision: state.revision.rawValue, time: state.time, isExact: isExact)
     }
 
-    /// `backups`. Every user may see their names and times, in order to restore to one.
+    /// `backups`. Every user may see their names and times, in order to restore to one, and what one holds
+    /// of the claims of a namespace that the user may list.
     func backups(_ request: HTTPRequest, _ user: UserInfo) async throws(APIFailure)
         -> KeelsonV1.SnapshotList
     {
@@ -40,9 +41,28 @@ extension HistoryService {
             }
             return KeelsonV1.SnapshotList(try await archive.backups(body))
         }
-        do {
-            var list = KeelsonV1.SnapshotList(try await archive.backups(nil))
-            if !isAdministrator { list.location = nil }
+        do throws(APIFailure) {
+            var list = KeelsonV1.SnapshotList(
+                try await archive.backups(
+                    request.query["name"].map { KeelsonV1.SnapshotRequest(show: $0).json }))
+            guard !isAdministrator else { return list }
+            let namespace: String? = request.query["namespace"]
+            let access = AccessAttributes(
+                verb: "list", version: "v1", resource: "persistentvolumeclaims",
+                namespace: namespace ?? "")
+            let mayList: Bool =
+                namespace == nil ? false : try await authorizer.decide(access, by: user).isAllowed
+            (list.location, list.recoveryNote) = (nil, nil)
+            list.items = list.items.map { given in
+                var item: KeelsonV1.Snapshot = given
+                item[optional: \.gaps] = nil
+                item.record = item.record.map {
+                    KeelsonV1.BackupRecord(
+                        version: $0.version, purpose: $0.purpose,
+                        claims: $0.claims.filter { mayList && $0.namespace == namespace })
+                }
+                return item
+            }
             return list
         } catch {
             throw isAdministrator

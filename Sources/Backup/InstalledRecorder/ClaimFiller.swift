@@ -77,7 +77,7 @@ package final class ClaimFiller: VolumeFiller {
         guard
             let choice = try await claims.choose(
                 &record, saved: saved, present: present, isRetained: isRetained,
-                find: { try await find($0, atOrBefore: claims.seconds) })
+                find: { try await find($0, atOrBefore: $1) })
         else { return [:] }
         let users: [Pod] = try client.users(of: [name.name], in: name.namespace ?? "")
         var request = ClaimRestore.Request(
@@ -93,7 +93,7 @@ package final class ClaimFiller: VolumeFiller {
             record.volume? += choice.backup.remark(
                 onCapacity: live.status.capacity["storage"],
                 usedBytes: try await find(ClaimIdentity(live) ?? choice.origin, atOrBefore: nil)?
-                    .dataBytes ?? 0)
+                    .backup.dataBytes ?? 0)
         }
         if present == nil || claims.overwrites {
             let workloads = PausedWorkloads(namespace: name.namespace ?? "", client: client)
@@ -118,11 +118,11 @@ package final class ClaimFiller: VolumeFiller {
     }
 
     private func find(_ claim: ClaimIdentity, atOrBefore seconds: Int64?) async throws
-        -> VolumeBackup?
+        -> ClaimHistory.Backup?
     {
         try await runBlocking { [settings] in
             try settings.source.find(
-                claim, atOrBefore: seconds, ClusterClient(quiet: settings.endpoint))?.backup
+                claim, atOrBefore: seconds, ClusterClient(quiet: settings.endpoint))?.origin
         }
     }
 

@@ -131,7 +131,8 @@ final class ClaimRestore {
             removeWorker()
         case .inspect: try inspect(with: start(.restore))
         case .save: try save()
-        case .clear: try open().perform("clear")
+        case .clear:
+            try open().perform("clear", KeelsonV1.WorkerMessage(backup: request.backup?.name))
         case .fetch: try fetch()
         case .install: try start(.restore).perform("install")
         case .verify: try verify()
@@ -238,8 +239,9 @@ final class ClaimRestore {
         try client.call(
             "PATCH", path, VolumeKeys.patch([VolumeKeys.restoreSource: request.origin?.description])
         )
+        settings.source.noteRestore(of: request.name, from: request.origin, backup, client)
         settings.say(
-            label + "restored from " + backup.summary
+            label + "restored from " + backup.summary(nowSeconds: HostClock.unixSeconds)
                 + (worker.user.flatMap { $0 == 0 ? nil : ", all owned by user \($0)" } ?? ""))
     }
 

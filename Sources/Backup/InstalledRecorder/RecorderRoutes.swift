@@ -163,6 +163,6 @@ struct RecorderRoutes: Sendable {
             saved.repository, for: .seconds(600))
         return KeelsonV1.RecordedVolume(
             backup: saved.backup.name, password: saved.repository.password, token: token,
-            relay: relay)
+            relay: relay, claim: saved.repository.claim.description)
     }
 }

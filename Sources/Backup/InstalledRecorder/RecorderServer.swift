@@ -53,6 +53,9 @@ package final class RecorderServer: Sendable {
             try RecorderSettings(
                 backups, keys: recorder.keys, backsUpVolumes: image != nil,
                 includes: scope.includesClaims), transport: transport)
+        recorder.describer.withLock {
+            $0 = { seconds, since in try await volumes.describe(at: seconds, since: since) }
+        }
         scheduler = image.map { [grants] in
             VolumeScheduler(
                 VolumeScheduler.Context(

@@ -1,4 +1,5 @@
 package import Backups
+internal import HostSystem
 internal import Objects
 internal import Primitives
 package import ResourceModel
@@ -6,10 +7,11 @@ internal import StoreModel
 package import VolumeBackups
 package import VolumeProtocol
 
-/// Decides which backup each claim of a restore gets, for any kind of cluster.
+/// Asks `ClaimHistory` which backup each claim of a restore through an API gets, and writes that into the plan.
 package final class SavedClaims {
-    /// Since 1970; nil for the last backups.
-    package var seconds: Int64?
+    package var goal = DataGoal(seconds: nil)
+    /// Why a named backup cannot be restored.
+    package private(set) var refusal: ClaimHistory.Refusal?
     package let overwrites: Bool
     /// Whether the recorded cluster backed up its volumes, so that a claim without a backup is an error.
     package var expectsBackups: Bool = false
@@ -42,7 +44,7 @@ package final class SavedClaims {
     /// - Returns: nil if there is no backup. `ownsFiles` is that of `VolumeRunPlanner`.
     package func choose(
         _ record: inout RestoreRecord, saved: JSON, present: JSON?, isRetained: Bool,
-        find: (ClaimIdentity) async throws -> VolumeBackup?
+        find: (ClaimIdentity, _ seconds: Int64?) async throws -> ClaimHistory.Backup?
     )
         async throws -> (origin: ClaimIdentity, backup: VolumeBackup, ownsFiles: Bool)?
     {
@@ -56,12 +58,22 @@ package final class SavedClaims {
         guard let origin else { return nil }
         let label: String = "volume \(name.namespace ?? "")/\(name.name): "
         let live = PersistentVolumeClaim(present ?? .null)
-        let ownsFiles: Bool =
+        var ownsFiles: Bool =
             isRetained || live.annotation(VolumeKeys.restoreSource) == origin.description
             || (!isCopy && live.spec.volumeName == claim.spec.volumeName)
         let keepsData: Bool = present != nil && ownsFiles && !overwrites
         do {
-            if chosen[name] == nil { chosen[name] = try await find(origin).map { (origin, $0) } }
+            if chosen[name] == nil {
+                let history = ClaimHistory(
+                    [try await find(origin, goal.seconds(of: origin))].compactMap(\.self))
+                chosen[name] = try history.chooseBackup(for: history.owner(at: nil) ?? origin, goal)
+                    .map { ($0.claim, $0.backup) }
+            }
+        } catch let error as ClaimHistory.Refusal {
+            if !keepsData, !isRetained || overwrites, !isExempt(claim, name) {
+                refusal = refusal ?? error
+                throw error
+            }
         } catch  where keepsData {
             // A user without the right to that data may still restore the objects.
             record.caveats.append("its data is not checked: " + VolumeError.text(of: error))
@@ -70,8 +82,9 @@ package final class SavedClaims {
             guard let backup = chosen[name]?.backup else { return nil }
             record.note = nil
             record.volume =
-                label + "keeps its data; --overwrite-volumes would restore " + backup.summary
-            return (origin, backup, true)
+                label + "keeps its data; --overwrite-volumes would restore "
+                + backup.summary(nowSeconds: HostClock.unixSeconds)
+            return (chosen[name]?.origin ?? origin, backup, true)
         }
         guard let choice = chosen[name] else {
             if isRetained {
@@ -87,10 +100,9 @@ package final class SavedClaims {
         let source: String =
             (isRetained || present != nil) && !overwrites ? "if it is empty, from " : "from "
         record.volume =
-            label + source + choice.backup.summary
-            + (seconds.map {
-                ", \(HumanDuration.text(seconds: $0 - choice.backup.seconds)) before the objects"
-            } ?? "")
+            label + source + choice.backup.summary(nowSeconds: HostClock.unixSeconds)
+        ownsFiles =
+            ownsFiles || live.annotation(VolumeKeys.restoreSource) == choice.origin.description
         return (choice.origin, choice.backup, ownsFiles)
     }
 

@@ -25,29 +25,42 @@ package enum VolumeSource: Sendable {
         }
     }
 
+    private func send(
+        _ method: String, _ verb: [String], _ body: JSON?, _ claim: ObjectName,
+        _ client: ClusterClient
+    ) throws -> JSON {
+        client.detour = client.detour ?? RecorderLink().send
+        let path: [String] = ["claims", claim.namespace ?? "", claim.name] + verb
+        guard case .service(let service, let namespace) = self else {
+            return try client.call(method, ([VolumeKeys.route] + path).joined(separator: "/"), body)
+        }
+        return try JSON(
+            parsing: Blocking.wait {
+                try await service.respond(to: Self.call(method, path, body, in: namespace))
+            })
+    }
+
+    /// Tells the recorder whose data a claim has now. Without a recorder, the claim has no backups that could be taken for it.
+    func noteRestore(
+        of claim: ObjectName, from origin: ClaimIdentity?, _ backup: VolumeBackup,
+        _ client: ClusterClient
+    ) {
+        let body = KeelsonV1.ClaimRequest(seconds: backup.seconds, source: origin?.description)
+        _ = try? send("POST", ["restored"], body.json, claim, client)
+    }
+
     /// Has the recorder back up a claim that a restore holds. Blocks.
     /// - Returns: the time of the backup.
     func backUp(_ claim: ObjectName, _ client: ClusterClient, check: () throws -> Void) throws
         -> String
     {
-        client.detour = client.detour ?? RecorderLink().send
-        func send(_ method: String, _ verb: [String] = [], _ body: JSON? = nil) throws -> JSON {
-            let path: [String] = ["claims", claim.namespace ?? "", claim.name] + verb
-            guard case .service(let service, let namespace) = self else {
-                return try client.call(
-                    method, ([VolumeKeys.route] + path).joined(separator: "/"), body)
-            }
-            return try JSON(
-                parsing: Blocking.wait {
-                    try await service.respond(to: Self.call(method, path, body, in: namespace))
-                })
-        }
-        _ = try send("POST", ["backup"], KeelsonV1.ClaimRequest(isRestorePoint: true).json)
+        _ = try send(
+            "POST", ["backup"], KeelsonV1.ClaimRequest(isRestorePoint: true).json, claim, client)
         var row = KeelsonV1.ClaimStatus()
         // A later request may replace this one, and saves the same files.
         try Blocking.poll(for: .seconds(3_600)) {
             try check()
-            row.json = try send("GET")
+            row.json = try send("GET", [], nil, claim, client)
             return row.request.map { _ in "the recorder has not finished the backup" }
         }
         if let error = row.outcome.error { throw VolumeError(error) }
@@ -57,7 +70,7 @@ package enum VolumeSource: Sendable {
     /// Blocks.
     /// - Parameter seconds: nil for the last backup.
     func find(_ claim: ClaimIdentity, atOrBefore seconds: Int64?, _ client: ClusterClient) throws
-        -> (backup: VolumeBackup, access: RepositoryAccess)?
+        -> (origin: ClaimHistory.Backup, access: RepositoryAccess)?
     {
         let saved: SavedVolume?
         switch self {
@@ -72,14 +85,14 @@ package enum VolumeSource: Sendable {
         }
         return saved.map {
             (
-                $0.backup,
+                $0.origin,
                 RepositoryAccess(password: $0.repository.password, relay: nil, files: $0.repository)
             )
         }
     }
 
     private func ask(for claim: ClaimIdentity, atOrBefore seconds: Int64?, _ client: ClusterClient)
-        throws -> (backup: VolumeBackup, access: RepositoryAccess)?
+        throws -> (origin: ClaimHistory.Backup, access: RepositoryAccess)?
     {
         client.detour = client.detour ?? RecorderLink().send
         var found = KeelsonV1.RecordedVolume()
@@ -100,7 +113,8 @@ package enum VolumeSource: Sendable {
             RecorderLink.proxy + RepositoryGrants.route + found.token
         return VolumeBackup(name: found.backup).map {
             (
-                $0,
+                ClaimHistory.Backup(
+                    $0, of: found.claim.flatMap(ClaimIdentity.init(parsing:)) ?? claim),
                 RepositoryAccess(
                     password: found.password, relay: found.relay,
                     files: ClusterTransport(proxied))

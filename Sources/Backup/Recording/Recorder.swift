@@ -14,7 +14,7 @@ package import Primitives
 internal import ResourceModel
 internal import Storage
 internal import StoreModel
-internal import Synchronization
+package import Synchronization
 
 /// `keelson backup run`: writes another cluster's changes to a backup location
 /// (docs/reference/RECORDING.md).
@@ -62,6 +62,9 @@ package final class Recorder: Sendable {
         return (status, mirror.state().revision)
     }
 
+    /// Set before `run` by an installed recorder, whose backups then have records.
+    package let describer = Mutex<BackupService.Describer?>(nil)
+
     package var backups: BackupService? { running.withLock { $0?.service } }
 
     package var metrics: String {
@@ -86,7 +89,10 @@ package final class Recorder: Sendable {
     }
 
     private func service() throws -> BackupService {
-        try BackupService(recording: settings.backups, keys: keys, member: settings.name, log: log)
+        let service = try BackupService(
+            recording: settings.backups, keys: keys, member: settings.name, log: log)
+        service.cluster.withLock { $0.describer = describer.withLock { $0 } }
+        return service
     }
 
     /// Records until the task is cancelled, or takes one backup.

@@ -34,6 +34,28 @@ package struct RestorePoint {
 
     init() {}
 
+    /// The objects that a ManifestSet has pruned.
+    package init(pruned: [ObjectName: Bytes], at milliseconds: Int64) {
+        objects = pruned
+        changed = Array(pruned.keys)
+        self.milliseconds = milliseconds
+
+    }
+
+    /// The name by which `keelson restore --to` finds a saved point.
+    package static func name(ofFile file: String) -> String {
+        "before-restore-" + file.dropLast(".snapshot".count).suffix(6)
+    }
+
+    /// The paths of this user's points, the newest first.
+    package static func localFiles() -> [String] {
+        guard let home = ProcessInfo.processInfo.environment["HOME"] else { return [] }
+        let place: String = "\(home)/.keelson/\(directory)"
+        return HostFiles.names(in: place).filter { $0.hasSuffix(".snapshot") }.sorted(by: >).map {
+            place + "/" + $0
+        }
+    }
+
     package init(_ saved: any SavedObjects, path: String) throws {
         guard let entry = saved.page(KeyRange(key: Self.key), limit: 1, keysOnly: false).first
         else {
@@ -51,6 +73,7 @@ package struct RestorePoint {
         }
         revision = json["revision"].integerValue.map { Revision($0) }
         namespace = json["namespace"].stringValue
+
         (clusterUID, server) = (json["clusterUID"].stringValue, json["server"].stringValue)
         milliseconds = json["time"].stringValue.flatMap(ArchiveTime.milliseconds) ?? 0
     }
@@ -93,7 +116,8 @@ package struct RestorePoint {
 
     private func write(to sink: any BackupSink, keys: BackupKeys, now: Int64) throws {
         var json: JSON = [
-            "version": 1, "time": .string(ArchiveTime.text(now)), "changed": changed.keys,
+            "version": 1, "time": .string(ArchiveTime.text(milliseconds == 0 ? now : milliseconds)),
+            "changed": changed.keys,
             "created": created.keys, "volumes": Array(volumes.keys).keys,
             "backupTimes": .emptyObject,
         ]
@@ -102,6 +126,7 @@ package struct RestorePoint {
         json["namespace"] = namespace.map(JSON.string)
         json["clusterUID"] = clusterUID.map(JSON.string)
         json["server"] = server.map(JSON.string)
+
         let entries: [(key: Bytes, value: Bytes)] =
             [(Self.key, json.encoded)]
             + objects.map { name, value in

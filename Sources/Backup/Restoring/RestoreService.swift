@@ -59,7 +59,7 @@ package struct RestoreService: Sendable {
             source, selection,
             store: AuthorRecordingClient(store, user: call.user, manager: "keelson-restore"),
             overwritesVolumes: options.overwritesVolumes,
-            isDryRun: options.isDryRun)
+            isDryRun: options.isDryRun, named: options.backup)
         run.retries = { _ in true }
         if !call.isAdministrator { run.review = { try await admit(&$0, call) } }
         var records: [KeelsonV1.RestoredObject] = []

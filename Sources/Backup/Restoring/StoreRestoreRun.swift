@@ -1,5 +1,6 @@
 internal import BackupPolicies
 internal import Backups
+internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
@@ -27,12 +28,12 @@ struct StoreRestoreRun {
 
     init(
         _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,
-        overwritesVolumes: Bool, isDryRun: Bool
+        overwritesVolumes: Bool, isDryRun: Bool, named: KeelsonV1.Snapshot? = nil
     ) {
         (self.source, self.selection, self.store) = (source, selection.resolved(in: source), store)
         self.isDryRun = isDryRun
         volumes = VolumeRestores(
-            store: store, moment: selection.moment, overwrites: overwritesVolumes,
+            store: store, moment: selection.moment, named: named, overwrites: overwritesVolumes,
             isDryRun: isDryRun)
     }
 

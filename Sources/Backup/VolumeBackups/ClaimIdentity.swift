@@ -25,6 +25,11 @@ package struct ClaimIdentity: Sendable, Hashable, CustomStringConvertible {
         (namespace, name, uid) = (parts[0], parts[1], parts[2])
     }
 
+    /// Another claim of the same namespace and name.
+    package func with(uid: String) -> ClaimIdentity? {
+        ClaimIdentity(parts: [namespace, name, uid])
+    }
+
     package var description: String { "\(namespace)/\(name)/\(uid)" }
 
     /// The name of its repository. It depends on the namespace, so a UID alone opens nothing.

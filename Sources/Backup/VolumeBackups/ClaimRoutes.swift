@@ -49,9 +49,9 @@ struct ClaimRoutes {
                 ? true : try await isReady(situation.node)
             return row
         case ("GET", "backups"):
-            let all: [(claim: ClaimIdentity, backup: VolumeBackup)] =
+            let all: [ClaimHistory.Backup] =
                 try await earlierBackups(situation)
-                + backups(situation).map { (situation.identity, $0) }
+                + backups(situation).map { ClaimHistory.Backup($0, of: situation.identity) }
             var marks: [SafetyMark] = []
             for claim in Set(all.map(\.claim)) {
                 marks += try await service.locations().safetyMarks(of: claim)
@@ -60,11 +60,20 @@ struct ClaimRoutes {
                 items: all.map(\.backup.name), claimUIDs: all.map(\.claim.uid),
                 safetyMarks: marks.map(\.name))
         case ("POST", "backup"): return try await backUp(situation, call)
+        case ("POST", "restored") where service.recorder != nil:
+            // The restores of a stock Kubernetes run in the command. Reading the source takes the user's own rights.
+            let body: KeelsonV1.ClaimRequest = try call.message()
+            let source: ClaimIdentity? = body.source.flatMap(ClaimIdentity.init(parsing:))
+            await (try service.locations()).noteRestore(
+                of: situation.identity,
+                from: source.flatMap { claim in body.seconds.map { (claim, $0) } })
+            return KeelsonV1.ClaimResponse()
         case ("POST", _) where service.recorder != nil:
             throw VolumeError(
                 "this operation needs a Keelson cluster, and this is a stock Kubernetes")
         case ("POST", "import"): return try await restoreImport(situation, call)
         case ("POST", "restore"): return try await restore(situation, call)
+        case ("POST", "cancel"): return try await cancel(situation, call)
         case ("POST", "recover"): return try await recover(situation, call)
         case ("POST", "move"): return try await move(situation, call)
         default: throw APIFailure.pageNotFound
@@ -152,39 +161,33 @@ struct ClaimRoutes {
             request: situation.request?.id, action: situation.request?.action.rawValue,
             settled: situation.annotation(VolumeKeys.settledClaim),
             bytes: situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) },
-            outcome: situation.volume.lastOutcome)
+            outcome: situation.volume.lastOutcome,
+            isRestoring: situation.isRestorePending || !situation.settlement.isEmpty ? true : nil)
     }
 
     private func backups(_ situation: VolumeBackupState) async throws -> [VolumeBackup] {
         try await service.locations().backups(of: situation.identity)
     }
 
-    private func earlierBackups(_ state: VolumeBackupState) async throws -> [(
-        claim: ClaimIdentity, backup: VolumeBackup
-    )] {
+    private func earlierBackups(_ state: VolumeBackupState) async throws -> [ClaimHistory.Backup] {
         try await service.locations().earlierBackups(
             of: state.identity, namespaceUID: state.namespaceUID)
     }
 
-    /// The earlier claim of the same name that has the backup of a moment; nil if this claim has it, or none does.
-    private func predecessor(_ state: VolumeBackupState, at seconds: Int64?) async throws
-        -> ClaimIdentity?
-    {
-        guard try await service.locations().backup(of: state.identity, atOrBefore: seconds) == nil
-        else { return nil }
-        return try await earlierBackups(state).last { $0.backup.seconds <= seconds ?? .max }?.claim
-    }
-
     /// The backup that a restore would use, once the key is known to open it.
-    private func backup(
-        _ situation: VolumeBackupState, of source: ClaimIdentity? = nil, at seconds: Int64?
-    ) async throws
-        -> VolumeBackup
+    /// - Parameter orEarlier: whether an earlier claim of the same name stands in for one without a backup.
+    private func backup(_ situation: VolumeBackupState, at seconds: Int64?, orEarlier: Bool)
+        async throws -> ClaimHistory.Backup
     {
-        guard
-            let (backup, location) = try await service.locations()
-                .backup(of: source ?? situation.identity, atOrBefore: seconds)
-        else {
+        let locations: VolumeLocations = try await service.locations()
+        var found: (claim: ClaimIdentity, backup: VolumeBackup, location: VolumeLocation)? =
+            try await locations.backup(of: situation.identity, atOrBefore: seconds)
+        if found == nil, orEarlier,
+            let owner = ClaimHistory(try await earlierBackups(situation)).owner(at: seconds)
+        {
+            found = try await locations.backup(of: owner, atOrBefore: seconds)
+        }
+        guard let (claim, backup, location) = found else {
             let all: [VolumeBackup] = try await backups(situation)
             throw VolumeError(
                 "claim \(situation.identity.name) has no backup"
@@ -192,9 +195,9 @@ struct ClaimRoutes {
                         ?? ""))
         }
         _ = try await VolumeArchive.with(location) {
-            try $0.access(to: source ?? situation.identity)
+            try $0.access(to: claim)
         }
-        return backup
+        return ClaimHistory.Backup(backup, of: claim)
     }
 
     private func isReady(_ node: String) async throws -> Bool {
@@ -233,8 +236,11 @@ struct ClaimRoutes {
         }
         guard situation.policy?.backsUpVolumes == true else {
             throw VolumeError(
-                service.recorder == nil
-                    ? Self.disabled : "volume backups are off: run keelson backup install --volumes"
+                situation.policy?.isOnByDefault == true
+                    ? situation.exemption ?? ""
+                    : service.recorder == nil
+                        ? Self.disabled
+                        : "volume backups are off: run keelson backup install --volumes"
             )
         }
         var request: VolumeRequest = VolumeRequest(.backup)
@@ -284,8 +290,9 @@ struct ClaimRoutes {
             )
         }
         let seconds: Int64? = options.seconds ?? situation.lastRegularSeconds
-        request.source = try await predecessor(situation, at: seconds)
-        let backup: VolumeBackup = try await backup(situation, of: request.source, at: seconds)
+        let chosen: ClaimHistory.Backup = try await backup(situation, at: seconds, orEarlier: true)
+        let backup: VolumeBackup = chosen.backup
+        if chosen.claim != situation.identity { request.source = chosen.claim }
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
         if let pending = situation.request, pending.action == .restore, pending.target != nil {
@@ -295,6 +302,21 @@ struct ClaimRoutes {
             options.dryRun ? .init() : try await submit(request, situation)
         result.backup = backup.name
         return result
+    }
+
+    /// Takes back an overwrite, unless its node has begun to replace the files.
+    /// - Returns: the request, if it is cancelled.
+    private func cancel(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
+        -> KeelsonV1.ClaimResponse
+    {
+        let id: String = try call.message(KeelsonV1.ClaimRequest.self).request ?? ""
+        let request: VolumeRequest? = try await VolumeRequest.update(
+            id, of: situation.identity, in: service.store
+        ) {
+            $0.isCancelled =
+                $0.action == .restore && $0.overwrites && $0.target == nil && !$0.isBegun
+        }
+        return KeelsonV1.ClaimResponse(request: request?.isCancelled == true ? id : nil)
     }
 
     /// Only for administrators: the directory may be of an earlier namespace of this name, which was another tenant's.
@@ -345,8 +367,10 @@ struct ClaimRoutes {
         if isUp, !isEmpty {
             _ = try await submit(request, situation)
         } else {
-            let backup: VolumeBackup = try await backup(
-                situation, at: (try? situation.source())?.seconds)
+            let chosen: ClaimHistory.Backup = try await backup(
+                situation, at: (try? situation.source())?.seconds, orEarlier: false)
+            let backup: VolumeBackup = chosen.backup
+            if chosen.claim != situation.identity { request.source = chosen.claim }
             request.seconds = backup.seconds
             result.backup = backup.name
             try await service.reassign(situation, request, isForced: !isUp)

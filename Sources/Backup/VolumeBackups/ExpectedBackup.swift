@@ -2,13 +2,14 @@ internal import BackupArchive
 internal import BackupPolicies
 package import Backups
 internal import ClusterRecords
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 internal import VolumeProtocol
 
-/// The backup that a PersistentVolume names as its last. In a snapshot, these say which volume backups belong to it.
+/// The volume backup that a record names, or that a PersistentVolume names as its last.
 struct ExpectedBackup: Sendable {
     let claim: ClaimIdentity
     let seconds: Int64
@@ -28,6 +29,16 @@ struct ExpectedBackup: Sendable {
         )
     }
 
+    init?(_ entry: KeelsonV1.RecordedClaim) {
+        let place = BytePath(entry.place ?? "")
+        guard let claim = ClaimIdentity(parsing: "\(entry.namespace)/\(entry.name)/\(entry.uid)"),
+            let backup = entry.backup.flatMap(VolumeBackup.init(name:)), let directory = place.tail
+        else { return nil }
+        (self.claim, seconds, locationMark, self.directory) = (
+            claim, backup.seconds, place.head, directory
+        )
+    }
+
     /// Retention keeps the last backup before each snapshot, which may have ended after the volume's annotation was read.
     func isMet(by backups: [VolumeBackup], until limit: Int64) -> Bool {
         backups.contains { $0.seconds >= seconds && ($0.seconds <= limit || seconds > limit) }
@@ -42,6 +53,28 @@ package struct BackupContents: Sendable {
     /// That of the cluster's policy; nil for a recording.
     let locationMark: String?
 
+    /// The uploads and images; nil if the contents are derived from a snapshot.
+    private(set) var files: [KeelsonV1.RecordedFile]?
+
+    /// - Parameter name: nil for a scheduled backup.
+    package init(_ record: BackupRecord, name: String?) {
+        self.name = name
+        seconds = Timestamp.seconds(record.time) ?? .max
+        volumes = record.claims.compactMap(ExpectedBackup.init)
+        locationMark = record.locationMark
+        files = record.files.filter { $0.missing == nil }
+    }
+
+    private var title: String { "the backup " + (name ?? "of \(Timestamp.text(seconds: seconds))") }
+
+    /// - Parameter uploads: the digests in the location.
+    func lostFiles(among uploads: Set<String>) -> [String] {
+        (files ?? []).filter { !$0.digests.allSatisfy(uploads.contains) }.map {
+            "\(title) has lost the \($0.name). Put it back into uploads/; a server or node that has it writes it again within an hour"
+        }
+    }
+
+    /// For a snapshot without a record.
     /// - Parameters:
     ///   - name: nil for a scheduled backup.
     ///   - seconds: the time of the snapshot; nil for the newest state of a continuous backup.
@@ -61,7 +94,7 @@ package struct BackupContents: Sendable {
         }
     }
 
-    /// A scheduled backup that a later one has made up for is only a warning, since nothing can repair it.
+    /// A scheduled backup without a record is only a warning once a later one has made up for it, since nothing can repair it.
     /// - Parameter found: the backups in the location, by `DIRECTORY/REPOSITORY`.
     static func losses(
         _ all: [BackupContents], found: [String: [VolumeBackup]], locationMark: String
@@ -76,7 +109,11 @@ package struct BackupContents: Sendable {
         var (problems, warnings): (Set<String>, Set<String>) = ([], [])
         for contents in all {
             for volume in contents.volumes
-            where !volume.isMet(by: backups(volume), until: contents.seconds) {
+            where !volume.isMet(
+                by: backups(volume),
+                until: contents.name != nil && contents.files != nil
+                    ? volume.seconds : contents.seconds)
+            {
                 guard
                     contents.locationMark.map({ $0 == volume.locationMark })
                         ?? marks.contains(volume.locationMark)
@@ -85,6 +122,10 @@ package struct BackupContents: Sendable {
                 if let name = contents.name {
                     problems.insert(
                         "the backup \(name) has lost the data of \(claim). Put \(volume.directory)/\(volume.claim.repository) back, or run: keelson backup prune \(name)"
+                    )
+                } else if contents.files != nil, volume.isMet(by: backups(volume), until: .max) {
+                    problems.insert(
+                        "\(contents.title) has lost the data of \(claim). Put \(volume.directory)/\(volume.claim.repository) back, or have it listed as partial: keelson volume backup \(volume.claim.name) -n \(volume.claim.namespace)"
                     )
                 } else if found.contains(where: {
                     $0.key.hasSuffix(volume.claim.repository)

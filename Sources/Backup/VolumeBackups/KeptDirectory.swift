@@ -7,7 +7,7 @@ internal import StoreModel
 internal import VolumeProtocol
 
 /// A directory that a node has set aside, as the node reports it.
-struct KeptDirectory: Sendable {
+struct KeptDirectory: Sendable, Equatable {
     /// On the new volume of a recreated claim: `"true"` lets the earlier data expire.
     static let discard: String = "backup.keelson.dev/discard-kept"
 

@@ -16,6 +16,8 @@ struct NodeRoutes {
     /// The directory in which `open-source` found the backup, in a restored cluster.
     private static let sourceDirectory: String = "backup.keelson.dev/source-directory"
 
+    /// The UID of the claim that has that backup. A node can write it, but gets no password by it.
+    private static let sourceClaim: String = "backup.keelson.dev/source-claim"
     private let service: VolumeService
 
     init(_ service: VolumeService) { self.service = service }
@@ -49,11 +51,16 @@ struct NodeRoutes {
             let ancestor: VolumeLocation? = locations.ancestors.first {
                 $0.directory == situation.annotation(Self.sourceDirectory)
             }
-            return try await (ancestor ?? locations.own).serve(file, of: source.claim, call)
+            return try await (ancestor ?? locations.own).serve(
+                file,
+                of: situation.annotation(Self.sourceClaim).flatMap(source.claim.with(uid:))
+                    ?? source.claim, call)
         case ("POST", "order"):
             let state: KeelsonV1.VolumeState = try call.message()
             result = try await order(situation, hasData: state.hasData, isEmpty: state.isEmpty)
-        case ("POST", "open"): result = try await open(situation)
+        case ("POST", "open"):
+            result = try await open(
+                situation, dataBytes: try call.message(KeelsonV1.VolumeState.self).dataBytes)
         case ("POST", "open-source"): result = try await openSource(situation)
         case ("POST", "commit"): result = try await commit(situation, try call.message())
         case ("POST", "activity"):
@@ -61,8 +68,13 @@ struct NodeRoutes {
                 situation,
                 [VolumeKeys.activity: try call.message(KeelsonV1.VolumeActivity.self).text])
         case ("POST", "release") where situation.isMounted:
+            if try !call.message(KeelsonV1.VolumeState.self).asksAgain {
+                try await begin(situation)
+            }
             result = KeelsonV1.VolumeRelease(pods: try await service.vacate(situation).map(\.uid))
-        case ("POST", "release"): result = try await release(situation)
+        case ("POST", "release"):
+            try await begin(situation)
+            result = try await release(situation)
         case ("POST", "pruned"):
             try await VolumeArchive.with(try await service.locations().own) {
                 [root = situation.identity.repository] in
@@ -76,6 +88,17 @@ struct NodeRoutes {
         default: throw APIFailure.pageNotFound
         }
         return (result?.json ?? .emptyObject).encoded
+    }
+
+    /// From here on the request cannot be cancelled.
+    private func begin(_ situation: VolumeBackupState) async throws {
+        guard let request = situation.request, request.action == .restore, !request.isBegun else {
+            return
+        }
+        let updated: VolumeRequest? = try await VolumeRequest.update(
+            request.id, of: situation.identity, in: service.store
+        ) { $0.isBegun = !$0.isCancelled }
+        guard updated?.isBegun == true else { throw VolumeError(VolumeKeys.cancelled) }
     }
 
     private func checkEnabled(_ situation: VolumeBackupState) throws {
@@ -110,6 +133,12 @@ struct NodeRoutes {
         -> KeelsonV1.VolumeTask
     {
         var situation: VolumeBackupState = given
+        if let request = given.request, request.isCancelled, !hasData {
+            // There is nothing to spare, and the volume is of no use without its data.
+            situation.request = try await VolumeRequest.update(
+                request.id, of: given.identity, in: service.store
+            ) { $0.isCancelled = false }
+        }
         if given.request == nil, given.order(hasData: hasData).action == .backup {
             situation.isExcludedByPod = try await service.pods(in: given.identity.namespace)
                 .flatMap(\.excludedClaims).contains(given.identity.name)
@@ -134,7 +163,8 @@ struct NodeRoutes {
                 : "\(VolumeKeys.noDirectory) on node \(situation.node)"
             let outcome: KeelsonV1.VolumeOutcome =
                 request.isCheck && !isEmpty
-                ? .init(message: "has files, and keeps them") : .init(error: text)
+                ? .init(message: "has files, and keeps them")
+                : .init(error: request.isCancelled ? VolumeKeys.cancelled : text)
             try await end(request.id, situation, outcome, [VolumeKeys.hold: nil])
         }
         if hasData, order.action != .restore {
@@ -153,7 +183,10 @@ struct NodeRoutes {
         return order.message
     }
 
-    private func open(_ situation: VolumeBackupState) async throws -> KeelsonV1.Repository {
+    /// - Parameter dataBytes: the size of the volume, which a first backup sends.
+    private func open(_ situation: VolumeBackupState, dataBytes: Int64) async throws
+        -> KeelsonV1.Repository
+    {
         try checkEnabled(situation)
         let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
@@ -171,6 +204,12 @@ struct NodeRoutes {
             let last: VolumeBackup? = try archive.backups(of: claim).last {
                 try archive.storage.size(of: "\(claim.repository)/snapshots/\($0.snapshot)") ?? 0
                     > 0
+            }
+            // What cannot be finished would take the room of the other volumes.
+            if last == nil, dataBytes > 0,
+                let refusal = try LocalSpace(archive)?.refusal(of: dataBytes)
+            {
+                throw VolumeError(refusal)
             }
             return KeelsonV1.Repository(
                 password: try archive.preparedPassword(
@@ -197,7 +236,7 @@ struct NodeRoutes {
             advice: "its directory is missing, and it has no backup. " + empty)
         guard let policy = situation.policy else { return none }
         let (claim, seconds): (ClaimIdentity, Int64?) = (source.claim, source.seconds)
-        let (locations, found): (VolumeLocations, (VolumeBackup, VolumeLocation)?)
+        let (locations, found): (VolumeLocations, (ClaimIdentity, VolumeBackup, VolumeLocation)?)
         do {
             locations = try await service.locations()
             found = try await locations.backup(of: claim, atOrBefore: seconds)
@@ -208,7 +247,7 @@ struct NodeRoutes {
             // Such a directory may be one that only another server has.
             return none
         }
-        guard let (backup, location) = found else {
+        guard let (owner, backup, location) = found else {
             // What fails now could only have had later ones.
             guard let first = try? await locations.backups(of: claim).first else { return none }
             throw VolumeError(
@@ -216,15 +255,17 @@ struct NodeRoutes {
                     + "is of \(first.time), which keelson restore --to can name. " + empty)
         }
         let (password, namespaceUID): (String, String?) = try await VolumeArchive.with(location) {
-            try $0.access(to: claim)
+            try $0.access(to: owner)
         }
         guard situation.mayRestore(backup, of: source, namespaceUID: namespaceUID) else {
             throw VolumeError(
                 "\(VolumeKeys.restoreSource) names a claim of an earlier namespace of this name, "
                     + "whose data only an administrator's keelson restore brings back")
         }
-        if !locations.ancestors.isEmpty {
-            try await service.annotate(situation, [Self.sourceDirectory: location.directory])
+        let other: String? = owner == claim ? nil : owner.uid
+        if !locations.ancestors.isEmpty || other != situation.annotation(Self.sourceClaim) {
+            try await service.annotate(
+                situation, [Self.sourceDirectory: location.directory, Self.sourceClaim: other])
         }
         return KeelsonV1.Repository(password: password, backup: backup.name)
     }
@@ -253,7 +294,7 @@ struct NodeRoutes {
                 try $0.mark(backup.milliseconds, of: situation.identity, as: role)
             }
         }
-        let place: String = "\(own.settings.policy.locationMark)/\(own.directory)"
+        let place: String = own.place
         var changes: [String: String?] = [
             VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
             VolumeBackupState.restoredAt: nil, VolumeBackupState.place: place,
@@ -283,6 +324,32 @@ struct NodeRoutes {
         return KeelsonV1.VolumeRelease(pods: pods.map(\.uid))
     }
 
+    /// The server works out the source itself: a branch gives access to another claim's backups.
+    private func noteRestore(_ situation: VolumeBackupState, _ report: KeelsonV1.VolumeReport) async
+    {
+        guard situation.policy?.backsUpVolumes == true,
+            let locations = try? await service.locations()
+        else { return }
+        let claim: ClaimIdentity = situation.identity
+        if let kept = situation.request?.kept {
+            // It is `pvc-UID`, or `pvc-UID_SECONDS_replaced`.
+            let parts: [Substring] = kept.split(separator: "_")
+            let owner: ClaimIdentity? =
+                parts.first == situation.name[...]
+                ? claim : claim.with(uid: String(parts[0].trimmingPrefix("pvc-")))
+            let seconds: Int64 =
+                parts.dropFirst().first.flatMap { Int64($0) } ?? situation.nowSeconds
+            return await locations.noteRestore(of: claim, from: owner.map { ($0, seconds) })
+        }
+        guard let backup = report.backup.flatMap(VolumeBackup.init(name:)),
+            let source = try? situation.source()
+        else { return }
+        let owner: ClaimIdentity? =
+            try? await service.pendingImport(situation) == nil ? source.claim : nil
+        await locations.noteRestore(
+            of: claim, from: owner.map { ($0, source.seconds ?? backup.seconds) })
+    }
+
     private func report(_ situation: VolumeBackupState, _ report: KeelsonV1.VolumeReport)
         async throws
     {
@@ -290,6 +357,7 @@ struct NodeRoutes {
         var changes: [String: String?] = [VolumeKeys.activity: nil, VolumeKeys.error: error]
         var outcome = KeelsonV1.VolumeOutcome(message: report.message, error: error)
         if error == nil, report.action == "restore" {
+            await noteRestore(situation, report)
             try await service.removeImport(for: situation.identity)
             changes.merge(situation.settlement) { $1 }
             changes[VolumeBackupState.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)

@@ -31,7 +31,16 @@ extension VolumeLocation {
             where try file[0] == "snapshots"
                 && storage.size(of: claim.repository + "/config") == nil:
                 throw VolumeError("the repository has changed during the backup")
-            case "POST": try storage.write(name, call.body)
+            case "POST":
+                // A prune has to write in order to free space, and so may exceed the limit a little.
+                if file[0] == "data", let space = try LocalSpace(archive),
+                    let refusal = space.refusal(of: Int64(call.body.count)),
+                    space.usedBytes > space.bytesMax + space.bytesMax / 10
+                        || space.spareBytes < call.body.count
+                {
+                    throw VolumeError("the volume cannot be backed up, since " + refusal)
+                }
+                try storage.write(name, call.body)
             case "DELETE": try storage.discard(name)
             case _ where call.query("size") != nil:
                 return try storage.size(of: name).map { Bytes("\($0)".utf8) }

@@ -14,6 +14,8 @@ package struct SavedVolume: Sendable {
     package let repository: StoredRepository
     /// Nil for the backups of early releases.
     var namespaceUID: String?
+
+    package var origin: ClaimHistory.Backup { ClaimHistory.Backup(backup, of: repository.claim) }
 }
 
 /// The volume backups that go with the objects of a location, for a command that reads it itself.
@@ -65,7 +67,8 @@ package struct SavedVolumes: Sendable {
 
 extension VolumeLocations {
     func saved(_ claim: ClaimIdentity, atOrBefore seconds: Int64?) async throws -> SavedVolume? {
-        guard let (backup, location) = try await backup(of: claim, atOrBefore: seconds) else {
+        guard let (claim, backup, location) = try await backup(of: claim, atOrBefore: seconds)
+        else {
             return nil
         }
         let (password, namespaceUID): (String, String?) = try await VolumeArchive.with(location) {

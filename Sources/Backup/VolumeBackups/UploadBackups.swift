@@ -3,6 +3,7 @@ internal import BackupPolicies
 internal import Backups
 internal import Glibc
 internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import Storage
 package import StoreModel
@@ -18,12 +19,19 @@ package struct UploadBackups: Sendable {
     /// Beside a file that has failed a check, until it is written again.
     private static let suspectSuffix: String = ".suspect"
 
-    private let locations: VolumeLocations
+    let locations: VolumeLocations
+    /// The pieces of imported images, which share the directory.
+    var imagePieces: Set<String> = []
 
     /// Nil if the cluster has no policy.
     package static func read(from store: any KeyValueClient) async throws -> UploadBackups? {
         guard let settings = try await ResolvedBackupPolicy.read(from: store) else { return nil }
-        return UploadBackups(locations: try await VolumeLocations.read(settings, store))
+        return UploadBackups(
+            locations: try await VolumeLocations.read(settings, store),
+            imagePieces: Set(
+                try await ImageRoutes.lists(in: store).values.flatMap {
+                    $0.items.flatMap(\.pieces) + $0.uploaded
+                }))
     }
 
     /// - Parameter volumes: the same cluster's directory of volumes.
@@ -51,6 +59,23 @@ package struct UploadBackups: Sendable {
 
     /// Writes it again if the location has it under another key than the first.
     package func save(_ digest: String, from path: String, isStopped: @escaping () -> Bool) throws {
+        var file: Descriptor?
+        // Weights hardly compress.
+        try save(
+            digest, compresses: false,
+            damage: "\(path) is damaged: remove its directory, and it is copied again", isStopped
+        ) {
+            let open: Descriptor = try file ?? HostFiles.open(path, O_RDONLY)
+            file = open
+            return try HostFiles.read(from: open.number, path: path, bytesMax: 1 << 20)
+        }
+    }
+
+    /// - Parameter next: returns the next piece, which is empty at the end.
+    func save(
+        _ digest: String, compresses: Bool, damage: String, _ isStopped: @escaping () -> Bool,
+        next: () throws -> Bytes
+    ) throws {
         let store: any BackupStore = try Self.open(locations.own, isStopped)
         let (name, keys): (String, BackupKeys) = (
             directory + "/" + digest, locations.own.settings.keys
@@ -65,25 +90,53 @@ package struct UploadBackups: Sendable {
         {
             return
         }
-        let file: Descriptor = try HostFiles.open(path, O_RDONLY)
         let sink: any BackupSink = try store.create(name, replaces: true)
-        defer { withExtendedLifetime(file) { sink.abort() } }
-        // Weights hardly compress.
-        var writer: PackWriter = PackWriter(keys: keys, compresses: false, output: sink.write)
+        defer { sink.abort() }
+        var writer: PackWriter = PackWriter(keys: keys, compresses: compresses, output: sink.write)
         var found: Digest = Digest()
-        while case let piece = try HostFiles.read(from: file.number, path: path, bytesMax: 1 << 20),
-            !piece.isEmpty
-        {
+        while case let piece = try next(), !piece.isEmpty {
             if isStopped() { throw CancellationError() }
             found.update(piece)
             try writer.write(piece)
         }
         guard found.text == digest else {
-            throw VolumeError("\(path) is damaged: remove its directory, and it is copied again")
+            throw VolumeError(damage)
         }
         try writer.finish()
         try sink.finish()
         if isSuspect { try store.remove([name + Self.suspectSuffix]) }
+    }
+
+    /// What this cluster's own directory holds, and no check has found damaged.
+    func digests() async throws -> Set<String> {
+        try await runBlocking {
+            let names = Set(
+                try Self.open(locations.own) { false }.list(directory, after: nil).map(\.name))
+            return names.filter { !names.contains($0 + Self.suspectSuffix) }
+        }
+    }
+
+    /// A piece of an image, which fits into memory. Nil if no location has it.
+    func piece(_ digest: String) throws -> Bytes? {
+        var failure: (any Error)?
+        for place in [locations.own] + locations.ancestors {
+            do {
+                let store: any BackupStore = try Self.open(place) { false }
+                let name: String = Self.directory(beside: place.directory) + "/" + digest
+                guard try store.size(of: name) != nil else { continue }
+                var content: Bytes = []
+                var reader = PackReader(path: store.path(of: name), keys: place.settings.keys) {
+                    content += $0
+                }
+                try store.read(name, count: nil) { try reader.write($0) }
+                try reader.finish()
+                return content
+            } catch {
+                failure = failure ?? error
+            }
+        }
+        if let failure { throw failure }
+        return nil
     }
 
     /// Reads an upload. One that is damaged is marked, so that a server writes it again.
@@ -106,8 +159,8 @@ package struct UploadBackups: Sendable {
         let isMarked: Bool =
             (try? store.create(name + suspectSuffix, replaces: true).finish()) != nil
         return
-            "an uploaded model cannot be restored: \(fault). \(isMarked ? "A" : "Delete it, and a") "
-            + "server that has the model writes it again within an hour"
+            "an uploaded model or imported image cannot be restored: \(fault). \(isMarked ? "A" : "Delete it, and a") "
+            + "server or node that has it writes it again within an hour"
     }
 
     /// - Returns: false if no location has it.
@@ -155,7 +208,8 @@ package struct UploadBackups: Sendable {
     /// An unused file stays as long as a snapshot that may name it, and for the policy's `keepDeleted`.
     package func expire(keeping digests: Set<String>, isStopped: @escaping () -> Bool) throws {
         try Self.expire(
-            directory, in: try Self.open(locations.own, isStopped), keeping: digests,
+            directory, in: try Self.open(locations.own, isStopped),
+            keeping: digests.union(imagePieces),
             goneBeforeSeconds: (VolumeService.nowMilliseconds
                 - locations.own.settings.policy.keepDeletedMilliseconds) / 1_000)
     }

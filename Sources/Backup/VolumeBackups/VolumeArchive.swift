@@ -53,6 +53,19 @@ struct VolumeArchive {
             .sorted { $0.milliseconds < $1.milliseconds }
     }
 
+    /// Needs no key.
+    func history(of claim: ClaimIdentity) throws -> ClaimHistory {
+        var history = ClaimHistory(
+            try backups(of: claim).filter { $0.seconds <= location.untilSeconds }.map {
+                ClaimHistory.Backup($0, of: claim)
+            })
+        history.branches = try storage.list(claim.repository + "/branches").compactMap {
+            ClaimHistory.Branch(name: $0.name, of: claim)
+        }
+        .filter { $0.milliseconds / 1_000 <= location.untilSeconds }
+        return history
+    }
+
     /// The earlier claims of the same name. Those of an earlier namespace of the same name are left
     /// out, since it may have been another tenant's.
     func predecessors(of claim: ClaimIdentity, namespaceUID: String) throws -> [ClaimIdentity] {
@@ -118,7 +131,9 @@ struct VolumeArchive {
         guard try storage.list(root + "/snapshots").isEmpty else {
             throw VolumeError("\(location.directory)/\(root)/config is missing")
         }
-        for file in try storage.list(root) { try storage.discard("\(root)/\(file.name)") }
+        for file in try storage.list(root) where BytePath(file.name).head != "branches" {
+            try storage.discard("\(root)/\(file.name)")
+        }
         return false
     }
 
@@ -140,39 +155,101 @@ struct VolumeArchive {
         if isRepaired, inventory.needsIndex {
             (inventory.needsIndex, inventory.wholeSinceMilliseconds) = (false, backup.milliseconds)
         }
-        let all: [VolumeBackup] = try backups(of: claim)
-        var expired: Set<String> =
-            !mayExpire
-            ? []
-            : Self.expired(
-                all, settings.policy, snapshots: [], nowSeconds: backup.seconds)
-        if !expired.isEmpty {
-            expired = Self.expired(
-                all, settings.policy, snapshots: try snapshotTimes(), nowSeconds: backup.seconds)
-        }
+        let history: ClaimHistory = try history(of: claim)
+        let all: [VolumeBackup] = history.backups.map(\.backup)
+        let isShort: Bool = try mayExpire && LocalSpace(self)?.isShort == true
+        let expired: Set<String> =
+            mayExpire
+            ? try expired(history, of: claim, isShort: isShort, nowSeconds: backup.seconds) : []
         let kept: [VolumeBackup] = all.filter { !expired.contains($0.name) }
         // This is all that `restic forget` does. It also takes first passes and interrupted runs.
         let unused: [String] = try storage.list(root + "/snapshots").map(\.name).filter { name in
             !kept.contains { $0.snapshot == name }
         }
+        let stale: [ClaimHistory.Branch] = history.branches.filter {
+            $0.milliseconds < kept.first?.milliseconds ?? 0
+        }
         let isRemoved: Bool = try
-            (expired.map { "backups/" + $0 } + unused.map { "snapshots/" + $0 })
+            (expired.map { "backups/" + $0 } + unused.map { "snapshots/" + $0 }
+            + stale.map { "branches/" + $0.name })
             .allSatisfy { try storage.remove("\(root)/\($0)") }
         // restic does not prune while a snapshot lacks data.
         let prunes: Bool =
-            mayPrune && isRemoved && !expired.isEmpty && !inventory.needsIndex
+            (mayPrune || isShort) && isRemoved && !expired.isEmpty && !inventory.needsIndex
             && kept.allSatisfy { $0.milliseconds >= inventory.wholeSinceMilliseconds }
+        let names: [String] = kept.map(\.name)
+        if isShort || inventory.backups?.allSatisfy(Set(all.map(\.name)).contains) != true {
+            try amendRecords(
+                of: claim, keeping: kept,
+                reason: isShort
+                    ? "its backup was removed to stay within spec.volumes.maxLocalSize"
+                    : "its backup was lost")
+        }
+        inventory.backups = names
         try take(inventory, of: root, isPruning: prunes)
         return prunes
     }
 
-    /// Since 1970.
-    private func snapshotTimes() throws -> [Int64] {
+    /// The whole location, with its snapshots and records.
+    func openCatalog() throws -> any BackupStore {
         try openBackupStore(
             settings.policy.location, isStopped: isStopped, secret: settings.secret,
-            s3: settings.s3Configuration
-        )
-        .scheduledSnapshots().map { $0.milliseconds / 1_000 }
+            s3: settings.s3Configuration)
+    }
+
+    /// Since 1970.
+    private func snapshotTimes() throws -> [Int64] {
+        try openCatalog().scheduledSnapshots().map { $0.milliseconds / 1_000 }
+    }
+
+    /// What retention removes. Where space is short, the older half of what it would keep goes too, but nothing that has a name.
+    private func expired(
+        _ history: ClaimHistory, of claim: ClaimIdentity, isShort: Bool, nowSeconds: Int64
+    ) throws -> Set<String> {
+        let all: [VolumeBackup] = history.backups.map(\.backup)
+        guard
+            isShort
+                || !Self.expired(all, settings.policy, snapshots: [], nowSeconds: nowSeconds)
+                    .isEmpty
+        else { return [] }
+        func needed(at seconds: Int64) -> Int64 {
+            history.backup(of: claim, at: seconds)?.backup.seconds ?? seconds
+        }
+        let times: [Int64] = try snapshotTimes()
+        var expired: Set<String> = Self.expired(
+            all, settings.policy, snapshots: times + times.map(needed), nowSeconds: nowSeconds)
+        if isShort { expired.formUnion(all.prefix(all.count / 2).map(\.name)) }
+        let store: any BackupStore = try openCatalog()
+        for named in try store.namedBackups() where named.expirySeconds > nowSeconds {
+            // Without a record that can be read, the last backup before the snapshot stands for it.
+            let record: BackupRecord? = try? store.record(of: named.snapshot, keys: settings.keys)
+            expired.subtract(record?.claims.compactMap(\.backup) ?? [])
+            expired.remove(all.last(atOrBefore: named.snapshot.milliseconds / 1_000)?.name ?? "")
+        }
+        return expired
+    }
+
+    /// A scheduled backup whose data of a claim is gone for good is listed as partial from now on. A named one goes on
+    /// failing `verify`, until its files are back or a person removes the name.
+    private func amendRecords(
+        of claim: ClaimIdentity, keeping backups: [VolumeBackup], reason: String
+    ) throws {
+        let store: any BackupStore = try openCatalog()
+        let named: [SnapshotName] = try store.namedBackups().map(\.snapshot)
+        for snapshot in try store.recordedSnapshots() where !named.contains(snapshot) {
+            // One that cannot be read is another cluster's, or is for `verify` to report.
+            guard var record = try? store.record(of: snapshot, keys: settings.keys),
+                let index = record.claims.firstIndex(where: {
+                    $0.uid == claim.uid && $0.place == location.place
+                }),
+                ExpectedBackup(record.claims[index])?.isMet(
+                    by: backups, until: snapshot.milliseconds / 1_000) == false
+            else { continue }
+            record.claims[index].backup = nil
+            record.claims[index].missing = reason
+            // In a bucket that forbids it, `verify` goes on reporting the loss.
+            try? store.save(record, of: snapshot, keys: settings.keys)
+        }
     }
 
     /// One backup more is kept than of snapshots, and the last one before each snapshot: manual

@@ -107,8 +107,18 @@ struct VolumeBackupState: Sendable {
     /// Why it is not backed up on schedule; nil if it is.
     var exemption: String? {
         if policy?.isRehearsal == true { return "a rehearsal takes no backups" }
-        guard policy?.backsUpVolumes == true else { return "volume backups are off" }
+        guard policy?.backsUpVolumes == true else {
+            return policy?.isOnByDefault == true
+                ? "with several servers, volume backups need a bucket" : "volume backups are off"
+        }
         if isFilling { return "it is being restored" }
+        return reasonToOptOut
+    }
+
+    /// Whether its data is not wanted in any backup.
+    var isOptedOut: Bool { reasonToOptOut != nil }
+
+    private var reasonToOptOut: String? {
         if recorder?.includes(identity.namespace) == false { return "its claim is not recorded" }
         if choice == "false" { return "opted out" }
         guard claim?.annotation(VolumeKeys.enabled) != "true" else { return nil }
@@ -229,12 +239,13 @@ struct VolumeBackupState: Sendable {
     /// back with the cluster's backup and was done long ago.
     var isRequestVoid: Bool {
         guard let request, request.action == .restore, request.target == nil else { return false }
-        return !request.overwrites || isClusterRestored
+        return !request.overwrites || request.isCancelled || isClusterRestored
     }
 
     /// Nil if no restore is pending.
     func source() throws(VolumeError) -> Source? {
         if let request, request.action == .restore {
+            if request.isCancelled { throw VolumeError(VolumeKeys.cancelled) }
             let limit: Int64? = isClusterRestored ? policy?.restoredToMilliseconds : nil
             return Source(
                 claim: request.source ?? identity,

@@ -57,6 +57,7 @@ package struct VolumeCheck {
             try check(own, in: try archive(directory), &result) { _ in true }
         }
         try checkUploads(&result) { _ in true }
+        result.problems += Set(expected.flatMap { $0.lostFiles(among: result.uploads) }).sorted()
         return result
     }
 
@@ -107,6 +108,21 @@ package struct VolumeCheck {
         let own: String = UploadBackups.directory(beside: directory)
         try checkUploads(&result) { BytePath($0).parent == own && Self.isDue($0, on: day) }
         return result
+    }
+
+    /// What the record of a snapshot names, and the location lacks.
+    package func losses(of contents: BackupContents) throws -> [String] {
+        var result = Result()
+        try checkUploads(&result) { _ in false }
+        var found: [String: [VolumeBackup]] = [:]
+        for volume in contents.volumes {
+            found["\(volume.directory)/\(volume.claim.repository)"] = try archive(volume.directory)
+                .backups(of: volume.claim)
+        }
+        return BackupContents.losses(
+            [contents], found: found, locationMark: BackupPolicy(location: location).locationMark
+        ).problems
+            + contents.lostFiles(among: result.uploads)
     }
 
     /// The same for one claim.

@@ -12,6 +12,8 @@ struct VolumeInventory: Equatable {
     var copies: [String: Bytes] = [:]
     /// The files of `data` and `index`.
     var names: [String] = []
+    /// The claim's backups; nil in the inventory of an earlier release.
+    var backups: [String]?
     /// Files were lost, and restic would take their content as stored.
     var needsIndex: Bool = false
     /// Earlier backups may lack what was lost.
@@ -26,6 +28,7 @@ struct VolumeInventory: Equatable {
         }
         names = (json["names"].arrayValue ?? []).compactMap(\.stringValue)
         needsIndex = json["needsIndex"] == true
+        backups = json["backups"].arrayValue?.compactMap(\.stringValue)
         wholeSinceMilliseconds = json["wholeSinceMilliseconds"].integerValue ?? 0
     }
 
@@ -36,6 +39,7 @@ struct VolumeInventory: Equatable {
             "wholeSinceMilliseconds": .integer(wholeSinceMilliseconds),
         ]
         json["record"] = record
+        json["backups"] = backups.map { .array($0.map(JSON.string)) }
         for (name, bytes) in copies { json["copies"][name] = .string(Base64.encode(bytes)) }
         return json
     }

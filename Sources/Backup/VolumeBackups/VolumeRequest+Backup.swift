@@ -24,7 +24,7 @@ extension VolumeRequest {
             throw VolumeError("the claim is gone: restore it without --overwrite-volumes first")
         }
         guard
-            try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)?.backsUpVolumes
+            try await BackupPolicy.read(from: store)?.backsUpVolumes
                 == true
         else { throw VolumeError(ClaimRoutes.disabled) }
         guard

@@ -23,6 +23,9 @@ package struct VolumeRequest: Sendable, Equatable {
     var isRestorePoint: Bool = false
     /// A restore that succeeds without a change if the volume has files.
     var isCheck: Bool = false
+    /// An overwrite can be cancelled until its node begins to replace the files.
+    var isCancelled: Bool = false
+    var isBegun: Bool = false
     /// The node to which the volume moves.
     var target: String?
     /// The kept directory that takes the place of the volume's.
@@ -49,6 +52,8 @@ package struct VolumeRequest: Sendable, Equatable {
         kept = json["kept"].stringValue
         isRestorePoint = json["isRestorePoint"] == true
         isCheck = json["isCheck"] == true
+        isCancelled = json["isCancelled"] == true
+        isBegun = json["isBegun"] == true
     }
 
     /// A recorder keeps a request, which is always for a backup, as its ID on the volume until that has its outcome.
@@ -69,6 +74,8 @@ package struct VolumeRequest: Sendable, Equatable {
         json["kept"] = kept.map(JSON.string)
         if isRestorePoint { json["isRestorePoint"] = true }
         if isCheck { json["isCheck"] = true }
+        if isCancelled { json["isCancelled"] = true }
+        if isBegun { json["isBegun"] = true }
         return json
     }
 
@@ -85,6 +92,22 @@ package struct VolumeRequest: Sendable, Equatable {
             var document: StoredDocument = try await store.document(Self.key(claim))
             document.value = json
             if try await store.save([document]) { return }
+        }
+    }
+
+    /// Changes a request in one transaction, so that a cancellation and the node's first write exclude each other.
+    /// - Returns: nil if another has taken its place.
+    @discardableResult
+    static func update(
+        _ id: String, of claim: ClaimIdentity, in store: any KeyValueClient,
+        _ change: (inout VolumeRequest) -> Void
+    ) async throws -> VolumeRequest? {
+        while true {
+            var document: StoredDocument = try await store.document(key(claim))
+            guard var request = VolumeRequest(document.value), request.id == id else { return nil }
+            change(&request)
+            document.value = request.json
+            if try await store.save([document]) { return request }
         }
     }
 

@@ -30,17 +30,22 @@ package struct VolumeRestores {
     private static let progressTimeout: Duration = .seconds(600)
 
     private let store: any KeyValueClient
-    private let seconds: Int64?
+    private let goal: DataGoal
     private let overwrites: Bool
     private let isDryRun: Bool
     private var pending: [Pending] = []
     /// The PersistentVolumes that this run brings back, whose directories may be gone.
     private var returned: Set<String> = []
 
-    /// - Parameter moment: the time that is restored, in RFC 3339.
-    package init(store: any KeyValueClient, moment: String?, overwrites: Bool, isDryRun: Bool) {
+    /// - Parameters:
+    ///   - moment: the time that is restored, in RFC 3339.
+    ///   - named: the backup, if the user has named one.
+    package init(
+        store: any KeyValueClient, moment: String?, named: KeelsonV1.Snapshot? = nil,
+        overwrites: Bool, isDryRun: Bool
+    ) {
         self.store = store
-        seconds = moment.flatMap(Timestamp.seconds)
+        goal = DataGoal(seconds: moment.flatMap(Timestamp.seconds), named: named)
         self.overwrites = overwrites
         self.isDryRun = isDryRun
     }
@@ -70,28 +75,23 @@ package struct VolumeRestores {
         let replacesMounted: Bool = VolumeKeys.isMounted(volume.value) && (overwrites || isLeaving)
         let reader: String? = try await reader(of: live, identity)
         guard (node ?? reader) != nil || volume.value == nil || replacesMounted else { return nil }
-        if source != identity, source.key == identity.key, !VolumeKeys.isMounted(volume.value),
-            !isLeaving,
-            let kept = try await KeptDirectory.all(in: store).first(where: {
-                $0.name == "pvc-" + source.uid
-            })
-        {
-            if !overwrites {
+        let isRecreated: Bool = source != identity && source.key == identity.key
+        var history = ClaimHistory()
+        if isRecreated, !VolumeKeys.isMounted(volume.value), !isLeaving {
+            history.kept = try await kept("pvc-" + source.uid, leaving: nil)
+        } else if !exists {
+            history.kept = try await kept(name, leaving: isLeaving ? node : nil)
+        }
+        if !overwrites, exists || step.action != .create {
+            if isRecreated, let kept = history.kept {
                 step.note =
                     (step.note ?? "it was recreated") + ". For its data as of its deletion, run: "
                     + kept.command(for: identity)
-            } else if try await backup(of: source) == nil {
-                step.note = nil
-                try await submit(
-                    for: identity, from: source, on: volume, isCheck: false, kept: kept.name)
-                return label
-                    + "as of its deletion at \(kept.entry.time ?? ""), kept on node \(kept.node), since it has no backup"
             }
-        }
-        if !overwrites, exists || step.action != .create {
-            guard let node = node ?? reader, let backup = try? await backup(of: source) else {
-                return nil
-            }
+            guard let node = node ?? reader,
+                let backup = (try? await backups(of: source).chooseBackup(for: source, goal))?
+                    .backup
+            else { return nil }
             if backup.bytes > 0, reader != nil {
                 try await submit(for: identity, from: source, on: volume, isCheck: true)
             } else if reader == nil {
@@ -101,54 +101,102 @@ package struct VolumeRestores {
             return label + "keeps its data on node \(node); --overwrite-volumes would restore "
                 + Self.text(backup)
         }
-        if !overwrites, let kept = try await kept(name, leaving: isLeaving ? node : nil) {
+
+        let prefersKept: Bool = !overwrites && goal.named == nil
+        do {
+            // A kept directory comes back also while the location is away.
+            if history.kept == nil || !prefersKept {
+                let kept: KeptDirectory? = history.kept
+                history = try await backups(of: source)
+                history.kept = kept
+            }
+        } catch  where goal.named == nil {
+            step.note = nil
+            try await follow(
+                claim, from: source, at: goal.seconds, on: isLeaving ? nil : volume, exists: exists,
+                isForced: overwrites)
+            return label + "its backups cannot be listed from here: \(error)"
+        }
+        switch try history.choose(for: source, goal, prefersKept: prefersKept) {
+        case .kept(let kept) where isRecreated && exists:
+            step.note = nil
+            try await submit(
+                for: identity, from: source, on: volume, isCheck: false, kept: kept.name)
+            return label
+                + "as of its deletion at \(kept.entry.time ?? ""), kept on node \(kept.node), since it has no backup"
+        case .kept(let kept) where !isRecreated:
             claim.metadata.annotations["volume.kubernetes.io/selected-node"] = kept.node
             (step.value, step.note) = (claim.json.encoded, nil)
             pending.append(
                 Pending(claim: identity, request: nil, mark: VolumeKeys.mark(of: claim.json)))
-            let text: String =
-                label + "as of its deletion\(kept.details), kept on node \(kept.node)"
-            guard try await !VolumeService.isReady(kept.node, in: store) else { return text }
-            return text + ", which is not ready. If it is lost, the last backup is used after "
-                + (isLeaving
-                    ? "keelson node remove \(kept.node)"
-                    : "keelson volume move \(identity.name) -n \(identity.namespace)")
-        }
-        var text: String
-        do {
-            guard let backup = try await backup(of: source) else {
-                if source.namespace != identity.namespace, step.action == .create {
-                    // With the annotation its pods would wait for ever.
-                    claim.metadata.annotations[VolumeKeys.restoreSource] = nil
-                    step.value = claim.json.encoded
-                    step.note =
-                        "the original has no backup at or before that time, so the copy is empty: "
-                        + "see keelson volume backup"
-                    return nil
-                }
-                if overwrites, exists { step.note = step.note ?? "its volume has no backup" }
-                let hasPolicy: Bool = try await store.document(BackupPolicy.key).value != nil
-                return hasPolicy ? label + "no backup of its data at or before that time" : nil
-            }
-            text = "from " + Self.text(backup)
+            return try await label + text(kept, of: identity, isLeaving: isLeaving)
+        case .backup(let chosen):
+            var text: String = "from " + Self.text(chosen.backup)
             if replacesMounted {
-                text += backup.remark(
+                text += chosen.backup.remark(
                     onCapacity: live.spec.capacity["storage"],
                     usedBytes: live.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) } ?? 0)
             }
-        } catch {
-            text = "its backups cannot be listed from here: \(error)"
+            if let kept = history.kept {
+                text +=
+                    "; node \(kept.node) keeps its data as of its deletion: see keelson volume list -A"
+            }
+            if goal.named != nil, step.action == .create {
+                claim.metadata.annotations[VolumeKeys.restoreTime] = chosen.backup.time
+                step.value = claim.json.encoded
+            }
+            step.note = nil
+            // Without a request, the node would take the directory that it keeps.
+            try await follow(
+                claim, from: chosen.claim, at: chosen.backup.seconds, on: isLeaving ? nil : volume,
+                exists: exists,
+                isForced: overwrites || history.kept != nil || chosen.claim != source)
+            return label + text
+        case .kept, .nothing:
+            if source.namespace != identity.namespace, step.action == .create {
+                // With the annotation its pods would wait for ever.
+                claim.metadata.annotations[VolumeKeys.restoreSource] = nil
+                step.value = claim.json.encoded
+                step.note =
+                    "the original has no backup at or before that time, so the copy is empty: see keelson volume backup"
+                return nil
+            }
+            if overwrites, exists { step.note = step.note ?? "its volume has no backup" }
+            let hasPolicy: Bool = try await store.document(BackupPolicy.key).value != nil
+            return hasPolicy ? label + "no backup of its data at or before that time" : nil
         }
-        step.note = nil
-        guard overwrites || source.namespace != identity.namespace, !isDryRun else {
-            pending.append(
+    }
+
+    /// Has a claim filled from a backup: by a request where its annotations cannot say enough.
+    private mutating func follow(
+        _ claim: PersistentVolumeClaim, from source: ClaimIdentity, at seconds: Int64?,
+        on volume: StoredDocument?, exists: Bool, isForced: Bool
+    ) async throws {
+        guard let identity = ClaimIdentity(claim) else { return }
+        guard isForced || source.namespace != identity.namespace, !isDryRun else {
+            return pending.append(
                 Pending(
                     claim: identity, request: nil, mark: VolumeKeys.mark(of: claim.json),
                     overwrites: overwrites && exists))
-            return label + text
         }
-        try await submit(for: identity, from: source, on: isLeaving ? nil : volume, isCheck: false)
-        return label + text
+        try await submit(
+            for: identity, from: source, at: seconds, on: volume, isCheck: false, isForced: isForced
+        )
+    }
+
+    private func text(_ kept: KeptDirectory, of claim: ClaimIdentity, isLeaving: Bool) async throws
+        -> String
+    {
+        let details: String =
+            kept.entry.time.map {
+                " \(HumanDuration.age($0, nowSeconds: VolumeService.nowMilliseconds / 1_000)) ago (\(VolumeKeys.size(kept.entry.bytes)))"
+            } ?? ""
+        let text: String = "as of its deletion\(details), kept on node \(kept.node)"
+        guard try await !VolumeService.isReady(kept.node, in: store) else { return text }
+        return text + ", which is not ready. If it is lost, the last backup is used after "
+            + (isLeaving
+                ? "keelson node remove \(kept.node)"
+                : "keelson volume move \(claim.name) -n \(claim.namespace)")
     }
 
     /// The ready node that can look into a volume.
@@ -176,13 +224,13 @@ package struct VolumeRestores {
     /// Asks the volume's node, unless it is doing the same already.
     /// - Parameter volume: nil or empty if the claim will get a new one.
     private mutating func submit(
-        for claim: ClaimIdentity, from source: ClaimIdentity, on volume: StoredDocument?,
-        isCheck: Bool, kept: String? = nil
+        for claim: ClaimIdentity, from source: ClaimIdentity, at seconds: Int64? = nil,
+        on volume: StoredDocument?, isCheck: Bool, isForced: Bool = false, kept: String? = nil
     ) async throws {
         var request = VolumeRequest(.restore)
         request.source = source
-        request.seconds = seconds
-        request.overwrites = overwrites
+        request.seconds = seconds ?? goal.seconds(of: source)
+        request.overwrites = isForced
         request.isCheck = isCheck
         if let kept { request = VolumeRequest(recovering: kept) }
         var record: StoredDocument = try await store.document(VolumeRequest.key(claim))
@@ -199,7 +247,8 @@ package struct VolumeRestores {
             ? VolumeRequest(record.value) : nil
         let isRepeated: Bool =
             other?.source == request.source && other?.seconds == request.seconds
-            && other?.kept == kept && other?.overwrites == overwrites
+            && other?.kept == kept && other?.overwrites == request.overwrites
+            && other?.isCancelled == false
         if let other, isCheck || isRepeated {
             // The outcome of any request shows whether the volume is there.
             request.id = other.id
@@ -217,8 +266,7 @@ package struct VolumeRestores {
         }
         var replaces: Bool = overwrites && exists
         if kept != nil,
-            try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)?.backsUpVolumes
-                != true
+            try await BackupPolicy.read(from: store)?.backsUpVolumes != true
         {
             // There can be no restore point. The node keeps the present data, and names the command that brings it back.
             replaces = false
@@ -230,16 +278,15 @@ package struct VolumeRestores {
     }
 
     private static func text(_ backup: VolumeBackup) -> String {
-        let now: Int64 = VolumeService.nowMilliseconds / 1_000
-        return backup.summary + ", \(HumanDuration.age(backup.time, nowSeconds: now)) old"
+        backup.summary(nowSeconds: VolumeService.nowMilliseconds / 1_000)
     }
 
     /// From the cluster's locations, which is where its nodes will read.
-    private func backup(of claim: ClaimIdentity) async throws -> VolumeBackup? {
+    private func backups(of claim: ClaimIdentity) async throws -> ClaimHistory {
         guard
             var policy = try await store.document(BackupPolicy.key).value.map(
                 BackupV1alpha1.BackupPolicy.init)
-        else { return nil }
+        else { return ClaimHistory() }
         // A Secret that is encrypted at rest cannot be read from here, but the environment may
         // have credentials, and a listing needs no key.
         policy.spec[optional: \.secretName] = nil
@@ -248,9 +295,11 @@ package struct VolumeRestores {
             ?? ResolvedBackupPolicy(BackupPolicy(policy.json), secret: nil)
         do {
             return try await VolumeLocations.read(settings, store)
-                .backup(of: claim, atOrBefore: seconds)?.backup
+                .history(of: claim, at: goal.seconds(of: claim)).history
         } catch {
-            guard settings.policy.backsUpVolumes else { return nil }
+            guard try await BackupPolicy.read(from: store)?.backsUpVolumes == true else {
+                return ClaimHistory()
+            }
             throw error
         }
     }
@@ -258,9 +307,9 @@ package struct VolumeRestores {
     /// - Parameter leaving: the node that is about to set the volume aside.
     private func kept(
         _ volume: String, leaving: String?
-    ) async throws -> (node: String, details: String)? {
+    ) async throws -> KeptDirectory? {
         if let leaving, try await store.document("/registry/core/nodes/" + leaving).value != nil {
-            return (leaving, "")
+            return KeptDirectory(node: leaving, name: volume, entry: .init())
         }
         let nodes: [Node] = try await store.range(
             RangeRequest(.prefix("/registry/core/nodes/")), isSerializable: false
@@ -272,19 +321,13 @@ package struct VolumeRestores {
             let name: ArraySlice<UInt8> = record.key.dropFirst(VolumeKeys.keptPrefix.utf8.count)
             lists[String(decoding: name, as: UTF8.self)] = try? JSON(parsing: record.value)
         }
-        for node in nodes {
-            let name: String = node.name
+        // A claim that was deleted more than once may have a directory on several nodes.
+        return nodes.compactMap { node -> KeptDirectory? in
             let text: String = node.annotation(VolumeKeys.kept) ?? "{}"
-            guard
-                let entry = (lists[name] ?? (try? JSON(parsing: Bytes(text.utf8))))[volume].map(
-                    KeelsonV1.RetainedVolume.init)
-            else { continue }
-            let size: String = VolumeKeys.size(entry.bytes)
-            let age: String = HumanDuration.age(
-                entry.time, nowSeconds: VolumeService.nowMilliseconds / 1_000)
-            return (name, " \(age) ago (\(size))")
-        }
-        return nil
+            return (lists[node.name] ?? (try? JSON(parsing: Bytes(text.utf8))))[volume].map {
+                KeptDirectory(node: node.name, name: volume, entry: .init($0))
+            }
+        }.max { $0.entry.time ?? "" < $1.entry.time ?? "" }
     }
 
     /// The claims whose data is on its way, each with the `id` that its outcome will have.

@@ -1,6 +1,7 @@
 package import APIClient
 internal import BackupPolicies
 internal import Backups
+internal import ClusterRecords
 internal import HostSystem
 package import Logging
 internal import Messages
@@ -86,6 +87,8 @@ package struct VolumeService: Sendable {
                         $0.node == call.node ?? $0.node
                     }.map(\.name)
                 ).json.encoded
+            case "images" where call.path.count >= 2:
+                return try await ImageRoutes(self).respond(to: call)
             case "kept" where call.method == "PUT" && call.path.count == 2:
                 try await noteKept(on: call.path[1], call)
                 return JSON.emptyObject.encoded
@@ -167,6 +170,13 @@ package struct VolumeService: Sendable {
             try $0.sweep(cluster: cluster, live: live, nowSeconds: now)
         }
         guard recorder == nil else { return }
+        try await ImageRoutes(self).forgetRemovedNodes()
+        let ancestors: [ClusterLineage.Ancestor] = ClusterLineage(
+            try await store.document(ClusterLineage.key).value
+        ).ancestors
+        if case let own = try await locations().own, !ancestors.isEmpty, !own.isReadOnly {
+            try await VolumeArchive.with(own) { try $0.sweep(ancestors) }
+        }
         // `snapshot apply` writes a request just before its claim, so one pass has to go by.
         for key in try await keys(under: VolumeRequest.prefix) {
             var document: StoredDocument = try await store.document(key)
@@ -191,7 +201,7 @@ package struct VolumeService: Sendable {
 
     func policy() async throws -> BackupPolicy? {
         if let recorder { return recorder.location.settings.policy }
-        return try await store.document(BackupPolicy.key).value.map(BackupPolicy.init)
+        return try await BackupPolicy.read(from: store)
     }
 
     /// - Throws: if the cluster has no policy.
@@ -383,6 +393,21 @@ package struct VolumeService: Sendable {
             ![node, nil].contains($0.nodeName)
         }
         try await delete(pods, isForced: isForced)
+    }
+}
+
+extension BackupPolicy {
+    /// Nil if the cluster has none.
+    static func read(from store: any KeyValueClient) async throws -> BackupPolicy? {
+        guard var policy = try await store.document(key).value.map(BackupPolicy.init) else {
+            return nil
+        }
+        if policy.isOnByDefault {
+            let servers = RangeRequest(.prefix(RecordKind.servers.prefix), isKeysOnly: true)
+            policy.hasOtherServers =
+                try await store.range(servers, isSerializable: false).answer.keyValues.count > 1
+        }
+        return policy
     }
 }
 

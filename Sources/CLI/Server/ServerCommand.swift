@@ -40,7 +40,13 @@ struct ServerCommand: ParsableCommand {
     private func parsed() -> ServerSettings {
         do {
             let config = try MachineConfig(arguments, for: .server)
-            if var options = try config.parsed(by: { try ServerSettings($0) }) {
+            let parse: ([String]) throws -> ServerSettings? = { given in
+                let arguments: [String] = try RecoveryFlags.completing(given)
+                var settings: ServerSettings? = try ServerSettings(arguments)
+                settings?.recoveryFlags = RecoveryFlags.carried(from: arguments)
+                return settings
+            }
+            if var options = try config.parsed(by: parse) {
                 options.warnings += config.warnings
                 return options
             }

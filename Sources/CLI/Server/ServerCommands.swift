@@ -15,6 +15,7 @@ package enum ServerCommands {
         [UpCommand.self, DownCommand.self, ServerCommand.self, AgentCommand.self]
     }
 
+    package static var recover: any ParsableCommand.Type { RecoverCommand.self }
     package static var image: any ParsableCommand.Type { ImageCommand.self }
     package static var envtest: any ParsableCommand.Type { EnvtestCommand.self }
     package static var store: any ParsableCommand.Type { StoreCommand.self }

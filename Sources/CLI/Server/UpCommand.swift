@@ -121,7 +121,8 @@ struct UpCommand: ParsableCommand {
                 })
             {
                 print(
-                    "backups:    every change for a day, and a snapshot a day for \(BackupSettings.defaultDays) days"
+                    "backups:    every change for a day, and a snapshot a day for \(BackupSettings.defaultDays) days, with up to \(PolicySeed.defaultVolumeSize) of volumes\n"
+                        + "            in \(directory.backups), which does not survive the loss of this disk"
                 )
             }
             if given.contains("restore-from") {

@@ -27,7 +27,7 @@ struct Keelson: ParsableCommand {
             CommandGroup(name: "Cluster", subcommands: ServerCommands.cluster),
             CommandGroup(name: "Model serving", subcommands: ClusterCommands.models),
             CommandGroup(
-                name: "Backup and restore", subcommands: ClusterCommands.backups + [SnapshotCommand.self]),
+                name: "Backup and restore", subcommands: ClusterCommands.backups + [ServerCommands.recover, SnapshotCommand.self]),
             CommandGroup(name: "Health and drift", subcommands: ClusterCommands.overview + [DoctorCommand.self]),
             CommandGroup(name: "Object", subcommands: ClusterCommands.objects),
             CommandGroup(name: "Workload", subcommands: ClusterCommands.workloads),

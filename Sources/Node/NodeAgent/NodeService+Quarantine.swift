@@ -74,7 +74,7 @@ extension NodeService {
     /// Returns when the node has had a turn, which shows that it does not hang.
     /// - Returns: its problems, such as a check of the machine that hangs.
     package func respond() async -> [String] {
-        [checks.problem, await volumes.problem].compactMap { $0 }
+        await [checks.problem].compactMap { $0 } + volumes.problems
     }
 }
 

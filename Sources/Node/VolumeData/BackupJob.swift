@@ -41,8 +41,15 @@ struct BackupJob: Sendable {
         await job.show("backing up")
         var state: BackupJob = self
         state.opened = try await KeelsonV1.Repository(job.client.post("open"))
-        try await state.restic.prepare(state.opened)
         state.path = try await runBlocking { try VolumeFiles.resolved(job.path) }
+        if state.opened.backup.isEmpty {
+            // The server refuses a first backup that has no room.
+            let size: Int64 = try await runBlocking { [path = state.path] in
+                try VolumeFiles.sizes(path).1
+            }
+            try await job.client.post("open", KeelsonV1.VolumeState(dataBytes: size).json)
+        }
+        try await state.restic.prepare(state.opened)
         state.snapshot = VolumeBackup(name: state.opened.backup)?.snapshot
         try await job.run(VolumeJob.planner(.backup), .backup) { try await state.perform($0, &$1) }
         return state.message + state.tolerated.sorted().map { "; \($0)" }.joined()

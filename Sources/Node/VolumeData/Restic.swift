@@ -87,15 +87,26 @@ struct Restic: Sendable {
         return warning
     }
 
+    /// Reads and authenticates all of a backup, without keeping it. Files are deleted to make room only after this.
+    func verify(_ backup: VolumeBackup) async throws {
+        do {
+            try await run(["dump", "--no-lock", backup.snapshot, "/"], discardsOutput: true)
+        } catch let error as VolumeError {
+            throw VolumeError(
+                "\(backup.summary) cannot be read whole, so the volume's files stay: \(error)")
+        }
+    }
+
     /// - Parameter toleratesUnread: accepts a backup that lacks files, which is restic's exit code 3.
     /// - Returns: the ID of the snapshot that it wrote, and the start of what it printed.
     @discardableResult
     func run(
         _ arguments: [String], in workingDirectory: String = "/", toleratesUnread: Bool = false,
+        discardsOutput: Bool = false,
         onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
     ) async throws -> (snapshot: String?, output: ResticOutput) {
         try HostFiles.makeFolder(directory)
-        let process: ResticProcess = ResticProcess()
+        let process = ResticProcess(discardsOutput: discardsOutput)
         let relay: RepositoryRelay = RepositoryRelay(
             transport, route: route, stop: process.stop, onStage: onStage
         )

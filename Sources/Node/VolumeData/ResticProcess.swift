@@ -17,6 +17,11 @@ final class ResticProcess: Sendable {
 
     private let state: Mutex<State> = Mutex(State())
 
+    private let discardsOutput: Bool
+
+    /// - Parameter discardsOutput: only its errors are kept.
+    init(discardsOutput: Bool = false) { self.discardsOutput = discardsOutput }
+
     /// The archive's runs through its loader, so that it needs neither root nor a writable /run.
     static var command: [String]? {
         let found: String? = Spawn.find("restic")
@@ -58,7 +63,7 @@ final class ResticProcess: Sendable {
     private func block(
         _ path: String, _ arguments: [String], _ environment: [String], _ directory: String
     ) throws(HostFailure) -> (Int32, ResticOutput) {
-        let (process, output): (Int32, Descriptor) = try Self.start(
+        let (process, output): (Int32, Descriptor) = try start(
             path, arguments, environment, directory)
         state.withLock { state in
             state.process = process
@@ -76,14 +81,16 @@ final class ResticProcess: Sendable {
         return (Spawn.wait(for: process), printed)
     }
 
-    private static func start(
+    private func start(
         _ path: String, _ arguments: [String], _ environment: [String], _ directory: String
     ) throws(HostFailure) -> (Int32, Descriptor) {
         let pipe: Pipe = try Pipe()
-        let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDONLY)
+        let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDWR)
         var spawn: Spawn = Spawn(
             path: path, arguments: [path] + arguments,
-            standard: [nothing.number, pipe.writer.number, pipe.writer.number])
+            standard: [
+                nothing.number, (discardsOutput ? nothing : pipe.writer).number, pipe.writer.number,
+            ])
         spawn.environment = environment
         spawn.workingDirectory = directory
         let started: keelson_start = unsafe spawn.start { process in

@@ -16,14 +16,18 @@ struct RestoreJob: Sendable {
     let kept: RetainedVolumes
     let order: VolumeTask
 
-    /// - Returns: what was done, for the user; nil if there is no backup and the volume may start
-    ///   empty.
-    func run() async throws -> String? {
-        if let name = order.kept { return try await recover(name) }
+    /// - Returns: what was done, for the user, and the backup that was used; nil if there is no backup and the volume may
+    ///   start empty.
+    func run() async throws -> (message: String, backup: VolumeBackup?)? {
+        if let name = order.kept { return (try await recover(name), nil) }
         if order.prefersKept, job.mountPoint == nil,
             let deleted = try await kept.bringBack(job.name, as: job.name)
         {
-            return "restored as of its deletion at \(Timestamp.text(seconds: deleted))"
+            let age: String = HumanDuration.text(seconds: max(0, HostClock.unixSeconds - deleted))
+            return (
+                "restored as of its deletion at \(Timestamp.text(seconds: deleted)), \(age) ago",
+                nil
+            )
         }
         let opened = try await KeelsonV1.Repository(job.client.post("open-source"))
         guard let backup = VolumeBackup(name: opened.backup) else {
@@ -49,9 +53,15 @@ struct RestoreJob: Sendable {
                 case .save:
                     try await save()
                     isSaved = true
-                case .clear: try await runBlocking { try place?.clear() }
+                case .clear:
+                    try await job.restic("source", opened, showing: "checking \(backup.summary)")
+                        .verify(backup)
+                    try await confirm()
+                    try await runBlocking { try place?.clear() }
                 case .fetch: message = try await fetch(backup, opened)
-                case .install: try await runBlocking(install)
+                case .install:
+                    try await confirm()
+                    try await runBlocking(install)
                 case .verify where backup.bytes > 0:
                     if await job.isEmpty() {
                         throw VolumeError("the volume is empty after the restore")
@@ -65,7 +75,18 @@ struct RestoreJob: Sendable {
             throw error
         }
         try await removeStaging()
-        return message
+        // The user has chosen the backup, so the data as of the claim's deletion no longer comes back by itself.
+        guard let rejected = try await kept.reject(job.name) else { return (message, backup) }
+        return (
+            message
+                + ". For its data as of its deletion, run: keelson volume recover \(job.users.claim) \(rejected) -n \(job.users.namespace)",
+            backup
+        )
+    }
+
+    /// The last moment at which the restore of a mounted volume can be cancelled.
+    private func confirm() async throws {
+        if place != nil { try await job.client.post("release") }
     }
 
     /// Swaps the volume's directory for a kept one.
@@ -126,14 +147,16 @@ struct RestoreJob: Sendable {
         ) {
             job.mountPoint == nil ? await kept.removeOldest() : false
         }
-        return "restored from \(backup.summary)" + (warning.map { "; warning: " + $0 } ?? "")
+        return "restored from \(backup.summary(nowSeconds: HostClock.unixSeconds))"
+            + (warning.map { "; warning: " + $0 } ?? "")
     }
 
     private func quiesce() async throws {
         let isInUse: Bool = try await job.users.areRunning()
         if place != nil {
             // A running pod could swap the directories that restic writes as root for symlinks.
-            let release = try await KeelsonV1.VolumeRelease(job.client.post("release"))
+            let release = try await KeelsonV1.VolumeRelease(
+                job.client.post("release", KeelsonV1.VolumeState(asksAgain: true).json))
             if release[optional: \.pods] == [], !isInUse { return try await removeStaging() }
             await job.show("stopping its pods")
             throw Postponed()

@@ -110,6 +110,20 @@ package actor RetainedVolumes {
         return kept
     }
 
+    /// Counts the directories of a deleted claim as replaced.
+    /// - Returns: the new name of the last one.
+    func reject(_ volume: String) throws -> String? {
+        var name: String?
+        for entry in entries where entry.volume == volume && entry.reason == .deleted {
+            let replaced: String = "\(volume)_\(entry.seconds)_\(Reason.replaced.rawValue)"
+            try HostFiles.rename("\(directory)/\(entry.name)", to: "\(directory)/\(replaced)")
+            try HostFiles.sync(directory)
+            try HostFiles.remove("\(claims)/\(volume)")
+            name = replaced
+        }
+        return name
+    }
+
     /// Makes a kept directory that of a volume.
     /// - Returns: when it was set aside; nil if none is kept.
     func bringBack(_ title: String, as volume: String) throws -> Int64? {

@@ -25,7 +25,10 @@ package actor VolumeAgent {
 
     package nonisolated let kept: RetainedVolumes
     private let expiry: RetainedVolumeGC
-    package var problem: String? { get async { await expiry.problem } }
+    private let images: ImageBackups?
+    package var problems: [String] {
+        get async { [await expiry.problem, await images?.problem].compactMap(\.self) }
+    }
     private let node: String
     private let directory: String
     private let transport: any APITransport
@@ -49,6 +52,9 @@ package actor VolumeAgent {
         self.recorder = recorder
         self.log = log
         kept = RetainedVolumes(nodeDirectory: directory)
+        images = (runtime.images as? any ImageArchiver).map {
+            ImageBackups($0, node: node, directory: directory, transport: transport, log: log)
+        }
         expiry = RetainedVolumeGC(
             kept: kept, node: node, directory: directory,
             client: ObjectClient(transport, manager: "volume-backup"), log: log)
@@ -70,6 +76,7 @@ package actor VolumeAgent {
         try? await VolumeFolders().remove(directory + "/volumes/.restoring")
         await withDiscardingTaskGroup { group in
             group.addTask { await self.expiry.run(eviction) { await Set(self.entries.keys) } }
+            group.addTask { await self.images?.run() }
             group.addTask { [wakeups] in
                 repeat { wakeups.send() } while await Ticks.next(every: .seconds(1))
             }
@@ -255,9 +262,11 @@ package actor VolumeAgent {
         defer { activity.endJob(of: job.name) }
         var report = KeelsonV1.VolumeReport(request: order.request, action: order.action.rawValue)
         do {
-            let message: String? = try await work(order, job)
+            let done: (message: String, backup: VolumeBackup?)? = try await work(order, job)
+            let message: String? = done?.message
+            report.backup = done?.backup?.name
             // The next command may name what was replaced. The list is also sent regularly.
-            if order.kept != nil { try? await expiry.publish() }
+            if isRestore { try? await expiry.publish() }
             report.message = message ?? "it has no backup, and starts empty"
             if isRestore {
                 await tell(
@@ -299,15 +308,17 @@ package actor VolumeAgent {
             ? .seconds(1) : backoff.delay(retry: failures, jitter: .random(in: 0...1))
     }
 
-    private nonisolated func work(_ order: VolumeTask, _ job: VolumeJob) async throws -> String? {
+    private nonisolated func work(_ order: VolumeTask, _ job: VolumeJob) async throws -> (
+        message: String, backup: VolumeBackup?
+    )? {
         if order.action == .restore {
             return try await RestoreJob(job: job, kept: kept, order: order).run()
         }
         let message: String = try await BackupJob(job: job).run()
-        guard order.action == .handOver else { return message }
+        guard order.action == .handOver else { return (message, nil) }
         // The backup above has shown that one can be made, and leaves little for this one.
         try await job.stopPods()
-        return try await BackupJob(job: job).run()
+        return (try await BackupJob(job: job).run(), nil)
     }
 
     private func tell(

@@ -131,7 +131,8 @@ package struct VolumeWorker: Sendable {
                 try? await runBlocking { try VolumeFiles.remove(place.staging) }
                 throw error
             }
-        case ("clear", _), ("install", _):
+        case ("clear", let backup), ("install", let backup):
+            if let backup { try await restic.verify(backup) }
             try await runBlocking {
                 if let inspected = HostFiles.text(Self.inspectedFile),
                     try inspected != "\(place.changes())"

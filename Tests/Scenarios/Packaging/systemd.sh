@@ -50,6 +50,18 @@ must inside systemctl restart keelson-server
 must inside keelson get configmap later
 eventually hello_responds
 
+step "recover the server from its recovery file, with the image and without the flags"
+must inside rm /etc/default/keelson-server
+must inside keelson backup now
+must inside keelson backup recovery-file /tmp/cluster.recovery
+must fails_with 'has a store already' inside keelson recover /tmp/cluster.recovery
+must inside systemctl stop keelson-server
+must inside rm -rf $D
+must says '^Running: [1-9]' inside keelson recover /tmp/cluster.recovery
+must not grep 'Not running' "$T/heard"
+must inside keelson get configmap later
+eventually hello_responds
+
 step "restore the store, which runs as another user"
 must inside etcdctl put answer 42
 must inside keelson snapshot save /tmp/store.snapshot --endpoints 127.0.0.1:2379

@@ -6,8 +6,12 @@ import Testing
 /// Backups, volumes, and the data of earlier releases.
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct BackupScenarioTests {
-    @Test(arguments: ["Backup/recovery", "Backup/volumes"])
+    @Test(arguments: ["Backup/recovery", "Backup/volumes", "Backup/recovery-file"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
+
+    @Test func `teams lose no committed row that is not reported`() throws {
+        try Scenario.run("Backup/team-life", "one", "1", "2")
+    }
 
     @Test(arguments: ["Node/csi", "Node/nfs"])
     func `storage outside the node is mounted`(name: String) throws { try Scenario.run(name) }

@@ -39,7 +39,7 @@ struct ClusterScenarioTests {
 struct FullClusterScenarioTests {
     @Test(arguments: [
         "API/external-store", "Node/pressure", "Backup/backup-policy", "Backup/volume-failures",
-        "Backup/backup-damage",
+        "Backup/backup-damage", "Backup/records",
         "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo", "Cluster/lost-servers",
         "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/components", "Cluster/rotation", "Network/routing",

@@ -41,6 +41,9 @@ struct FullStockScenarioTests {
     @Test func `volumes are restored although the recorder and its workers are killed`() throws {
         try Scenario.run("Backup/oracle", "installed", "8")
         try Scenario.run("Backup/volume-oracle", "stock", "40")
+        for first in ["1", "11", "21"] {
+            try Scenario.run("Backup/team-life", "stock", first, "10")
+        }
     }
 
     @Test func `a recorder takes named backups`() throws {

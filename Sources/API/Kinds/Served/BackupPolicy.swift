@@ -79,12 +79,13 @@ extension Findings {
         notNegative("spec.retention.weekly", spec.retention[raw: \.weekly])
         notNegative("spec.retention.monthly", spec.retention[raw: \.monthly])
         // What is no quantity is reported like one that is too small.
-        if let size = spec.retention[raw: \.maxLocalArchiveSize],
-            (try? Quantity(size))?.roundedUp ?? 0 < 1 << 20
-        {
+        for case (let path, let size?) in [
+            ("retention.maxLocalArchiveSize", spec.retention[raw: \.maxLocalArchiveSize]),
+            ("volumes.maxLocalSize", spec.volumes[raw: \.maxLocalSize]),
+        ]
+        where (try? Quantity(size))?.roundedUp ?? 0 < 1 << 20 {
             invalid(
-                "spec.retention.maxLocalArchiveSize", size,
-                "must be a quantity such as 500Mi or 2Gi, and at least 1Mi")
+                "spec." + path, size, "must be a quantity such as 500Mi or 2Gi, and at least 1Mi")
         }
         form("spec.secretName", spec[raw: \.secretName], .dns1123Subdomain)
     }
@@ -170,10 +171,17 @@ extension ObjectSchema {
     private static let backupVolumes: ObjectSchema = ObjectSchema(
         backupNames + "Volumes", "Backups of the contents of claims.",
         [
-            Field(1, "enabled", .boolean, "If unset, true for a bucket and false for a directory."),
+            Field(
+                1, "enabled", .boolean,
+                "If unset, true for a bucket, and for the directory of a single server if maxLocalSize is set."
+            ),
             Field(
                 2, "keepDeleted", .text,
                 "How long the directory of a deleted claim is kept; 24h if unset."),
+            Field(
+                3, "maxLocalSize", .text,
+                "Disk space for the backups of volumes, models and images in a directory, as in 10Gi; no limit if unset."
+            ),
         ])
 
     private static let backupPolicyStatus: ObjectSchema = ObjectSchema(

@@ -576,15 +576,25 @@ package enum KeelsonV1 {
     package struct SnapshotRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil) {
+        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil, purpose: String? = nil, since: Int64? = nil, dryRun: Bool? = nil, show: String? = nil, recoveryFile: Bool? = nil) {
             json = .emptyObject
             if let name { self.name = name }
             if let keepSeconds { self.keepSeconds = keepSeconds }
             if let prune { self.prune = prune }
+            if let purpose { self.purpose = purpose }
+            if let since { self.since = since }
+            if let dryRun { self.dryRun = dryRun }
+            if let show { self.show = show }
+            if let recoveryFile { self.recoveryFile = recoveryFile }
         }
         package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
         package var keepSeconds: Int64? { get { json[int64OrNil: "keepSeconds"] } set { json[int64OrNil: "keepSeconds"] = newValue } }
         package var prune: PruneRequest { get { json[view: "prune"] } set { json[view: "prune"] = newValue } }
+        package var purpose: String? { get { json[stringOrNil: "purpose"] } set { json[stringOrNil: "purpose"] = newValue } }
+        package var since: Int64? { get { json[int64OrNil: "since"] } set { json[int64OrNil: "since"] = newValue } }
+        package var dryRun: Bool { get { json[bool: "dryRun"] } set { json[bool: "dryRun"] = newValue } }
+        package var show: String? { get { json[stringOrNil: "show"] } set { json[stringOrNil: "show"] = newValue } }
+        package var recoveryFile: Bool { get { json[bool: "recoveryFile"] } set { json[bool: "recoveryFile"] = newValue } }
     }
 
     /// Removes names, and then the backups that retention does not keep.
@@ -606,24 +616,30 @@ package enum KeelsonV1 {
     package struct SnapshotList: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil) {
+        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil, now: Int64? = nil, recoveryFile: RecoveryFile? = nil, recoveryNote: String? = nil) {
             json = .emptyObject
             if let location { self.location = location }
             if let retention { self.retention = retention }
             if let items { self.items = items }
             if let ranges { self.ranges = ranges }
+            if let now { self.now = now }
+            if let recoveryFile { self.recoveryFile = recoveryFile }
+            if let recoveryNote { self.recoveryNote = recoveryNote }
         }
         package var location: String? { get { json[stringOrNil: "location"] } set { json[stringOrNil: "location"] = newValue } }
         package var retention: String? { get { json[stringOrNil: "retention"] } set { json[stringOrNil: "retention"] = newValue } }
         package var items: [Snapshot] { get { json[views: "items"] } set { json[views: "items"] = newValue } }
         package var ranges: [TimeRange] { get { json[views: "ranges"] } set { json[views: "ranges"] = newValue } }
+        package var now: Int64? { get { json[int64OrNil: "now"] } set { json[int64OrNil: "now"] = newValue } }
+        package var recoveryFile: RecoveryFile? { get { json[viewOrNil: "recoveryFile"] } set { json[viewOrNil: "recoveryFile"] = newValue } }
+        package var recoveryNote: String? { get { json[stringOrNil: "recoveryNote"] } set { json[stringOrNil: "recoveryNote"] = newValue } }
     }
 
     /// One backup. A name keeps it until it expires.
     package struct Snapshot: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(time: String? = nil, revision: Int64? = nil, cluster: String? = nil, file: String? = nil, name: String? = nil, expires: String? = nil) {
+        package init(time: String? = nil, revision: Int64? = nil, cluster: String? = nil, file: String? = nil, name: String? = nil, expires: String? = nil, purpose: String? = nil, state: String? = nil, gaps: [String]? = nil, record: BackupRecord? = nil) {
             json = .emptyObject
             if let time { self.time = time }
             if let revision { self.revision = revision }
@@ -631,6 +647,10 @@ package enum KeelsonV1 {
             if let file { self.file = file }
             if let name { self.name = name }
             if let expires { self.expires = expires }
+            if let purpose { self.purpose = purpose }
+            if let state { self.state = state }
+            if let gaps { self.gaps = gaps }
+            if let record { self.record = record }
         }
         package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
         package var revision: Int64 { get { json[int64: "revision"] } set { json[int64: "revision"] = newValue } }
@@ -638,6 +658,132 @@ package enum KeelsonV1 {
         package var file: String { get { json[string: "file"] } set { json[string: "file"] = newValue } }
         package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
         package var expires: String? { get { json[stringOrNil: "expires"] } set { json[stringOrNil: "expires"] = newValue } }
+        package var purpose: String? { get { json[stringOrNil: "purpose"] } set { json[stringOrNil: "purpose"] = newValue } }
+        package var state: String? { get { json[stringOrNil: "state"] } set { json[stringOrNil: "state"] = newValue } }
+        package var gaps: [String] { get { json[strings: "gaps"] } set { json[strings: "gaps"] = newValue } }
+        package var record: BackupRecord? { get { json[viewOrNil: "record"] } set { json[viewOrNil: "record"] = newValue } }
+    }
+
+    /// Exactly what a backup holds. A location has one beside each snapshot.
+    package struct BackupRecord: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(version: Int? = nil, purpose: String? = nil, time: String? = nil, revision: Int64? = nil, cluster: String? = nil, parent: String? = nil, locationMark: String? = nil, claims: [RecordedClaim]? = nil, files: [RecordedFile]? = nil, sets: [RecordedSet]? = nil) {
+            json = .emptyObject
+            if let version { self.version = version }
+            if let purpose { self.purpose = purpose }
+            if let time { self.time = time }
+            if let revision { self.revision = revision }
+            if let cluster { self.cluster = cluster }
+            if let parent { self.parent = parent }
+            if let locationMark { self.locationMark = locationMark }
+            if let claims { self.claims = claims }
+            if let files { self.files = files }
+            if let sets { self.sets = sets }
+        }
+        package var version: Int { get { json[int: "version"] } set { json[int: "version"] = newValue } }
+        package var purpose: String { get { json[string: "purpose"] } set { json[string: "purpose"] = newValue } }
+        package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
+        package var revision: Int64 { get { json[int64: "revision"] } set { json[int64: "revision"] = newValue } }
+        package var cluster: String { get { json[string: "cluster"] } set { json[string: "cluster"] = newValue } }
+        package var parent: String? { get { json[stringOrNil: "parent"] } set { json[stringOrNil: "parent"] = newValue } }
+        package var locationMark: String? { get { json[stringOrNil: "locationMark"] } set { json[stringOrNil: "locationMark"] = newValue } }
+        package var claims: [RecordedClaim] { get { json[views: "claims"] } set { json[views: "claims"] = newValue } }
+        package var files: [RecordedFile] { get { json[views: "files"] } set { json[views: "files"] = newValue } }
+        package var sets: [RecordedSet] { get { json[views: "sets"] } set { json[views: "sets"] = newValue } }
+    }
+
+    /// The volume backup of a claim, or why there is none.
+    package struct RecordedClaim: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil) {
+            json = .emptyObject
+            if let namespace { self.namespace = namespace }
+            if let name { self.name = name }
+            if let uid { self.uid = uid }
+            if let backup { self.backup = backup }
+            if let place { self.place = place }
+            if let missing { self.missing = missing }
+            if let isExempt { self.isExempt = isExempt }
+        }
+        package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        package var uid: String { get { json[string: "uid"] } set { json[string: "uid"] = newValue } }
+        package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
+        package var place: String? { get { json[stringOrNil: "place"] } set { json[stringOrNil: "place"] = newValue } }
+        package var missing: String? { get { json[stringOrNil: "missing"] } set { json[stringOrNil: "missing"] = newValue } }
+        package var isExempt: Bool { get { json[bool: "isExempt"] } set { json[bool: "isExempt"] = newValue } }
+    }
+
+    /// An uploaded model or an imported image, as the digests of its pieces.
+    package struct RecordedFile: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(name: String? = nil, digests: [String]? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil) {
+            json = .emptyObject
+            if let name { self.name = name }
+            if let digests { self.digests = digests }
+            if let missing { self.missing = missing }
+            if let isExempt { self.isExempt = isExempt }
+            if let isPending { self.isPending = isPending }
+        }
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        package var digests: [String] { get { json[strings: "digests"] } set { json[strings: "digests"] = newValue } }
+        package var missing: String? { get { json[stringOrNil: "missing"] } set { json[stringOrNil: "missing"] = newValue } }
+        package var isExempt: Bool { get { json[bool: "isExempt"] } set { json[bool: "isExempt"] = newValue } }
+        package var isPending: Bool { get { json[bool: "isPending"] } set { json[bool: "isPending"] = newValue } }
+    }
+
+    /// The commit of a ManifestSet.
+    package struct RecordedSet: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(name: String? = nil, commit: String? = nil) {
+            json = .emptyObject
+            if let name { self.name = name }
+            if let commit { self.commit = commit }
+        }
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        package var commit: String { get { json[string: "commit"] } set { json[string: "commit"] = newValue } }
+    }
+
+    /// All that a blank machine needs to become the cluster.
+    package struct RecoveryFile: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(version: Int? = nil, time: String? = nil, location: String? = nil, encryptionKey: String? = nil, credentials: StringMap? = nil, flags: [String]? = nil, files: [FlagFile]? = nil) {
+            json = .emptyObject
+            if let version { self.version = version }
+            if let time { self.time = time }
+            if let location { self.location = location }
+            if let encryptionKey { self.encryptionKey = encryptionKey }
+            if let credentials { self.credentials = credentials }
+            if let flags { self.flags = flags }
+            if let files { self.files = files }
+        }
+        package var version: Int { get { json[int: "version"] } set { json[int: "version"] = newValue } }
+        package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
+        package var location: String { get { json[string: "location"] } set { json[string: "location"] = newValue } }
+        package var encryptionKey: String? { get { json[stringOrNil: "encryptionKey"] } set { json[stringOrNil: "encryptionKey"] = newValue } }
+        package var credentials: StringMap { get { json[view: "credentials"] } set { json[view: "credentials"] = newValue } }
+        package var flags: [String] { get { json[strings: "flags"] } set { json[strings: "flags"] = newValue } }
+        package var files: [FlagFile] { get { json[views: "files"] } set { json[views: "files"] = newValue } }
+    }
+
+    /// The content, in base64, of a file that a flag names after a prefix.
+    package struct FlagFile: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(flag: String? = nil, prefix: String? = nil, content: String? = nil) {
+            json = .emptyObject
+            if let flag { self.flag = flag }
+            if let prefix { self.prefix = prefix }
+            if let content { self.content = content }
+        }
+        package var flag: String { get { json[string: "flag"] } set { json[string: "flag"] = newValue } }
+        package var prefix: String { get { json[string: "prefix"] } set { json[string: "prefix"] = newValue } }
+        package var content: String { get { json[string: "content"] } set { json[string: "content"] = newValue } }
     }
 
     /// A period in which every moment can be restored.
@@ -746,7 +892,7 @@ package enum KeelsonV1 {
     package struct RestoreRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(revision: String? = nil, time: String? = nil, objects: [RestoreTarget]? = nil, overwriteVolumes: Bool? = nil, dryRun: Bool? = nil, namespace: String? = nil, toNamespace: String? = nil, after: String? = nil, filter: RestoreFilter? = nil) {
+        package init(revision: String? = nil, time: String? = nil, objects: [RestoreTarget]? = nil, overwriteVolumes: Bool? = nil, dryRun: Bool? = nil, namespace: String? = nil, toNamespace: String? = nil, after: String? = nil, filter: RestoreFilter? = nil, backup: Snapshot? = nil) {
             json = .emptyObject
             if let revision { self.revision = revision }
             if let time { self.time = time }
@@ -757,6 +903,7 @@ package enum KeelsonV1 {
             if let toNamespace { self.toNamespace = toNamespace }
             if let after { self.after = after }
             if let filter { self.filter = filter }
+            if let backup { self.backup = backup }
         }
         package var revision: String { get { json[string: "revision"] } set { json[string: "revision"] = newValue } }
         package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
@@ -767,6 +914,7 @@ package enum KeelsonV1 {
         package var toNamespace: String? { get { json[stringOrNil: "toNamespace"] } set { json[stringOrNil: "toNamespace"] = newValue } }
         package var after: String? { get { json[stringOrNil: "after"] } set { json[stringOrNil: "after"] = newValue } }
         package var filter: RestoreFilter? { get { json[viewOrNil: "filter"] } set { json[viewOrNil: "filter"] = newValue } }
+        package var backup: Snapshot? { get { json[viewOrNil: "backup"] } set { json[viewOrNil: "backup"] = newValue } }
     }
 
     /// An object to restore.
@@ -902,7 +1050,7 @@ package enum KeelsonV1 {
     package struct ClaimStatus: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(namespace: String? = nil, name: String? = nil, node: String? = nil, firstBackup: String? = nil, lastBackup: String? = nil, activity: String? = nil, problem: String? = nil, exemption: String? = nil, method: String? = nil, lastDrill: String? = nil, request: String? = nil, action: String? = nil, settled: String? = nil, bytes: Int64? = nil, outcome: VolumeOutcome? = nil, isNodeReady: Bool? = nil) {
+        package init(namespace: String? = nil, name: String? = nil, node: String? = nil, firstBackup: String? = nil, lastBackup: String? = nil, activity: String? = nil, problem: String? = nil, exemption: String? = nil, method: String? = nil, lastDrill: String? = nil, request: String? = nil, action: String? = nil, settled: String? = nil, bytes: Int64? = nil, outcome: VolumeOutcome? = nil, isNodeReady: Bool? = nil, isRestoring: Bool? = nil) {
             json = .emptyObject
             if let namespace { self.namespace = namespace }
             if let name { self.name = name }
@@ -920,6 +1068,7 @@ package enum KeelsonV1 {
             if let bytes { self.bytes = bytes }
             if let outcome { self.outcome = outcome }
             if let isNodeReady { self.isNodeReady = isNodeReady }
+            if let isRestoring { self.isRestoring = isRestoring }
         }
         package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
         package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
@@ -937,6 +1086,7 @@ package enum KeelsonV1 {
         package var bytes: Int64? { get { json[int64OrNil: "bytes"] } set { json[int64OrNil: "bytes"] = newValue } }
         package var outcome: VolumeOutcome { get { json[view: "outcome"] } set { json[view: "outcome"] = newValue } }
         package var isNodeReady: Bool? { get { json[boolOrNil: "isNodeReady"] } set { json[boolOrNil: "isNodeReady"] = newValue } }
+        package var isRestoring: Bool { get { json[bool: "isRestoring"] } set { json[bool: "isRestoring"] = newValue } }
     }
 
     /// How the last request for a volume ended.
@@ -1011,11 +1161,11 @@ package enum KeelsonV1 {
         package var safetyMarks: [String] { get { json[strings: "safetyMarks"] } set { json[strings: "safetyMarks"] = newValue } }
     }
 
-    /// The body of a claim's `backup`, `restore`, `import` and `move`.
+    /// The body of each `POST` for a claim.
     package struct ClaimRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(isRestorePoint: Bool? = nil, overwrite: Bool? = nil, dryRun: Bool? = nil, seconds: Int64? = nil, node: String? = nil, kept: String? = nil) {
+        package init(isRestorePoint: Bool? = nil, overwrite: Bool? = nil, dryRun: Bool? = nil, seconds: Int64? = nil, node: String? = nil, kept: String? = nil, request: String? = nil, source: String? = nil, backup: String? = nil) {
             json = .emptyObject
             if let isRestorePoint { self.isRestorePoint = isRestorePoint }
             if let overwrite { self.overwrite = overwrite }
@@ -1023,6 +1173,9 @@ package enum KeelsonV1 {
             if let seconds { self.seconds = seconds }
             if let node { self.node = node }
             if let kept { self.kept = kept }
+            if let request { self.request = request }
+            if let source { self.source = source }
+            if let backup { self.backup = backup }
         }
         package var isRestorePoint: Bool { get { json[bool: "isRestorePoint"] } set { json[bool: "isRestorePoint"] = newValue } }
         package var overwrite: Bool { get { json[bool: "overwrite"] } set { json[bool: "overwrite"] = newValue } }
@@ -1030,6 +1183,9 @@ package enum KeelsonV1 {
         package var seconds: Int64? { get { json[int64OrNil: "seconds"] } set { json[int64OrNil: "seconds"] = newValue } }
         package var node: String? { get { json[stringOrNil: "node"] } set { json[stringOrNil: "node"] = newValue } }
         package var kept: String? { get { json[stringOrNil: "kept"] } set { json[stringOrNil: "kept"] = newValue } }
+        package var request: String? { get { json[stringOrNil: "request"] } set { json[stringOrNil: "request"] = newValue } }
+        package var source: String? { get { json[stringOrNil: "source"] } set { json[stringOrNil: "source"] = newValue } }
+        package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
     }
 
     /// The response to a `ClaimRequest`.
@@ -1089,19 +1245,23 @@ package enum KeelsonV1 {
         package var drillTime: String? { get { json[stringOrNil: "drillTime"] } set { json[stringOrNil: "drillTime"] = newValue } }
     }
 
-    /// The body of `order`.
+    /// The body of `order`, `open` and `release`.
     package struct VolumeState: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(hasData: Bool? = nil, node: String? = nil, isEmpty: Bool? = nil) {
+        package init(hasData: Bool? = nil, node: String? = nil, isEmpty: Bool? = nil, dataBytes: Int64? = nil, asksAgain: Bool? = nil) {
             json = .emptyObject
             if let hasData { self.hasData = hasData }
             if let node { self.node = node }
             if let isEmpty { self.isEmpty = isEmpty }
+            if let dataBytes { self.dataBytes = dataBytes }
+            if let asksAgain { self.asksAgain = asksAgain }
         }
         package var hasData: Bool { get { json[bool: "hasData"] } set { json[bool: "hasData"] = newValue } }
         package var node: String? { get { json[stringOrNil: "node"] } set { json[stringOrNil: "node"] = newValue } }
         package var isEmpty: Bool { get { json[bool: "isEmpty"] } set { json[bool: "isEmpty"] = newValue } }
+        package var dataBytes: Int64 { get { json[int64: "dataBytes"] } set { json[int64: "dataBytes"] = newValue } }
+        package var asksAgain: Bool { get { json[bool: "asksAgain"] } set { json[bool: "asksAgain"] = newValue } }
     }
 
     /// The response to `order`.
@@ -1198,19 +1358,21 @@ package enum KeelsonV1 {
     package struct VolumeReport: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(request: String? = nil, action: String? = nil, message: String? = nil, error: String? = nil, hasData: Bool? = nil) {
+        package init(request: String? = nil, action: String? = nil, message: String? = nil, error: String? = nil, hasData: Bool? = nil, backup: String? = nil) {
             json = .emptyObject
             if let request { self.request = request }
             if let action { self.action = action }
             if let message { self.message = message }
             if let error { self.error = error }
             if let hasData { self.hasData = hasData }
+            if let backup { self.backup = backup }
         }
         package var request: String? { get { json[stringOrNil: "request"] } set { json[stringOrNil: "request"] = newValue } }
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
         package var message: String? { get { json[stringOrNil: "message"] } set { json[stringOrNil: "message"] = newValue } }
         package var error: String? { get { json[stringOrNil: "error"] } set { json[stringOrNil: "error"] = newValue } }
         package var hasData: Bool { get { json[bool: "hasData"] } set { json[bool: "hasData"] = newValue } }
+        package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
     }
 
     /// A value in the body of `PUT volumes/kept/NODE`.
@@ -1226,6 +1388,46 @@ package enum KeelsonV1 {
         package var time: String? { get { json[stringOrNil: "time"] } set { json[stringOrNil: "time"] = newValue } }
         package var bytes: Int64 { get { json[int64: "bytes"] } set { json[int64: "bytes"] = newValue } }
         package var claim: String? { get { json[stringOrNil: "claim"] } set { json[stringOrNil: "claim"] = newValue } }
+    }
+
+    /// The imported images of a node, at `volumes/images/NODE`.
+    package struct ImageList: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(items: [SavedImage]? = nil, isEnabled: Bool? = nil, keyMark: String? = nil, uploaded: [String]? = nil, from: String? = nil) {
+            json = .emptyObject
+            if let items { self.items = items }
+            if let isEnabled { self.isEnabled = isEnabled }
+            if let keyMark { self.keyMark = keyMark }
+            if let uploaded { self.uploaded = uploaded }
+            if let from { self.from = from }
+        }
+        package var items: [SavedImage] { get { json[views: "items"] } set { json[views: "items"] = newValue } }
+        package var isEnabled: Bool { get { json[bool: "isEnabled"] } set { json[bool: "isEnabled"] = newValue } }
+        package var keyMark: String? { get { json[stringOrNil: "keyMark"] } set { json[stringOrNil: "keyMark"] = newValue } }
+        package var uploaded: [String] { get { json[strings: "uploaded"] } set { json[strings: "uploaded"] = newValue } }
+        package var from: String? { get { json[stringOrNil: "from"] } set { json[stringOrNil: "from"] = newValue } }
+    }
+
+    /// An image archive, as the digests of its pieces in the backup location.
+    package struct SavedImage: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(id: String? = nil, names: [String]? = nil, bytes: Int64? = nil, pieces: [String]? = nil, isSaved: Bool? = nil, refusal: String? = nil) {
+            json = .emptyObject
+            if let id { self.id = id }
+            if let names { self.names = names }
+            if let bytes { self.bytes = bytes }
+            if let pieces { self.pieces = pieces }
+            if let isSaved { self.isSaved = isSaved }
+            if let refusal { self.refusal = refusal }
+        }
+        package var id: String { get { json[string: "id"] } set { json[string: "id"] = newValue } }
+        package var names: [String] { get { json[strings: "names"] } set { json[strings: "names"] = newValue } }
+        package var bytes: Int64 { get { json[int64: "bytes"] } set { json[int64: "bytes"] = newValue } }
+        package var pieces: [String] { get { json[strings: "pieces"] } set { json[strings: "pieces"] = newValue } }
+        package var isSaved: Bool { get { json[bool: "isSaved"] } set { json[bool: "isSaved"] = newValue } }
+        package var refusal: String? { get { json[stringOrNil: "refusal"] } set { json[stringOrNil: "refusal"] = newValue } }
     }
 
     /// The response to `GET` and `PUT` of an upload.
@@ -1311,17 +1513,19 @@ package enum KeelsonV1 {
     package struct RecordedVolume: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(backup: String? = nil, password: String? = nil, token: String? = nil, relay: Relay? = nil) {
+        package init(backup: String? = nil, password: String? = nil, token: String? = nil, relay: Relay? = nil, claim: String? = nil) {
             json = .emptyObject
             if let backup { self.backup = backup }
             if let password { self.password = password }
             if let token { self.token = token }
             if let relay { self.relay = relay }
+            if let claim { self.claim = claim }
         }
         package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
         package var password: String { get { json[string: "password"] } set { json[string: "password"] = newValue } }
         package var token: String { get { json[string: "token"] } set { json[string: "token"] = newValue } }
         package var relay: Relay? { get { json[viewOrNil: "relay"] } set { json[viewOrNil: "relay"] = newValue } }
+        package var claim: String? { get { json[stringOrNil: "claim"] } set { json[stringOrNil: "claim"] = newValue } }
     }
 
     /// Where a worker pod reaches its repository.

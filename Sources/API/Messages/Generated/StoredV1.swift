@@ -1,7 +1,7 @@
 // Generated from Sources/Tools/Generate/Schemas by `make views`. Do not edit.
 // swift-format-ignore-file
 
-internal import KeelsonObjectModel
+package import KeelsonObjectModel
 package import ResourceModel
 
 package enum StoredV1 {
@@ -63,7 +63,7 @@ package enum StoredV1 {
     package struct RestoreMarker: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(request: String? = nil, restoredTo: String? = nil, location: String? = nil, isRehearsal: Bool? = nil, time: Int64? = nil, isFinished: Bool? = nil, isPointInTime: Bool? = nil) {
+        package init(request: String? = nil, restoredTo: String? = nil, location: String? = nil, isRehearsal: Bool? = nil, time: Int64? = nil, isFinished: Bool? = nil, isPointInTime: Bool? = nil, cluster: String? = nil) {
             json = .emptyObject
             if let request { self.request = request }
             if let restoredTo { self.restoredTo = restoredTo }
@@ -72,6 +72,7 @@ package enum StoredV1 {
             if let time { self.time = time }
             if let isFinished { self.isFinished = isFinished }
             if let isPointInTime { self.isPointInTime = isPointInTime }
+            if let cluster { self.cluster = cluster }
         }
         package var request: String { get { json[string: "request"] } set { json[string: "request"] = newValue } }
         package var restoredTo: String? { get { json[stringOrNil: "restoredTo"] } set { json[stringOrNil: "restoredTo"] = newValue } }
@@ -80,6 +81,7 @@ package enum StoredV1 {
         package var time: Int64? { get { json[int64OrNil: "time"] } set { json[int64OrNil: "time"] = newValue } }
         package var isFinished: Bool { get { json[bool: "isFinished"] } set { json[bool: "isFinished"] = newValue } }
         package var isPointInTime: Bool { get { json[bool: "isPointInTime"] } set { json[bool: "isPointInTime"] = newValue } }
+        package var cluster: String? { get { json[stringOrNil: "cluster"] } set { json[stringOrNil: "cluster"] = newValue } }
     }
 
     /// Describes the repository of a claim's backups.
@@ -139,5 +141,35 @@ package enum StoredV1 {
         package var pods: [String] { get { json[strings: "pods"] } set { json[strings: "pods"] = newValue } }
         package var source: String? { get { json[stringOrNil: "source"] } set { json[stringOrNil: "source"] = newValue } }
         package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
+    }
+
+    /// Digests of what the last recovery file holds.
+    package struct RecoveryStamp: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(time: String? = nil, access: String? = nil, member: String? = nil, flags: String? = nil) {
+            json = .emptyObject
+            if let time { self.time = time }
+            if let access { self.access = access }
+            if let member { self.member = member }
+            if let flags { self.flags = flags }
+        }
+        package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
+        package var access: String { get { json[string: "access"] } set { json[string: "access"] = newValue } }
+        package var member: String { get { json[string: "member"] } set { json[string: "member"] = newValue } }
+        package var flags: String { get { json[string: "flags"] } set { json[string: "flags"] = newValue } }
+    }
+
+    /// The files flags.json and restore.json of a recovered data directory.
+    package struct RecoveredFlags: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(flags: [String]? = nil, environment: StringMap? = nil) {
+            json = .emptyObject
+            if let flags { self.flags = flags }
+            if let environment { self.environment = environment }
+        }
+        package var flags: [String] { get { json[strings: "flags"] } set { json[strings: "flags"] = newValue } }
+        package var environment: StringMap { get { json[view: "environment"] } set { json[view: "environment"] = newValue } }
     }
 }

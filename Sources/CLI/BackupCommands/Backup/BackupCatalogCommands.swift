@@ -16,8 +16,16 @@ internal import VolumeProtocol
 /// `keelson backup list`.
 struct BackupListCommand: LocationCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the backups, newest first.",
-        discussion: "keelson backup list\nkeelson backup list --from s3://bucket/prod")
+        commandName: "list", abstract: "List the backups, newest first, or show what one holds.",
+        discussion:
+            "keelson backup list\nkeelson backup list before-upgrade\nkeelson backup list --from s3://bucket/prod"
+    )
+
+    @Argument(help: "The name of a backup.") var name: String?
+    @Option(
+        help: ArgumentHelp(
+            "With --from, the file with the backups' encryption key.", valueName: "file"))
+    var encryptionKeyFile: String?
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
     @OptionGroup var location: LocationChoice
@@ -27,8 +35,18 @@ struct BackupListCommand: LocationCommand {
         guard output == nil || output == "json" else {
             throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
         }
-        let list: KeelsonV1.SnapshotList = try location.catalog()?.list ?? session.backups()
-        guard !list.items.isEmpty else {
+        guard encryptionKeyFile == nil || location.from != nil else {
+            throw CommandFailure("--encryption-key-file needs --from")
+        }
+        let catalog: BackupCatalog? = try location.catalog(
+            keyFile: encryptionKeyFile ?? BackupEnvironment.keyFile)
+        if let name {
+            return try show(try catalog?.named(name) ?? session.backups(named: name), name)
+        }
+        let list: KeelsonV1.SnapshotList = try catalog?.list() ?? session.backups()
+        let points: [RestorePoints.Entry] =
+            catalog == nil && output == nil ? RestorePoints(session).all() : []
+        guard !list.items.isEmpty || !points.isEmpty else {
             throw CommandFailure("no backups found in \(list.location ?? "the cluster's location")")
         }
         guard output == nil else {
@@ -37,7 +55,7 @@ struct BackupListCommand: LocationCommand {
         let rows: [[String]] = list.items.map {
             [
                 $0.name ?? "<scheduled>", $0.time, "r\($0.revision)", $0.expires ?? "<retention>",
-                $0.cluster,
+                $0.cluster, $0.state ?? "unknown",
             ].map { PlainText.line($0) }
         }
         let remarks: [String?] =
@@ -46,9 +64,69 @@ struct BackupListCommand: LocationCommand {
                 "Every moment from \($0.first) to \($0.last) can be restored (cluster \($0.cluster))."
             }
         Standard.say(
-            PrintedTable(names: ["NAME", "TIME", "REVISION", "KEPT UNTIL", "CLUSTER"], rows: rows)
-                .lines)
+            PrintedTable(
+                names: ["NAME", "TIME", "REVISION", "KEPT UNTIL", "CLUSTER", "STATE"], rows: rows
+            ).lines)
+        let gaps: [String] = list.items.prefix(1).flatMap { item in
+            item.gaps.map { "The newest backup lacks the \($0)." }
+        }
+        if !gaps.isEmpty { Standard.say([""] + gaps.map { PlainText.line($0) }) }
+        if !points.isEmpty {
+            Standard.say(
+                [""]
+                    + PrintedTable(
+                        names: ["RESTORE POINT", "TIME", "OBJECTS"],
+                        rows: points.map { [$0.name, $0.time, "\($0.objectCount)"] }
+                    ).lines)
+        }
         Standard.say([""] + remarks.compactMap { $0.map { PlainText.line($0) } })
+    }
+
+    private func show(_ list: KeelsonV1.SnapshotList, _ name: String) throws {
+        guard list.items.contains(where: { $0.name == name }) else {
+            throw CommandFailure(
+                "no backup is named \(GoText.quoted(name)): see keelson backup list")
+        }
+        let backup: KeelsonV1.Snapshot = try list.only(name)
+        guard output == nil else {
+            return Standard.write(try ObjectOutput("json").checkedText(of: backup.json, nil))
+        }
+        Standard.say(backup.contents.map { PlainText.line($0) })
+    }
+}
+
+extension KeelsonV1.Snapshot {
+    /// What it holds, for a person.
+    var contents: [String] {
+        let head: String =
+            "Backup \(name ?? "of " + time): \(state ?? "unknown"), with all objects as of r\(revision) (\(time))"
+        guard let record else {
+            return [
+                head,
+                "Its volumes are not known: it is of an earlier release, or its record needs the key.",
+            ]
+        }
+        let taken: Int64 = Timestamp.seconds(time) ?? 0
+        var rows: [[String]] = record.claims.map { claim in
+            let backup: VolumeBackup? =
+                claim.missing == nil ? claim.backup.flatMap(VolumeBackup.init(name:)) : nil
+            let text: String? = backup.map {
+                "\($0.summary), \(HumanDuration.text(seconds: max(0, taken - $0.seconds))) before the objects"
+            }
+            return [
+                "claim \(claim.namespace)/\(claim.name)", text ?? "no data: \(claim.missing ?? "")",
+            ]
+        }
+        rows += record.files.map { [$0.name, $0.missing.map { "no data: " + $0 } ?? "its files"] }
+        rows += record.sets.map {
+            [
+                "manifestset \($0.name)",
+                $0.commit.isEmpty ? "no commit" : "commit " + $0.commit.prefix(8),
+            ]
+        }
+        return [head]
+            + (rows.isEmpty
+                ? [] : PrintedTable(names: ["WHAT", "THE BACKUP HOLDS"], rows: rows).lines)
     }
 }
 

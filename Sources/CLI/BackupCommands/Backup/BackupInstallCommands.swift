@@ -118,7 +118,7 @@ struct BackupInstallCommand: ClusterCommand {
             if change.dryRun == .none {
                 try session.apply(object, at: place, manager: change.manager("install"))
             }
-            try change.say("applied", place, object, session)
+            try change.say("applied", place, Self.printable(object), session)
         }
         guard change.dryRun == .none, let limit, limit > .zero else { return }
         try wait(for: limit, session)
@@ -231,6 +231,17 @@ struct BackupInstallCommand: ClusterCommand {
                 "POST", "/api/v1/namespaces/default/podtemplates?dryRun=All&fieldValidation=Strict",
                 trial)
         }
+    }
+
+    /// `kubectl apply` copies a manifest into an annotation of at most 256 KiB, which a system's CA bundle exceeds in base64.
+    static func printable(_ object: JSON) -> JSON {
+        var secret = CoreV1.Secret(object)
+        guard let bundle = secret.data[BackupSecret.authorities].flatMap(Base64.decode),
+            bundle.count > 128 << 10
+        else { return object }
+        secret.data[BackupSecret.authorities] = nil
+        secret.stringData[BackupSecret.authorities] = String(decoding: bundle, as: UTF8.self)
+        return secret.json
     }
 
     /// The credentials, the endpoint and the CA bundle for the recorder's Secrets.

@@ -27,8 +27,10 @@ struct BackupNowCommand: ClusterCommand {
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
+        // Two commands may begin in the same second.
         let name: String =
             name ?? "manual-" + Timestamp.text(seconds: Standard.nowSeconds).filter(\.isNumber)
+            + "\(Int.random(in: 100...999))"
         guard NamedBackup.isValid(name) else {
             throw CommandFailure(
                 "invalid name \(GoText.quoted(name)): expected up to 63 lower-case letters, digits and hyphens that begin with a letter, and are not a moment such as r4711"
@@ -51,18 +53,41 @@ struct BackupNowCommand: ClusterCommand {
                 "a backup named \(name) exists already: choose another name, or run keelson backup prune \(name)"
             )
         }
-        // A restore takes the last backup of each volume before its moment, so the volumes go first.
+        // The record names the backups that exist by then, so the volumes and files go first.
         try backUpVolumes(session)
+        if before.now != nil { try awaitFiles(session) }
         let taken: KeelsonV1.Snapshot = try take(
-            .init(name: name, keepSeconds: milliseconds / 1_000), session)
+            .init(name: name, keepSeconds: milliseconds / 1_000, since: before.now), session)
         Standard.say([
             PlainText.line(
                 "Saved backup \(name) (r\(taken.revision)) in \(location). It is kept until \(taken.expires ?? "")."
             ),
             "To restore it, run: keelson restore --all --to \(name)",
         ])
+        for file in taken.record?.files ?? [] where !file.isExempt {
+            if let reason = file.missing {
+                Standard.complain(
+                    PlainText.line("Warning: the \(file.name) is not backed up: \(reason)"))
+            }
+        }
         if session.failureCount > 0 {
-            throw CommandFailure("backup \(name) is incomplete, because of the errors above")
+            throw CommandFailure(
+                "backup \(name) is incomplete, because of the errors above. It is listed as partial"
+            )
+        }
+    }
+
+    /// Servers and nodes send uploaded models and imported images by themselves, soon after they get them.
+    private func awaitFiles(_ session: Session) throws {
+        let deadline: ContinuousClock.Instant = .now + .seconds(600)
+        let line = LiveLine(isSaidOnPipes: true)
+        defer { line.end() }
+        while .now < deadline,
+            let file = try session.backups(.init(dryRun: true)).items.first?.record?.files.first(
+                where: \.isPending)
+        {
+            line.show(PlainText.line("waiting for the backup of the " + file.name))
+            Standard.pause(.seconds(1))
         }
     }
 
@@ -97,7 +122,7 @@ struct BackupNowCommand: ClusterCommand {
             }
             do {
                 let volume = try ClaimVolume(session, name: claim.name, namespace: claim.namespace)
-                try volume.follow(try volume.post("/backup").request)
+                try volume.follow(try volume.post("/backup").request, acceptsLater: true)
             } catch {
                 session.tell(
                     PlainText.line(

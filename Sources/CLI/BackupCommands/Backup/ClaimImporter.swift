@@ -33,7 +33,7 @@ final class ClaimImporter: VolumeFiller {
             let (origin, backup, ownsFiles) = try await claims.choose(
                 &record, saved: saved, present: present, isRetained: isRetained,
                 find: {
-                    try await source.find($0, atOrBefore: claims.seconds)?.backup
+                    try await source.find($0, atOrBefore: $1)?.origin
                 })
         else { return [:] }
         guard present == nil || claims.overwrites else {

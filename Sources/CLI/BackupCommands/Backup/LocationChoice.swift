@@ -20,8 +20,11 @@ struct LocationChoice: ParsableArguments {
     mutating func validate() { from = from ?? BackupEnvironment.location }
 
     /// Nil without `--from`.
-    func catalog() throws -> BackupCatalog? {
-        try from.map { try BackupCatalog(openBackupStore($0), cluster: fromCluster) }
+    func catalog(keyFile: String? = nil) throws -> BackupCatalog? {
+        try from.map {
+            try BackupCatalog(
+                openBackupStore($0), cluster: fromCluster, keys: BackupKeys(file: keyFile))
+        }
     }
 }
 
@@ -45,13 +48,22 @@ extension LocationCommand {
 }
 
 extension Session {
+    /// The backups of a name, with what they hold. A tenant learns only of the claims of the namespace.
+    func backups(named name: String) throws -> KeelsonV1.SnapshotList {
+        try backups(nil, query: [("name", name), ("namespace", namespace)])
+    }
+
     /// Without a request, it lists the cluster's backups.
-    func backups(_ request: KeelsonV1.SnapshotRequest? = nil) throws -> KeelsonV1.SnapshotList {
+    func backups(_ body: KeelsonV1.SnapshotRequest? = nil, query: [(String, String)] = []) throws
+        -> KeelsonV1.SnapshotList
+    {
+        var request = ClusterClient.Request(
+            body == nil ? "GET" : "POST", RecorderLink.historyRoute + "/backups")
+        request.query = query
+        if let body { request.body = body.json.encoded }
         do {
             return try ClaimVolume.plainly {
-                try client.call(
-                    request == nil ? "GET" : "POST", RecorderLink.historyRoute + "/backups",
-                    request?.json)
+                try client.json(request)
             }
         } catch let failure as APIFailure where failure.code == 404 {
             throw CommandFailure(

@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import BackupService
 internal import Backups
 internal import CommandSupport
 internal import Encryption
@@ -18,13 +19,37 @@ enum RecordingReport {
             + (ClaimVolume.age(claim).map { "backup \($0), \(method)" } ?? "no backup")
     }
 
+    /// For the location of a Keelson cluster: what its newest backup holds.
+    private static func showNewest(
+        in location: String, cluster: String?, keys: BackupKeys, asJSON: Bool
+    ) throws {
+        let store: any BackupStore = try openBackupStore(location)
+        guard
+            var newest = try BackupCatalog(store, cluster: cluster, keys: keys).list().items.first,
+            let snapshot = SnapshotName(newest.file)
+        else {
+            throw CommandFailure(
+                "\(location) has no recording and no backups: see keelson backup run")
+        }
+        newest.record = try store.record(of: snapshot, keys: keys)
+        if asJSON {
+            let document: JSON = [
+                "items": [newest.json], "problems": .array(newest.gaps.map(JSON.string)),
+            ]
+            Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
+        } else {
+            Standard.say(newest.contents.map { PlainText.line($0) })
+        }
+        if !newest.gaps.isEmpty { throw CommandFailure.told }
+    }
+
     static func show(_ location: String, cluster: String?, keys: BackupKeys, asJSON: Bool) throws {
         let now: Int64 = HostClock.now() / 1_000_000
         let timelines: [Timeline] = try Timeline.all(in: try openBackupStore(location))
         let statuses: [RecordingStatus] = try OpenedBackup.statuses(in: location, keys: keys)
             .filter { $0.covers(cluster ?? $0.cluster) }
         guard !statuses.isEmpty else {
-            throw CommandFailure("\(location) has no recording: see keelson backup run")
+            return try showNewest(in: location, cluster: cluster, keys: keys, asJSON: asJSON)
         }
         var (items, problems): ([JSON], [String]) = ([], [])
         for status in statuses {

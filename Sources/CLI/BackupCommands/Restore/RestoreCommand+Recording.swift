@@ -51,7 +51,8 @@ extension RestoreCommand {
 
     /// Has the restore fill its claims; nil for a backup that can have no volumes.
     func addVolumes(
-        to restore: BackupRestore, of opened: OpenedBackup, at moment: Moment?, _ session: Session
+        to restore: BackupRestore, of opened: OpenedBackup, at moment: Moment?,
+        named: KeelsonV1.Snapshot?, _ session: Session
     ) throws -> SavedClaims? {
         guard backup.from == nil || opened.timeline != nil else {
             guard overwriteVolumes else { return nil }
@@ -61,7 +62,8 @@ extension RestoreCommand {
         }
         let claims = SavedClaims(
             restore.source, isCopy: restore.selection.isCopy, overwrites: overwriteVolumes)
-        claims.seconds = moment.map {
+        claims.goal.named = named
+        claims.goal.seconds = (named.flatMap { Moment($0.time) } ?? moment).map {
             if case .time(let time) = $0 { time / 1_000 } else { opened.state.milliseconds / 1_000 }
         }
         // A server of the target may read the directory too.

@@ -29,25 +29,18 @@ extension RestoreCommand {
         var claims: SavedClaims?
     }
 
-    /// Nil unless `--to` is a name.
+    /// Nil unless `--to` is a name. From a location it lacks its record, which needs the key.
     func namedBackup(_ session: Session) throws -> KeelsonV1.Snapshot? {
         guard let to, NamedBackup.isValid(to) else { return nil }
-        let list: KeelsonV1.SnapshotList =
-            try backup.from.map {
-                try BackupCatalog(openBackupStore($0), cluster: backup.fromCluster).list
-            } ?? session.backups()
-        let found: [KeelsonV1.Snapshot] = list.items.filter { $0.name == to }
-        guard Set(found.map(\.cluster)).count == 1 else {
-            throw CommandFailure(
-                found.isEmpty
-                    ? "invalid --to \(GoText.quoted(to)): expected an RFC 3339 time, an age such as 10m, a revision such as r4711, or a name from keelson backup list"
-                    : "several clusters have a backup named \(to): choose one with --from-cluster")
-        }
-        return found.first
+        return try
+            (backup.from.map {
+                try BackupCatalog(openBackupStore($0), cluster: backup.fromCluster).named(to)
+            } ?? session.backups(named: to)).only(to)
     }
 
     func source(
-        _ opened: OpenedBackup?, at moment: Moment?, _ selection: RestoreSelection,
+        _ opened: OpenedBackup?, at moment: Moment?, named: KeelsonV1.Snapshot?,
+        _ selection: RestoreSelection,
         _ session: Session
     ) async throws -> Source {
         var source: Source
@@ -62,7 +55,8 @@ extension RestoreCommand {
                 opened, selection, toNamespace: toNamespace, session)
             source = Source(destination: restore.destination, state: opened.state)
             if prune { source.pruning = try await restore.pruning() }
-            source.claims = try addVolumes(to: restore, of: opened, at: moment, session)
+            source.claims = try addVolumes(
+                to: restore, of: opened, at: moment, named: named, session)
             if restore.portability.isMove {
                 source.remarks.append(
                     "The backup is of another cluster, so that cluster's system objects are skipped."
@@ -81,8 +75,17 @@ extension RestoreCommand {
             (restore.options.toNamespace, restore.options.overwritesVolumes) = (
                 toNamespace, overwriteVolumes
             )
+            restore.options.backup = named
+            if case .time(let time)? = named.flatMap({ Moment($0.time) }) {
+                restore.options.milliseconds = time
+            }
             source = Source(destination: restore, state: restore.state)
             if prune { source.pruning = try restore.pruning() }
+        }
+        if let named, named.record == nil {
+            source.remarks.append(
+                "The backup \(named.name ?? "") has no record, so whether it is complete is unknown. Volumes get their last backup before it."
+            )
         }
         if undo == nil {
             source.namespace = toNamespace ?? selection.namespace
@@ -120,7 +123,8 @@ extension RestoreCommand {
             // The names have to fit into one request.
             if let history = try point.revision.map({
                 try ClusterRestore(to: .revision($0), selection, session)
-            }),
+            }
+            ),
                 history.isExact, history.options.json.encoded.count < 2 << 20
             {
                 pruning.recoverableClaims = try history.keptClaims(needsArchive: false)
@@ -129,6 +133,15 @@ extension RestoreCommand {
                 )
             }
         } catch let failure as APIFailure where [404, 410].contains(failure.code) {}
+        // Through the API a deleted claim comes back as a new one, without its data.
+        for name in point.changed where name.kind == ObjectName.claims && point.volumes[name] == nil
+        {
+            guard try await APIObjects(session).findIfPermitted(name) == nil else { continue }
+            session.tell(
+                PlainText.line(
+                    "error: \(name) comes back empty, since the cluster's history does not have that moment. For its data, see keelson volume list -A"
+                ))
+        }
         let restore: BackupRestore = try await BackupRestore(
             opened, selection, toNamespace: nil, session)
         return Source(

@@ -23,7 +23,7 @@ package struct RestoreCommand: ClusterCommand {
             saves a restore point, prints the command that undoes the run, restores, waits until \
             the workloads are ready, and reads the result back. \
             An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
-            a revision such as r4711, or the name of a backup. With --from, the objects come from a recording or an etcd \
+            a revision such as r4711, or the name of a backup. A name gives that backup's data, or fails. With --from, the objects come from a recording or an etcd \
             snapshot, and go through the API of any Kubernetes cluster, with the volumes that the location has.
 
             keelson restore -n shop --to 10m
@@ -84,17 +84,35 @@ package struct RestoreCommand: ClusterCommand {
     }
 
     func run(_ session: Session) throws {
+        if let to, undo == nil, backup.from == nil, to.contains("before-"),
+            let file = try RestorePoints(session).file(named: to)
+        {
+            guard !all, !session.namespaceIsGiven, objects.isEmpty else {
+                throw CommandFailure(
+                    "the restore point \(to) names its own objects: leave out --all, --namespace and names"
+                )
+            }
+            var command: RestoreCommand = self
+            (command.undo, command.to) = (file, nil)
+            return try command.run(session)
+        }
         let waitTimeout: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let selection: RestoreSelection = try selection(session)
         var backup: BackupSourceOptions = backup
-        let named: KeelsonV1.Snapshot? = try namedBackup(session)
+        var named: KeelsonV1.Snapshot? = try namedBackup(session)
         if backup.from != nil, let named { backup.fromCluster = named.cluster }
         let moment: Moment? = try (named.map { "r\($0.revision)" } ?? to).map {
             try HistoryRequests.moment($0, flag: "to")
         }
         let opened: OpenedBackup? = try backup.open(at: moment, file: undo)
-        try session.perform {
-            let source: Source = try await source(opened, at: moment, selection, session)
+        if let from = backup.from, let opened,
+            let snapshot = named.flatMap({ SnapshotName($0.file) })
+        {
+            named?.record = try openBackupStore(from).record(of: snapshot, keys: opened.keys)
+        }
+        try session.perform { [named] in
+            let source: Source = try await source(
+                opened, at: moment, named: named, selection, session)
             (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
             try await restore(source, selection, opened, waitTimeout, session)
         }
@@ -112,6 +130,9 @@ package struct RestoreCommand: ClusterCommand {
         var engine: RestoreEngine = RestoreEngine(destination, pruning: source.pruning)
         (engine.allowsDataLoss, engine.awaitsVolumes) = (allowDataLoss, !noWait)
         let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none || !yes)
+        if let refusal = source.claims?.refusal {
+            throw CommandFailure(PlainText.line("nothing was changed: \(refusal)"))
+        }
         if undo == nil { try requireObjects(in: plan, selection, at: source.state.time) }
         var document: JSON = [
             "revision": .integer(source.state.revision.rawValue),
@@ -169,6 +190,8 @@ package struct RestoreCommand: ClusterCommand {
         }
         let line: LiveLine? = output == nil ? LiveLine(isSaidOnPipes: false) : nil
         var count: Int = 0
+        var interrupt: OverwriteInterrupt?
+        defer { interrupt?.end() }
         let (done, findings): ([RestoreRecord], [RestoreEngine.Finding]) = try await engine.execute
         { saved in
             var point: RestorePoint = saved
@@ -179,11 +202,16 @@ package struct RestoreCommand: ClusterCommand {
                 keys: try opened?.keys ?? BackupKeys(file: nil), keyFile: backup.encryptionKeyFile,
                 cluster)
             document["undo"] = .string(command)
+            interrupt = OverwriteInterrupt(
+                session,
+                isActive: try destination.volumes.contains(where: \.overwrites)
+                    && session.isKeelson())
             say("To undo this, run: " + command)
         } report: { _ in
             count += 1
             line?.show("restoring: \(count) of \(plan.count) objects")
         } settle: { done in
+            interrupt?.watch(destination.volumes)
             line?.end(done.summary(isDryRun: false))
             for record in done where record.error != nil { session.show(record, isDryRun: false) }
             // The plan of --from has said that a backup has no volume contents.

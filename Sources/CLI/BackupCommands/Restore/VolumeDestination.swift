@@ -67,7 +67,7 @@ final class VolumeDestination: RestoreDestination {
             backups[name] = backup
             sources[name] =
                 accepted.warning
-                ?? "volume \(name.namespace ?? "")/\(name.name): from \(backup.summary)"
+                ?? "volume \(name.namespace ?? "")/\(name.name): from \(backup.summary(nowSeconds: Standard.nowSeconds))"
             requests.append(
                 KeelsonV1.RestoredVolume(
                     namespace: name.namespace ?? "", name: name.name, id: accepted.request ?? "",
@@ -111,14 +111,16 @@ final class VolumeDestination: RestoreDestination {
         // The backup may be of an earlier claim of this name.
         let list: KeelsonV1.BackupList = try ClaimVolume(session, name).backups()
         var saved = PersistentVolumeClaim(claim)
-        for (item, uid) in zip(list.items, list.claimUIDs) {
-            guard let backup = VolumeBackup(name: item), backup.seconds <= seconds ?? .max else {
-                continue
-            }
-            saved.metadata.uid = uid
-        }
+        let history = ClaimHistory(
+            zip(list.items, list.claimUIDs).compactMap { item, uid in
+                guard let backup = VolumeBackup(name: item),
+                    let owner = ClaimIdentity(saved)?.with(uid: uid)
+                else { return nil }
+                return ClaimHistory.Backup(backup, of: owner)
+            })
+        saved.metadata.uid = history.owner(at: seconds)?.uid ?? saved.uid
         var record = RestoreRecord(name, .same)
-        filler.claims.seconds = seconds
+        filler.claims.goal = DataGoal(seconds: seconds)
         _ = try await filler.plan(
             &record, saved: saved.json, present: claim, isRetained: false, isWriting: false)
         guard let backup = filler.claims.chosen[name]?.backup else {

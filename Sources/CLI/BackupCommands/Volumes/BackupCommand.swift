@@ -19,7 +19,8 @@ package struct BackupCommand: ParsableCommand {
             """,
         subcommands: [
             BackupNowCommand.self, BackupListCommand.self, BackupStatusCommand.self,
-            BackupVerifyCommand.self, BackupPruneCommand.self, BackupInstallCommand.self,
+            BackupVerifyCommand.self, BackupPruneCommand.self, RecoveryFileCommand.self,
+            BackupInstallCommand.self,
             BackupUninstallCommand.self,
             BackupRunCommand.self,
         ])
@@ -82,9 +83,14 @@ struct BackupStatusCommand: LocationCommand {
             problems.append("the cluster has no backups: create backuppolicy/default")
         }
         problems += ClaimVolume.problems(in: claims)
-        var uncovered: [String] = [
-            "container images and model files", "the backups' key and S3 credentials",
-        ]
+        let isRecorder: Bool = policy[optional: \.remarks] != nil
+        var uncovered: [String] =
+            isRecorder
+            ? ["container images and model files", "the backups' key and S3 credentials"]
+            : ["images and models that are downloaded", "the backups' key and S3 credentials"]
+        // Only an administrator is told, and a location that cannot be listed is among the problems.
+        let note: String? =
+            isRecorder || policy.location == nil ? nil : try? session.backups().recoveryNote
         uncovered += Self.volumesWithoutClaims(session)
         if policy.isRemote == false {
             uncovered.append("the loss of the disk with the backup directory")
@@ -104,6 +110,7 @@ struct BackupStatusCommand: LocationCommand {
         Standard.say(PrintedTable(names: names, rows: items.map(Self.row)).lines)
         Standard.say(policy.remarks.map { PlainText.line($0) })
         Standard.say(["", "Not covered: " + uncovered.joined(separator: "; ") + "."])
+        if let note { Standard.say(PlainText.line(note)) }
         guard !problems.isEmpty else { return }
         Standard.say([
             "", Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"),

@@ -98,7 +98,7 @@ struct VolumeBackupCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
-        try volume.follow(try volume.post("/backup").request)
+        try volume.follow(try volume.post("/backup").request, acceptsLater: true)
     }
 }
 
@@ -158,6 +158,9 @@ struct VolumeRestoreCommand: ClusterCommand {
                 Standard.say("To undo this, run: " + undo)
             } report: { _ in
             } settle: { _ in
+                let interrupt = OverwriteInterrupt(session, isActive: try session.recorder() == nil)
+                interrupt.watch(destination.volumes)
+                defer { interrupt.end() }
                 for request in destination.volumes {
                     try volume.follow(request.id ?? "")
                 }

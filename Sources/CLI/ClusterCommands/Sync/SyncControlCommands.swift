@@ -110,7 +110,7 @@ struct SyncPrunedCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "pruned", abstract: "Print the objects of a restore point as manifests.",
         discussion:
-            "The output includes the values of Secrets.\n\nkeelson sync pruned shop | keelson apply -f -"
+            "The output includes the values of Secrets. To bring the objects back with the data of their claims, restore the point by its name.\n\nkeelson sync pruned shop\nkeelson restore --to shop-before-prune-1 --suspend-sync"
     )
     @Argument(help: "The set.") var name: String
     @Argument(help: "The restore point (default: the newest).") var number: Int?

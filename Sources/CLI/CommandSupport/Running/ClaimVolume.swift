@@ -101,9 +101,11 @@ package struct ClaimVolume {
     }
 
     /// Shows the progress of an accepted request until it ends.
-    /// - Parameter takeOver: makes a new request if the node is lost before it has handed over.
+    /// - Parameters:
+    ///   - acceptsLater: whether a later request for a backup may take its place, since that saves the same files.
+    ///   - takeOver: makes a new request if the node is lost before it has handed over.
     package func follow(
-        _ request: String?, isQuiet: Bool = false,
+        _ request: String?, isQuiet: Bool = false, acceptsLater: Bool = false,
         takeOver: (() throws -> KeelsonV1.ClaimResponse)? = nil
     ) throws {
         let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
@@ -129,6 +131,7 @@ package struct ClaimVolume {
                 line?.end("\(label) " + PlainText.line(row.outcome.message ?? ""))
                 return
             }
+            if acceptsLater, row.action == "backup" { id = row.request }
             // The outcome is written just after the request is removed.
             if row.request == id { seen = .now }
             guard row.request ?? id == id, seen.duration(to: .now) < Self.serverTimeout else {

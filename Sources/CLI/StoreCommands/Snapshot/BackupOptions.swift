@@ -1,9 +1,11 @@
 package import ArgumentParser
 internal import BackupArchive
+internal import BackupService
 internal import Backups
 package import Encryption
 internal import Environment
 internal import HostSystem
+internal import Messages
 internal import NIOCore
 internal import Primitives
 internal import Storage
@@ -88,7 +90,7 @@ struct LocationOptions: ParsableArguments, Sendable {
 struct MomentOptions: ParsableArguments, Sendable {
     @Option(
         help: ArgumentHelp(
-            "An RFC 3339 time, an age such as 10m, or a revision such as r4711.",
+            "An RFC 3339 time, an age such as 10m, a revision such as r4711, or the name of a backup.",
             valueName: "moment"))
     var to: String?
     @Option(name: .customLong("to-revision"), help: .hidden) var revision: Int64?
@@ -105,6 +107,7 @@ struct MomentOptions: ParsableArguments, Sendable {
         guard [to != nil, revision != nil, time != nil].count(where: \.self) <= 1 else {
             throw CommandFailure.badArguments("give a revision or a time, not both")
         }
+        if let to, NamedBackup.isValid(to) { return .named(to) }
         if let toTime {
             let flag: String = to == nil ? "--to-time" : "--to"
             let time: Int64 = try pastTime(toTime, flag: flag)
@@ -206,6 +209,25 @@ struct BackupOpener {
         _ location: String, _ target: RestoreTarget, _ cluster: String?
     ) throws -> LocalSnapshot {
         let store: any BackupStore = try openBackupStore(location)
+        if case .named(let name) = target {
+            let named: KeelsonV1.Snapshot = try BackupCatalog(store, cluster: cluster, keys: keys)
+                .named(name).only(name)
+            for gap in named.gaps { complain("Warning: the backup \(name) lacks the \(gap)") }
+            // A volume without its directory would get an older backup.
+            guard
+                named.record?.claims.contains(where: { !$0.isExempt && $0.missing != nil }) != true
+                    || !isOnePass
+            else {
+                throw CommandFailure(
+                    message:
+                        "the backup \(name) is partial. For its objects, with the nearest data that there is, give --to r\(named.revision)"
+                )
+            }
+            var local: LocalSnapshot = try rebuild(
+                location, .revision(Revision(named.revision)), named.cluster)
+            local.milliseconds = ArchiveTime.milliseconds(named.time)
+            return local
+        }
         let all: [Timeline] = try Timeline.all(in: store)
         if target == .newest, cluster == nil,
             let name = try newestSaved(in: store, after: all.last?.newestMilliseconds)
@@ -234,6 +256,7 @@ struct BackupOpener {
         complain(
             "using revision \(result.revision) of \(ArchiveTime.text(result.milliseconds)): "
                 + "\(result.base.text) and \(counted(result.segmentCount, "segment"))")
+        result.snapshot.cluster = timeline.cluster
         if target != .newest { result.snapshot.milliseconds = result.milliseconds }
         result.snapshot.revisionsAhead =
             (all.map(\.newestRevision).max() ?? result.revision).rawValue - result.revision.rawValue

@@ -55,9 +55,9 @@ package struct RestoreRequest: Sendable {
     }
 
     /// Builds a store in the data directory of the settings. Blocks.
-    /// - Returns: the moment that it has, in milliseconds since 1970.
+    /// - Returns: the moment that it has, in milliseconds since 1970, and the ID of its cluster.
     package func perform(keys: BackupKeys, settings: StoreSettings, earlierRestores: Int)
-        throws(Failure) -> Int64
+        throws(Failure) -> (milliseconds: Int64, cluster: String?)
     {
         do {
             let local: LocalSnapshot = try BackupOpener(keys: keys, isOnePass: true)
@@ -74,7 +74,7 @@ package struct RestoreRequest: Sendable {
             } catch {
                 throw local.pack?.failure ?? error
             }
-            return local.moment(asked: target)
+            return (local.moment(asked: target), local.cluster)
         } catch {
             throw Failure(description: "cannot restore: " + CommandFailure(any: error).message)
         }

@@ -78,7 +78,8 @@ struct SnapshotDrillCommand: ParsableCommand {
             throw CommandFailure(message: "drill failed: the restored member has a different hash")
         }
         if try BackupOpener.isLocation(location),
-            let problem = try await problem(ofVolumesIn: image, opener.keys, scratch: scratch)
+            let problem = try await problem(
+                ofVolumesIn: image, of: local.cluster, opener.keys, scratch: scratch)
         {
             throw CommandFailure(message: "drill failed: " + problem)
         }
@@ -91,7 +92,9 @@ struct SnapshotDrillCommand: ParsableCommand {
         )
     }
 
-    private func problem(ofVolumesIn image: BackupImage, _ keys: BackupKeys, scratch: String)
+    private func problem(
+        ofVolumesIn image: BackupImage, of cluster: String?, _ keys: BackupKeys, scratch: String
+    )
         async throws -> String?
     {
         let check: VolumeCheck = VolumeCheck(location: location, keys: keys)
@@ -99,6 +102,15 @@ struct SnapshotDrillCommand: ParsableCommand {
         let result: VolumeCheck.Result = try check.share(
             of: image, day: day, usesRestic: RepositoryCheck.isAvailable)
         if let problem = result.problems.first { return problem }
+        let store: any BackupStore = try openBackupStore(location)
+        if let snapshot = try store.recordedSnapshots().filter({
+            $0.cluster == cluster && $0.revision <= image.revision
+        }).max(by: { $0.milliseconds < $1.milliseconds }),
+            let record = try store.record(of: snapshot, keys: keys),
+            let loss = try check.losses(of: BackupContents(record, name: nil)).first
+        {
+            return loss
+        }
         var models: BackupReader = BackupReader(
             image, range: .prefix("/registry/models.keelson.dev/models/"))
         while let next = models.next() {

@@ -1,6 +1,8 @@
 package import ArgumentParser
 internal import BackupArchive
 internal import Backups
+internal import HostSystem
+internal import Messages
 internal import Primitives
 internal import Recording
 internal import Storage
@@ -65,6 +67,8 @@ private struct Check {
     private mutating func verify(location: String) throws {
         let store: any BackupStore = try openLocation(location)
         let timelines: [Timeline] = try options.timelines(in: store)
+        // A record is written after its snapshot, and removed before it.
+        let recorded: [SnapshotName] = try store.recordedSnapshots()
         let names: [String] = try store.list("", after: nil).map(\.name).filter(options.wants)
             .filter { name in
                 try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
@@ -79,6 +83,15 @@ private struct Check {
                 "the backup \(named.name) is lost: \(store.path(of: named.snapshot.text)) is missing"
             )
         }
+        for snapshot in recorded
+        where options.wants(snapshot.text) && !names.contains(snapshot.text)
+            && !kept.contains(where: { $0.snapshot == snapshot })
+            && (try? store.size(of: BackupRecord.path(of: snapshot))) != nil
+        {
+            fail(
+                "\(store.path(of: snapshot.text)) is missing. Put it back, or run: keelson backup prune"
+            )
+        }
         var bad: Set<String> = []
         var contents: [BackupContents] = []
         for name in names {
@@ -86,10 +99,18 @@ private struct Check {
                 let image: BackupImage = try verify(snapshot: store.path(of: name))
                 // Retention keeps no volume backups for a snapshot that was saved by hand.
                 guard let snapshot = SnapshotName(name) else { continue }
-                contents.append(
-                    BackupContents(
-                        image, name: kept.first { $0.snapshot == snapshot }?.name,
-                        seconds: snapshot.milliseconds / 1_000))
+                let title: String? = kept.first { $0.snapshot == snapshot }?.name
+                guard let record = try store.record(of: snapshot, keys: opener.keys) else {
+                    contents.append(
+                        BackupContents(image, name: title, seconds: snapshot.milliseconds / 1_000))
+                    continue
+                }
+                contents.append(BackupContents(record, name: title))
+                for gap in record.gaps {
+                    complain(
+                        "Warning: the backup \(title ?? "of " + record.time) is partial: "
+                            + PlainText.line(gap))
+                }
             } catch {
                 bad.insert(name)
                 fail(CommandFailure(any: error).message)

@@ -30,7 +30,7 @@ struct APIHost: Sendable {
     let environment: any HostEnvironment
     let log: Logger
     var hooks: ClusterHooks = ClusterHooks()
-    var onReady: @Sendable (ServerSettings) -> Void = { _ in }
+    var onReady: @Sendable (ServerSettings, BackupDescription) -> Void = { _, _ in }
     var spaceProblem: @Sendable () -> String? = { nil }
     /// Whether no other process can run controllers on this store.
     var isAlone: @Sendable () -> Bool = { false }
@@ -148,7 +148,7 @@ struct APIHost: Sendable {
             settings: api, store: overrides.store, surroundings: surroundings, hooks: hooks,
             added: Self.kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let upkeep: @Sendable (LocalTransport) async -> Void = { transport in
-            onReady(options)
+            onReady(options, BackupDescription(store: store, transport: transport))
             async let sweeping: Void = VolumeService(store: store, transport: transport)
                 .sweepRegularly(log)
             async let keepingUploads: Void = uploads.run(transport)

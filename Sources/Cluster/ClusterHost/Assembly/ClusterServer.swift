@@ -8,6 +8,7 @@ internal import Encryption
 internal import EtcdClient
 internal import EtcdServer
 package import Logging
+internal import Messages
 internal import Runtimes
 internal import StoreModel
 
@@ -72,12 +73,14 @@ package enum ClusterServer {
         let isPrivate: Bool =
             settings.store.listenPeerURLs.isEmpty && settings.store.listenClientURLs.isEmpty
         host.isAlone = { isPrivate && !administration.acceptsPeers }
-        let (ready, isReady) = AsyncStream<Void>.makeStream()
-        host.onReady = { if !$0.machine.isRehearsal { isReady.yield() } }
+        let (ready, isReady) = AsyncStream<BackupDescription>.makeStream()
+        host.onReady = { if !$0.machine.isRehearsal { isReady.yield($1) } }
         try await withThrowingTaskGroup(of: Void.self) { group in
             // By then the store has the CA and the system's objects, for the first snapshot.
             // A rehearsal takes none.
-            group.addTask { for await _ in ready { return await backups.run() } }
+            group.addTask {
+                for await cluster in ready { return await backups.run(describer: cluster.record) }
+            }
             group.addTask { await settings.original?.warnIfRunning(log) }
             defer { group.cancelAll() }
             try await host.run(on: node.client)
@@ -97,11 +100,16 @@ package enum ClusterServer {
             store.backups, given: store.givenFlags,
             keys: store.backups.keyFile.isEmpty ? BackupKeys() : keys, member: store.name)
         seed.isNewCluster = isNewCluster
+        var flags: RecoveryFile = settings.recoveryFlags
+        flags.flags += [
+            "--node-name=" + settings.machine.nodeName,
+            "--runtime=" + (settings.machine.runtime.usesContainerd ? "containerd" : "process"),
+        ]
         return BackupSupervisor(
             node, store: EncryptingClient(node.client, settings.security.encryption),
             storeID: { try settings.storeDirectory.clusterID() }, seed: seed, member: store.name,
             formerMember: settings.isNamedForNode ? StoreSettings().name : nil,
-            atRestKey: settings.security.encryption.writeKeyID, log: log
+            atRestKey: settings.security.encryption.writeKeyID, flags: flags, log: log
         ) {
             try await environment.drill(
                 $0, location: $1, cluster: $2, in: settings.api.dataDirectory + "/drill")

@@ -65,7 +65,8 @@ struct RestoreFencing {
         var lineage: ClusterLineage = ClusterLineage(record.value)
         lineage.fork(
             as: JoinToken.randomHex(12), storeID: storeID,
-            location: policy.map { BackupPolicy($0).location }, nowSeconds: now)
+            location: policy.map { BackupPolicy($0).location }, cluster: marker?.cluster,
+            nowSeconds: now)
         if let marker { lineage.isRehearsal = marker.isRehearsal }
         if let source = marker?.location, await Self.has(lineage.nearest, at: source) {
             let name: String = "keelson-restore-" + lineage.id

@@ -21,8 +21,10 @@ package protocol RestoreSource: Sendable {
     /// The directory or prefix that it names, or that holds the snapshot that it names.
     func directory() throws -> String
     /// Builds a store in the data directory of the settings.
-    /// - Returns: the moment that it has, in milliseconds since 1970.
-    func perform(keys: BackupKeys, settings: StoreSettings, earlierRestores: Int) throws -> Int64
+    /// - Returns: the moment that it has, in milliseconds since 1970, and the ID of its cluster.
+    func perform(keys: BackupKeys, settings: StoreSettings, earlierRestores: Int) throws -> (
+        milliseconds: Int64, cluster: String?
+    )
 }
 
 /// The part of `--restore-from` that comes before the store is opened; `RestoredCluster` has the rest.
@@ -49,14 +51,15 @@ struct StoreReplacement: Sendable {
         store.clusterToken = JoinToken.randomHex(16)
         try disk.removeDirectory(staged.root)
         log.info("restoring", metadata: ["from": "\(source.location)"])
-        let moment: Int64 = try source.perform(
+        let (moment, cluster): (Int64, String?) = try source.perform(
             keys: keys, settings: store, earlierRestores: directory.formerCount)
         let now: Int64 = HostClock.unixMilliseconds
         try staged.write(
             marker: StoredV1.RestoreMarker(
                 request: source.text, restoredTo: ArchiveTime.text(moment),
                 location: try source.directory(), isRehearsal: source.isRehearsal,
-                time: max(now, (file?.restoreTime ?? 0) + 1), isPointInTime: source.isPointInTime))
+                time: max(now, (file?.restoreTime ?? 0) + 1), isPointInTime: source.isPointInTime,
+                cluster: cluster))
         try directory.moveAside(log)
         try disk.rename(staged.path, to: directory.path)
         try disk.syncDirectory(directory.root)

@@ -2,6 +2,7 @@ package import APIServer
 package import EtcdClient
 package import EtcdServer
 package import Joining
+package import Messages
 package import Transport
 
 /// What an operator decides about a server.
@@ -29,6 +30,8 @@ package struct ServerSettings: Sendable {
     package var mayTakeNodeName: Bool = false
     /// Whether it has, in place of "default".
     var isNamedForNode: Bool = false
+    /// The flags and files that a recovery file carries to another machine.
+    package var recoveryFlags = KeelsonV1.RecoveryFile()
     /// About settings that have no effect, for the log.
     package var warnings: [String] = []
 

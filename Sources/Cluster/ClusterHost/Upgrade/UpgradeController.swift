@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupPolicies
+internal import Backups
 internal import ClusterPlanning
 internal import ClusterRecords
 internal import HostSystem
@@ -229,7 +230,9 @@ final class UpgradeController: Sendable {
         )
         let taken = KeelsonV1.SnapshotList(try await client.call(APIRequest("GET", route)))
         guard !taken.items.contains(where: { $0.name == name }) else { return name }
-        let request = KeelsonV1.SnapshotRequest(name: name, keepSeconds: Self.backupSeconds)
+        let request = KeelsonV1.SnapshotRequest(
+            name: name, keepSeconds: Self.backupSeconds,
+            purpose: BackupRecord.Purpose.beforeUpgrade.rawValue)
         _ = try await client.call(
             APIRequest("POST", route, contentType: "application/json", body: request.json.encoded))
         return name

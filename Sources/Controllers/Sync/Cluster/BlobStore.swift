@@ -60,6 +60,13 @@ package struct BlobStore: Sendable {
         return nil
     }
 
+    /// The resource version at which it was saved; nil if it is missing.
+    package func version(of blob: String) async throws -> String? {
+        try await client.find("\(Self.secrets)/\(name(blob, 0))").map {
+            Resource($0).metadata.resourceVersion
+        }
+    }
+
     func removeAll(except kept: [String]) async throws {
         let selector: String =
             "\(Self.ownerLabel)=\(owner.uid),\(Self.blobLabel) notin (\(kept.joined(separator: ",")))"

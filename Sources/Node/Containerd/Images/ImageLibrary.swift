@@ -240,6 +240,43 @@ package actor ImageLibrary: ImageStore {
     }
 }
 
+extension ImageLibrary: ImageArchiver {
+    package nonisolated func importedImages() async throws(RuntimeFailure) -> [ImageRecord] {
+        // An engine that is managed elsewhere has images of its own.
+        guard paths != nil else { return [] }
+        return try await client.allImages().filter {
+            $0.digests.isEmpty && !$0.isPinned && !$0.tags.isEmpty
+                && !$0.tags.contains(PauseImage.name)
+        }
+    }
+
+    package nonisolated func hasImage(named name: String) async throws(RuntimeFailure) -> Bool {
+        try await client.image(name) != nil
+    }
+
+    package nonisolated func export(_ names: [String], to path: String) async throws(RuntimeFailure)
+    {
+        try await runBlocking { [client] () throws(RuntimeFailure) in
+            _ = try Ctr(socket: client.socket).run(["images", "export", path] + names)
+        }
+    }
+
+    package nonisolated func importArchive(at path: String) async throws(RuntimeFailure) {
+        _ = try await load { (engine) throws(RuntimeFailure) in
+            let archive: ArchiveReader = try host { () throws(HostFailure) in
+                try ArchiveReader(path)
+            }
+            return try engine.load { () throws(HostFailure) in try archive.next() }
+        }
+    }
+
+    package nonisolated var importMark: Int64 {
+        paths.flatMap { HostFiles.status($0.pendingImages) }.map {
+            Int64($0.st_mtim.tv_sec) * 1_000_000_000 + Int64($0.st_mtim.tv_nsec)
+        } ?? 0
+    }
+}
+
 /// The durable note that images are being written (docs/internals/formats/containers.md). Its
 /// writer holds a lock on it, which tells it from one that was abandoned.
 private struct PendingWrite: Sendable {

@@ -23,6 +23,17 @@ package struct ImageRecord: Sendable, Equatable {
     }
 }
 
+/// An image store that writes and reads archives.
+package protocol ImageArchiver: Sendable {
+    /// The images that no registry has, since they were imported.
+    func importedImages() async throws(RuntimeFailure) -> [ImageRecord]
+    func hasImage(named name: String) async throws(RuntimeFailure) -> Bool
+    func export(_ names: [String], to path: String) async throws(RuntimeFailure)
+    func importArchive(at path: String) async throws(RuntimeFailure)
+    /// Changes with each import, and costs next to nothing.
+    var importMark: Int64 { get }
+}
+
 /// The images of a node.
 package protocol ImageStore: Sendable {
     /// The image of a name or ID; nil if it is not on the node.

@@ -8,8 +8,12 @@ extension Operator {
     func handleBackup(_ step: Step, _ machine: Machine) throws -> Bool {
         switch step.action {
         case .backUp where setup.hasBackups && forks == 0 && desk.findServer():
-            let revision: String = try desk.request("GET", Workloads.nodes).string(
-                "metadata.resourceVersion")
+            // The revision of a list may be a heartbeat's, which is archived minutes later.
+            let note: JSON = [
+                "metadata": ["annotations": ["noted": .string("\(Scheduler.shared.now)")]]
+            ]
+            let revision: String = try desk.request("PATCH", "/api/v1/namespaces/default", note)
+                .string("metadata.resourceVersion")
             story.tell("note that the backup has revision \(revision)")
             block(for: .seconds(5))
             backup = (intent, revision, cluster.id)

@@ -77,7 +77,9 @@ final class Operator {
         block(for: .seconds(2))
         for (path, object) in objects { try desk.request("POST", path, object) }
         if setup.hasBackups {
-            try desk.request("PATCH", BackupPolicy.path, ["spec": ["drill": ["enabled": false]]])
+            try desk.request(
+                "PATCH", BackupPolicy.path,
+                ["spec": ["drill": ["enabled": false], "volumes": ["enabled": false]]])
         }
         block(for: .seconds(6))
         archive = HostFiles.names(in: Cluster.backups + "/segments").first ?? ""

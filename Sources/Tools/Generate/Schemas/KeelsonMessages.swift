@@ -87,13 +87,30 @@ extension MessageSchema {
             HistoryMoment: The response to `GET history/moment`.
               revision:Int64? time isExact:Bool
             SnapshotRequest: The body of `POST history/backups`, which takes a backup unless it prunes.
-              name? keepSeconds:Int64? prune:PruneRequest
+              name? keepSeconds:Int64? prune:PruneRequest purpose? since:Int64? dryRun:Bool show?
+              recoveryFile:Bool
             PruneRequest: Removes names, and then the backups that retention does not keep.
               names:[String] dryRun:Bool retention:JSON?
             SnapshotList: The response of `history/backups`, newest first. A POST lists what it took or removed.
-              location? retention? items:[Snapshot] ranges:[TimeRange]
+              location? retention? items:[Snapshot] ranges:[TimeRange] now:Int64?
+              recoveryFile:RecoveryFile? recoveryNote?
             Snapshot: One backup. A name keeps it until it expires.
-              time revision:Int64 cluster file name? expires?
+              time revision:Int64 cluster file name? expires? purpose? state? gaps:[String]
+              record:BackupRecord?
+            BackupRecord: Exactly what a backup holds. A location has one beside each snapshot.
+              version:Int purpose time revision:Int64 cluster parent? locationMark?
+              claims:[RecordedClaim] files:[RecordedFile] sets:[RecordedSet]
+            RecordedClaim: The volume backup of a claim, or why there is none.
+              namespace name uid backup? place? missing? isExempt:Bool
+            RecordedFile: An uploaded model or an imported image, as the digests of its pieces.
+              name digests:[String] missing? isExempt:Bool isPending:Bool
+            RecordedSet: The commit of a ManifestSet.
+              name commit
+            RecoveryFile: All that a blank machine needs to become the cluster.
+              version:Int time location encryptionKey? credentials:StringMap flags:[String]
+              files:[FlagFile]
+            FlagFile: The content, in base64, of a file that a flag names after a prefix.
+              flag prefix content
             TimeRange: A period in which every moment can be restored.
               cluster first last
             HistoryObjectList: The response to `GET history/objects`.
@@ -109,7 +126,7 @@ extension MessageSchema {
               first:Int64 last:Int64
             RestoreRequest: The body of `POST history/restore`.
               revision time objects:[RestoreTarget] overwriteVolumes:Bool dryRun:Bool namespace?
-              toNamespace? after? filter:RestoreFilter?
+              toNamespace? after? filter:RestoreFilter? backup:Snapshot?
             RestoreTarget: An object to restore.
               resource name
             RestoreFilter: Narrows a restore.
@@ -131,7 +148,7 @@ extension MessageSchema {
             ClaimStatus: The state of a claim's backups.
               namespace name node? firstBackup? lastBackup? activity? problem? exemption? method?
               lastDrill? request? action? settled? bytes:Int64? outcome:VolumeOutcome
-              isNodeReady:Bool?
+              isNodeReady:Bool? isRestoring:Bool
             VolumeOutcome: How the last request for a volume ended.
               message? error? id?
             PolicySummary: What a user may know of the backup policy. Only a recorder has remarks.
@@ -141,8 +158,9 @@ extension MessageSchema {
               node volume state
             BackupList: The response to `GET volumes/claims/NAMESPACE/NAME/backups`.
               items:[String] claimUIDs:[String] safetyMarks:[String]
-            ClaimRequest: The body of a claim's `backup`, `restore`, `import` and `move`.
+            ClaimRequest: The body of each `POST` for a claim.
               isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node? kept?
+              request? source? backup?
             ClaimResponse: The response to a `ClaimRequest`.
               request? node? warning? backup
             CoverageReport: What `keelson backup status -o json` makes of a `ClaimList`.
@@ -151,8 +169,8 @@ extension MessageSchema {
               namespace claim? restores backupTime? method? drillTime?
 
             # Volumes, for nodes: `POST volumes/node/VOLUME/VERB`
-            VolumeState: The body of `order`.
-              hasData:Bool node? isEmpty:Bool
+            VolumeState: The body of `order`, `open` and `release`.
+              hasData:Bool node? isEmpty:Bool dataBytes:Int64 asksAgain:Bool
             VolumeTask: The response to `order`.
               action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool savesFirst:Bool kept?
             Repository: The response to `open` and `open-source`.
@@ -166,9 +184,13 @@ extension MessageSchema {
             VolumeRelease: The response to `release`: the UIDs of the pods that must end first.
               pods:[String]
             VolumeReport: The body of `report`.
-              request? action message? error? hasData:Bool
+              request? action message? error? hasData:Bool backup?
             RetainedVolume: A value in the body of `PUT volumes/kept/NODE`.
               time? bytes:Int64 claim?
+            ImageList: The imported images of a node, at `volumes/images/NODE`.
+              items:[SavedImage] isEnabled:Bool keyMark? uploaded:[String] from?
+            SavedImage: An image archive, as the digests of its pieces in the backup location.
+              id names:[String] bytes:Int64 pieces:[String] isSaved:Bool refusal?
 
             # Uploads
             UploadState: The response to `GET` and `PUT` of an upload.
@@ -185,7 +207,7 @@ extension MessageSchema {
             RecordedVolumeRequest: The body of `POST recording/volume`.
               claim seconds:Int64?
             RecordedVolume: The response to `POST recording/volume`. It is empty without a backup.
-              backup password token relay:Relay?
+              backup password token relay:Relay? claim?
             Relay: Where a worker pod reaches its repository.
               url name? authority
             WorkerMessage: The head of a frame to or from a worker pod.

@@ -23,6 +23,8 @@ import Testing
         "backup verify": "prints times; ClusterScenarioTests run it",
         "backup prune": "prints times; ClusterScenarioTests run it",
         "backup status": "prints ages; ClusterScenarioTests run it",
+        "backup recovery-file": "prints keys; BackupScenarioTests run it",
+        "recover": "starts a server; BackupScenarioTests run it",
         "volume list": "prints ages; ClusterScenarioTests run it",
         "volume backup": "needs a node and restic; ClusterScenarioTests run it",
         "volume restore": "needs a node and restic; ClusterScenarioTests run it",

@@ -83,6 +83,7 @@ let unsafeFiles: [String] = [
     "Sources/CLI/Kubectl/Exec/LocalListener.swift",
     "Sources/CLI/Kubectl/Exec/Terminal.swift",
     "Sources/CLI/Server/BuildInfo.swift",
+    "Sources/CLI/Server/Flags/RecoveryFlags.swift",
     "Sources/CLI/Server/Flags/SecurityFlags.swift",
     "Sources/CLI/Server/UpCommand.swift",
     "Sources/Cluster/ChildProcesses/ChildRun.swift",

@@ -1,7 +1,7 @@
 package import BackupArchive
 internal import Primitives
 
-/// What retention removes of one cluster's backups. Segments go first, so that an interrupted pass
+/// What retention removes of one cluster's backups. Records and segments go first, so that an interrupted pass
 /// leaves none without its snapshot.
 package struct RetentionPlan {
     package let snapshots: [BackupFolder.Entry]
@@ -33,7 +33,11 @@ package struct RetentionPlan {
         self.segments = segments.filter { $0.last <= base }
     }
 
-    package func perform(in store: any BackupStore) throws {
+    /// - Parameter orphans: snapshots that are gone, and still have a record.
+    package func perform(in store: any BackupStore, orphans: [SnapshotName] = []) throws {
+        let gone: [SnapshotName] = orphans + snapshots.compactMap { SnapshotName($0.name) }
+        let recorded: [SnapshotName] = gone.isEmpty ? [] : try store.recordedSnapshots()
+        try store.remove(recorded.filter(gone.contains).map(BackupRecord.path))
         try store.remove(segments.map(\.text))
         try store.remove(expiredNames.map(\.path) + snapshots.map(\.name))
     }

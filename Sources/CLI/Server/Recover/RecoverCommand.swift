@@ -1,0 +1,179 @@
+internal import ArgumentParser
+internal import BackupArchive
+internal import BackupPolicies
+internal import Certificates
+internal import ClusterHost
+internal import CommandSupport
+internal import FoundationEssentials
+internal import Glibc
+internal import HostSystem
+internal import Messages
+internal import ObjectStorage
+internal import Primitives
+internal import ResourceModel
+
+/// `keelson recover`.
+struct RecoverCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "recover", abstract: "Make this machine the cluster of a recovery file.",
+        discussion: """
+            It restores the cluster's objects, settings, manifests, imported images, models and volumes, under the node name \
+            of the server that wrote the file. It starts the systemd unit keelson-server if that is installed, and otherwise \
+            does what keelson up does. Then it waits, and says what runs and what was lost. It exits with 1 if a workload \
+            does not run or a claim lacks its data. Running it again only waits and reports.
+
+            keelson backup recovery-file cluster.recovery
+            keelson recover cluster.recovery
+            keelson recover cluster.recovery --to before-upgrade -- --api-listen 10.0.0.7:6443
+            """)
+    private static let unit: String = "keelson-server"
+
+    @Argument(help: "The file that keelson backup recovery-file has written.", completion: .file())
+    var file: String
+    @Option(
+        help: ArgumentHelp(
+            "An RFC 3339 time, an age, a revision or the name of a backup (default: the newest state).",
+            valueName: "moment"))
+    var to: String?
+    @Option(
+        help: ArgumentHelp("Where the backups are now, if they have moved.", valueName: "location"))
+    var from: String?
+    @Option(
+        help: ArgumentHelp(
+            "ID of the cluster, if the location has backups of several.", valueName: "id"))
+    var fromCluster: String?
+    @Flag(
+        help:
+            "The other machines are lost too: remove their nodes, and bring their volumes and images here."
+    ) var alone: Bool = false
+    @Flag(help: "Replace a store that this machine has. It is kept beside the new one.")
+    var replace: Bool = false
+    @Option(
+        name: .customLong("data-dir"),
+        help: ArgumentHelp("Start as keelson up does, with this data directory.", valueName: "dir"))
+    var dataDirectory: String?
+    @Option(help: "How long to wait for volumes and workloads; 0 means no limit.") var timeout:
+        String = "30m"
+    @Argument(
+        parsing: .postTerminator,
+        help:
+            "Further flags of keelson server, as --name=value or --name value. They are remembered."
+    )
+    var flags: [String] = []
+
+    func run() throws {
+        do {
+            try recover()
+        } catch let error where !(error is ExitCode) {
+            StandardStream.error.offer(PlainText.line("error: \(error)") + "\n")
+            throw ExitCode(1)
+        }
+    }
+
+    private func recover() throws {
+        let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
+        let recovery: RecoveryFile = try read()
+        let usesUnit: Bool =
+            dataDirectory == nil && geteuid() == 0 && HostFiles.isFolder("/run/systemd/system")
+            && (try? Self.run("systemctl", ["cat", Self.unit], isQuiet: true)) == 0
+        let directory = DataDirectory(usesUnit ? "/var/lib/keelson/server" : dataDirectory)
+        let place = RecoveredDirectory(directory.path)
+        let hasStore: Bool = HostFiles.status(directory.path + "/member/identity") != nil
+        if hasStore, !replace {
+            guard place.isRecovered, to == nil, from == nil, fromCluster == nil, flags.isEmpty
+            else {
+                throw LifecycleError(
+                    "\(directory.path) has a store already, so nothing was changed. To replace it, add --replace"
+                )
+            }
+        } else {
+            guard try usesUnit || ServerLock.holder(of: directory) == nil else {
+                throw LifecycleError(
+                    "keelson is running, so nothing was changed: run keelson down first")
+            }
+            do {
+                try place.prepare(
+                    recovery, location: from ?? recovery.location, to: to, cluster: fromCluster,
+                    flags: flags,
+                    defaultBackups: usesUnit ? "/var/lib/keelson/backups" : directory.backups)
+            } catch {
+                try place.abandon()
+                throw error
+            }
+            if usesUnit { try Self.run("systemctl", ["stop", Self.unit]) }
+        }
+        do {
+            try usesUnit ? startUnit() : startProcess(directory, place)
+        } catch {
+            // A server that is still restoring goes on, and the next run of this command finishes.
+            if !hasStore || replace, !place.hasRestoredStore,
+                try usesUnit || ServerLock.holder(of: directory) == nil
+            {
+                if usesUnit { try Self.run("systemctl", ["stop", Self.unit]) }
+                try place.abandon()
+            }
+            throw error
+        }
+        try place.finish()
+        let kubeconfig: String = directory.path + "/kubeconfig"
+        var report = RecoveryReport(
+            try ClusterOptions.parse(["--kubeconfig", kubeconfig]).session(), place)
+        if alone {
+            try report.adoptLostNodes {
+                try Self.run(
+                    nil,
+                    ["node", "remove", $0, "--force", "--timeout=1s", "--kubeconfig", kubeconfig],
+                    isQuiet: true) == 0
+            }
+        }
+        let again: String =
+            "keelson recover \(file)" + (dataDirectory.map { " --data-dir " + $0 } ?? "")
+        if try !report.run(within: limit, command: again) { throw ExitCode(1) }
+    }
+
+    private func read() throws -> RecoveryFile {
+        let text: String = SettingsText.decode(try HostFiles.read(file, bytesMax: 64 << 20))
+        let recovery = RecoveryFile((try? JSON(parsing: text)) ?? .null)
+        guard recovery.version >= 1, !recovery.location.isEmpty else {
+            throw LifecycleError(
+                "\(file) is not a recovery file: keelson backup recovery-file writes one")
+        }
+        guard recovery.version == RecoveryFile.currentVersion else {
+            throw LifecycleError("\(file) needs a newer Keelson")
+        }
+        return recovery
+    }
+
+    private func startProcess(_ directory: DataDirectory, _ place: RecoveredDirectory) throws {
+        guard try ServerLock.holder(of: directory) == nil else { return }
+        let runtime: [String] = try place.flags().filter { RecoveryFlags.name(of: $0) == "runtime" }
+        guard try Self.run(nil, ["up", "--data-dir", directory.path] + runtime) == 0 else {
+            throw ExitCode(1)
+        }
+    }
+
+    private func startUnit() throws {
+        try Self.run("systemctl", ["enable", Self.unit], isQuiet: true)
+        guard try Self.run("systemctl", ["start", Self.unit]) == 0 else {
+            throw LifecycleError("the server did not start: see journalctl -u \(Self.unit)")
+        }
+    }
+
+    /// - Parameter name: nil for this program.
+    @discardableResult
+    private static func run(_ name: String?, _ arguments: [String], isQuiet: Bool = false) throws
+        -> Int32
+    {
+        guard let path = name.map(Spawn.find) ?? HostFiles.link("/proc/self/exe") else {
+            throw LifecycleError("\(name ?? "keelson") is not installed")
+        }
+        let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDWR)
+        defer { withExtendedLifetime(nothing) {} }
+        let standard: [Int32] = [
+            nothing.number, isQuiet ? nothing.number : 1,
+            isQuiet && name != nil ? nothing.number : 2,
+        ]
+        return Spawn.wait(
+            for: try Spawn(path: path, arguments: [path] + arguments, standard: standard).start())
+    }
+}

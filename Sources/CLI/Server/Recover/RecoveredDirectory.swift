@@ -1,0 +1,187 @@
+internal import BackupArchive
+internal import BackupPolicies
+internal import BackupService
+internal import Certificates
+internal import ClusterHost
+internal import FoundationEssentials
+internal import HostNetwork
+internal import HostSystem
+internal import KeelsonObjectModel
+internal import Messages
+internal import ObjectStorage
+internal import Primitives
+internal import ResourceModel
+internal import ServiceModel
+
+/// The directory `recovery` of a data directory, from which the server takes the flags and files of a recovery
+/// file (docs/internals/formats/recovery-file.md).
+struct RecoveredDirectory {
+    private let dataDirectory: String
+
+    init(_ dataDirectory: String) { self.dataDirectory = dataDirectory }
+
+    private var path: String { StoredV1.RecoveredFlags.directory(in: dataDirectory) }
+    private var restorePath: String { path + "/" + StoredV1.RecoveredFlags.once }
+    /// Holds the files of an earlier recovery until this one has succeeded.
+    private var formerPath: String { path + ".before" }
+    private var lossPath: String { path + "/loss.txt" }
+
+    var isRecovered: Bool { HostFiles.status(path + "/" + StoredV1.RecoveredFlags.lasting) != nil }
+    /// What the location said of the restored moment.
+    var losses: [String] {
+        (HostFiles.text(lossPath) ?? "").split(separator: "\n").map(String.init)
+    }
+
+    func flags() throws -> [String] {
+        try StoredV1.RecoveredFlags(StoredV1.RecoveredFlags.lasting, in: dataDirectory).flags
+    }
+
+    /// Takes back `prepare`, so that the next start is as it would have been.
+    func abandon() throws {
+        try HostFiles.removeTree(path)
+        if HostFiles.isFolder(formerPath) { try HostFiles.rename(formerPath, to: path) }
+    }
+
+    /// Whether the server has replaced its store since `prepare`.
+    var hasRestoredStore: Bool { HostFiles.status(dataDirectory + "/member/restored.json") != nil }
+
+    /// Checks that the location opens with the file's keys, and only then writes what the server needs.
+    func prepare(
+        _ recovery: RecoveryFile, location given: String, to moment: String?, cluster: String?,
+        flags: [String], defaultBackups: String
+    ) throws {
+        try HostFiles.removeTree(formerPath)
+        if HostFiles.isFolder(path) { try HostFiles.rename(path, to: formerPath) }
+        let location: String =
+            isBucketLocation(given) ? given : URL(filePath: given).standardizedFileURL.path
+        guard isBucketLocation(location) || HostFiles.isFolder(location) else {
+            throw LifecycleError(
+                "the backups were in \(location), which this machine does not have. Copy that directory here, or give --from with its copy"
+            )
+        }
+        var files: [(path: String, text: String)] = []
+        let environment: StringMap = try credentials(of: recovery)
+        RecoveryFlags.export(environment)
+        let keys: BackupKeys =
+            try recovery.encryptionKey.map {
+                try BackupKeys(parsing: Bytes($0.utf8), path: "the recovery file's key")
+            } ?? BackupKeys()
+        let losses: [String] = try Self.losses(
+            in: try openBackupStore(location), keys: keys, to: moment, cluster: cluster)
+
+        var lasting: [String] = try recovery.flags.filter { flag in
+            guard RecoveryFlags.isCarried(RecoveryFlags.name(of: flag)) else {
+                throw LifecycleError(
+                    "the recovery file has the flag --\(RecoveryFlags.name(of: flag)), which this release does not carry over"
+                )
+            }
+            return !Self.isAddressOfAnotherMachine(flag)
+        }
+        for (index, file) in recovery.files.enumerated() {
+            guard RecoveryFlags.isCarriedFile(file.flag), let content = Base64.decode(file.content)
+            else {
+                throw LifecycleError("the recovery file's copy of --\(file.flag) is damaged")
+            }
+            files.append(("\(path)/\(file.flag)-\(index)", SettingsText.decode(content)))
+            lasting.append("--\(file.flag)=\(file.prefix)\(path)/\(file.flag)-\(index)")
+        }
+        // The default directory of this machine may be another one, and a moved location replaces the policy's.
+        if location != recovery.location
+            || (!isBucketLocation(location) && location != defaultBackups)
+        {
+            lasting.append("--backup-dir=" + location)
+        }
+        let own: [String] = Self.joined(flags)
+        lasting =
+            lasting.filter { flag in
+                !own.contains { RecoveryFlags.name(of: $0) == RecoveryFlags.name(of: flag) }
+            } + own
+
+        var once: [String] =
+            ["--restore-from=" + location]
+            + [moment.map { "--to=" + $0 }, cluster.map { "--from-cluster=" + $0 }].compactMap(
+                \.self)
+        if let key = recovery.encryptionKey {
+            files.append((path + "/backup.key", key))
+            once.append("--encryption-key-file=\(path)/backup.key")
+        }
+        files += [
+            (lossPath, losses.map { $0 + "\n" }.joined()),
+            (
+                restorePath,
+                StoredV1.RecoveredFlags(flags: once, environment: environment).json.encodedText
+            ),
+            (
+                path + "/" + StoredV1.RecoveredFlags.lasting,
+                StoredV1.RecoveredFlags(flags: lasting).json.encodedText
+            ),
+        ]
+        try PrivateFiles.write(files)
+        // Otherwise the same request would be taken for a restart.
+        try HostFiles.remove(dataDirectory + "/member/restored.json")
+    }
+
+    /// The cluster has its key and its credentials again, and must not be restored a second time.
+    func finish() throws {
+        for file in [restorePath, path + "/backup.key"] { try HostFiles.remove(file) }
+        try HostFiles.removeTree(formerPath)
+    }
+
+    /// This shell's own credentials win, since those of the file may have been revoked.
+    private func credentials(of recovery: RecoveryFile) throws -> StringMap {
+        let shell: [String: String] = ProcessInfo.processInfo.environment
+        var environment: StringMap = [:]
+        for name in BackupSecret.locationKeys where name != BackupSecret.authorities {
+            let isOtherLogin: Bool =
+                name == "AWS_SESSION_TOKEN" && shell["AWS_ACCESS_KEY_ID"] != nil
+            environment[name] = shell[name] ?? (isOtherLogin ? nil : recovery.credentials[name])
+        }
+        environment["AWS_CA_BUNDLE"] = shell["AWS_CA_BUNDLE"]
+        if let bundle = recovery.credentials[BackupSecret.authorities],
+            shell["AWS_CA_BUNDLE"] == nil
+        {
+            try PrivateFiles.write([(path + "/ca.crt", bundle)])
+            environment["AWS_CA_BUNDLE"] = path + "/ca.crt"
+        }
+        return environment
+    }
+
+    private static func losses(
+        in store: any BackupStore, keys: BackupKeys, to moment: String?, cluster: String?
+    ) throws -> [String] {
+        let all: [Timeline] = try Timeline.all(in: store)
+        guard !all.isEmpty else { throw LifecycleError("\(store.path(of: "")) has no backups") }
+        if let moment {
+            if NamedBackup.isValid(moment) {
+                _ = try BackupCatalog(store, cluster: cluster, keys: keys).named(moment).only(
+                    moment)
+            }
+            return ["Changes to objects after \(moment) were left out, as asked."]
+        }
+        let timeline: Timeline = try Timeline.choose(
+            from: all, cluster: cluster, target: .newest, location: store.path(of: ""))
+        try store.checkKeys(keys, for: timeline.snapshots[timeline.snapshots.count - 1].text)
+        return [
+            "Any change to an object after \(ArchiveTime.text(timeline.newestMilliseconds)) is lost."
+        ]
+    }
+
+    private static func isAddressOfAnotherMachine(_ flag: String) -> Bool {
+        guard flag.hasPrefix("--api-listen="),
+            let host = IPv4Address(
+                String(flag.dropFirst("--api-listen=".count).prefix { $0 != ":" }))
+        else { return false }
+        return host.bits != 0 && !host.isLoopback && StaleAddress.isMissing(host)
+    }
+
+    /// `--name value` as `--name=value`, so that a flag is one word.
+    private static func joined(_ words: [String]) -> [String] {
+        words.reduce(into: []) { flags, word in
+            if !word.hasPrefix("--"), let last = flags.last, !last.contains("=") {
+                flags[flags.count - 1] += "=" + word
+            } else {
+                flags.append(word)
+            }
+        }
+    }
+}

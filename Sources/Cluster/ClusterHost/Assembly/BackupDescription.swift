@@ -1,0 +1,43 @@
+internal import APIClient
+internal import Backups
+internal import Messages
+internal import ModelKinds
+internal import Objects
+internal import ResourceModel
+internal import StoreModel
+internal import SyncPlanning
+internal import VolumeBackups
+
+/// Asks each part of a cluster what a backup holds of it.
+struct BackupDescription: Sendable {
+    let store: any KeyValueClient
+    let transport: any APITransport
+
+    /// As `BackupService.Describer`.
+    @Sendable func record(at seconds: Int64, since: Int64?) async throws -> BackupRecord {
+        let client = ObjectClient(transport, manager: "volume-backup")
+        func list(_ path: String) async throws -> [JSON] {
+            try await client.call(APIRequest("GET", "/apis/" + path))["items"].arrayValue ?? []
+        }
+        let models: [KeelsonV1.RecordedFile] = try await list("models.keelson.dev/v1alpha1/models")
+            .map { json in
+                var file = KeelsonV1.RecordedFile(
+                    name: "model \(Resource(json).namespace)/\(Resource(json).name)")
+                if let upload = ModelUpload(json), upload.phase != nil {
+                    file.digests = [upload.sha256]
+                } else {
+                    file.missing =
+                        ModelUpload(json) == nil
+                        ? "it is downloaded again from its source" : "its upload has not finished"
+                    file.isExempt = true
+                }
+                return file
+            }
+        var record: BackupRecord = try await VolumeService(store: store, transport: transport)
+            .describe(at: seconds, since: since, models: models)
+        record.sets = try await list("keelson.dev/v1alpha1/manifestsets").map {
+            KeelsonV1.RecordedSet(name: ManifestSet($0).name, commit: ManifestSet($0).status.commit)
+        }
+        return record
+    }
+}
