@@ -266,7 +266,7 @@ let controllers: [Module] = [
     module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis Messages", release: "-Onone"),
     module(.controllers, "SyncPlanning", .pure, "CustomResources Diagnosis Messages Patching", release: "-Osize"),
     module(
-        .controllers, "Sync", .library, "DiagnosisClient Manifests Reconciliation SyncPlanning Transport",
+        .controllers, "Sync", .library, "DiagnosisClient HTTPClient HealthPages Manifests Reconciliation SyncPlanning Transport",
         release: "-Osize"),
     module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
     module(.controllers, "DiagnosisTests", .tests, "DiagnosisClient Manifests"),
@@ -403,13 +403,13 @@ let cli: [Module] = [
         release: "-Onone"),
     module(.cli, "Commands", .library, "BackupCommands ClusterCommands Kubectl ModelCommands", release: "-Onone"),
     module(
-        .cli, "CommandSupport", .library, "ArgumentParser Backups ClusterAccess Describing DiagnosisClient ObjectHistory Printing ProblemPlanning",
+        .cli, "CommandSupport", .library, "ArgumentParser Backups ClusterAccess Describing DiagnosisClient ObjectHistory Printing ProblemPlanning Sync",
         release: "-Onone"),
     module(.cli, "BackupSource", .library, "CommandSupport HistoryAPI StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
-    module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder Sync", release: "-Onone"),
-    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer HealthChecks Sync", release: "-Onone"),
+    module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
+    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer HealthChecks", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",

@@ -140,3 +140,6 @@ benchmark-build: deps ## Measures the first `make keelson` of HEAD beside the la
 
 benchmark-sync: tools $(if $(KEELSON),,keelson) ## Compares a ManifestSet with kubectl apply --server-side; as root (FLAGS=--rounds=3)
 	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' $(BENCHMARKS)/Sync/compare $(FLAGS)
+
+benchmark-charts: tools $(if $(KEELSON),,keelson) ## Compares a chart's first sync with helm install; as root (CHARTS=directories)
+	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' $(BENCHMARKS)/Sync/charts $(abspath $(CHARTS)) $(FLAGS)

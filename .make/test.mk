@@ -176,6 +176,9 @@ newcomer: tools ## Follows README.md from an empty directory, with the real buil
 test-kserve-samples: test-deps tools $(if $(KEELSON),,keelson) ## Applies the samples of a checkout of KServe; as root (KSERVE=DIR)
 	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process kserve_samples '$(abspath $(KSERVE))'
 
+test-charts: tools $(if $(KEELSON),,keelson) ## Compares sets of public charts with Helm in a second cluster; as root (CHARTS=directories)
+	TIME_LIMIT=3600 bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' helm_oracle $(abspath $(CHARTS))
+
 CONFORMANCE := PYTHONPATH=$(TOOLS)/python /usr/bin/python3 -B Tests/API/APIEndToEndTests/Python/conformance
 
 conformance: tools $(if $(KEELSON),,keelson) ## Compares with kube-apiserver (CORPUS=DIR, or SEED=1 COUNT=1000 SEQUENCES=200)

@@ -50,6 +50,19 @@ package struct DiagnosisReport: Sendable {
         }
     }
 
+    /// The findings of some objects, of all that they need, and of all that needs them.
+    package func findings(onPathsOf objects: [ObjectID]) -> [Finding] {
+        let (given, needed): (Set<ObjectID>, Set<ObjectID>) = (
+            Set(objects), Set(graph.closure(of: objects))
+        )
+        return findings(about: objects)
+            + findings.filter { finding in
+                !needed.contains(finding.object) && !finding.pods.contains(where: needed.contains)
+                    && !given.isDisjoint(
+                        with: graph.closure(of: [finding.object]) + finding.suspects.map(\.object))
+            }
+    }
+
     private static func causes(among all: [Finding], _ graph: DependencyGraph) -> [Finding] {
         var findings: [Finding] = all
         var remaining: [ObjectID: [Int]] = Dictionary(grouping: all.indices) { all[$0].object }

@@ -65,6 +65,15 @@ actor RepositoryRelay {
         }
     }
 
+    /// Writes a file that does not come from restic.
+    func store(_ content: Bytes, as name: String) async throws {
+        do {
+            _ = try await send("POST", route + "/" + name, content)
+        } catch {
+            throw VolumeError(VolumeError.text(of: error))
+        }
+    }
+
     /// A bucket that trickles, or a server that hangs, ends no request with an error.
     func stopIfStalled(for limit: Duration) {
         guard pendingCount > 0, progressedAt.duration(to: .now) >= limit else { return }

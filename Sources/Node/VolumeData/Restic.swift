@@ -25,7 +25,12 @@ struct Restic: Sendable {
 
     /// Makes the repository fit for a backup, as the response to `open` asks.
     func prepare(_ opened: KeelsonV1.Repository) async throws {
-        if !opened.isInitialized { try await run(["init", "--repository-version", "2"]) }
+        if !opened.isInitialized {
+            let relay = RepositoryRelay(transport, route: route, stop: {}, onStage: nil)
+            for file in try NewRepository.files(password: password) {
+                try await relay.store(file.content, as: file.name)
+            }
+        }
         if opened.needsIndex { try await run(["rebuild-index"]) }
     }
 

@@ -8,13 +8,14 @@ private func set(after steps: String, spec: String = "{}") throws -> ManifestSet
     var set = ManifestSet(["spec": try yaml(spec)])
     var revision = SyncV1alpha1.Revision(["commit": "0", "time": "now"])
     for step in steps.split(separator: " ") {
-        if ["push", "job", "invalid"].contains(step) {
+        if ["push", "job", "invalid", "same"].contains(step) {
             revision.commit = "\(Int(revision.commit)! + 1)"
         }
         revision.job = step == "job" ? "job/migrate" : ""
         switch step {
         case "invalid", "again": set.status.reject(revision, because: "wrong")
-        case "wrote": set.status.note(writer: "pod/db-0")
+        case "wrote": set.status.updateCurrent { $0.writer = "pod/db-0" }
+        case "same": set.status.repeatLatest(as: revision)
         case "ready": set.status.markReady()
         case "late": set.status.fail(because: "slow", rollback: set.spec.rollback)
         default: set.status.accept(revision)
@@ -45,6 +46,10 @@ struct RevisionTests {
         ("push ready push wrote late", "Always", "1 RolledBack"),
         ("push ready push wrote ready push late", "", "2 RolledBack"),
         ("job ready push late", "", "1 RolledBack"),
+        ("push ready same", "", "2 Ready"), ("push ready push late same", "", "1 RolledBack"),
+        ("push ready invalid same", "", "3 Ready"),
+        ("push ready same push late", "", "2 RolledBack"),
+        ("push ready job same late", "", "3 Failed"), ("push ready job late same", "", "3 Failed"),
         ("push ready" + String(repeating: " push", count: 40) + " late", "", "1 RolledBack"),
     ])
     func `the right commit is enforced`(steps: String, rollback: String, expected: String) throws {
@@ -58,7 +63,7 @@ struct RevisionTests {
     }
 
     @Test(arguments: [
-        ("push", "All", "map"), ("push ready", "KeepData", "empty map"),
+        ("push ready", "KeepData", "empty map"),
         ("push ready", "Never", ""),
         ("push ready", "All", "data db empty map shared shop"),
         ("push ready push late", "All", "empty map"),
@@ -121,6 +126,11 @@ struct RevisionTests {
             ("git: {url: 'https://a:b@host/'}", "spec.git.url"),
             ("git: {url: 'http://host', secretName: a}", "spec.git.secretName"),
             ("git: {url: 'git://host', tag: a, branch: b}", "spec.git"),
+            ("helm: {chart: 'oci://host/a'}", nil), ("helm: {chart: a}", "spec.helm.repository"),
+            ("helm: {chart: a, repository: 'https://host', valuesFiles: [a]}", "spec.git"),
+            ("git: {url: 'https://org@host/a', secretName: a}", nil),
+            ("git: {url: 'https://token@host/a'}", "spec.git.url"),
+            ("git: {url: 'git://host'}, allowedHosts: ['https://a']", "spec.allowedHosts"),
             ("path: a", "spec"), ("manifestsDirectory: true, path: ../a", "spec.path"),
             ("manifestsDirectory: true, interval: 1ms", "spec.interval"),
         ] as [(String, String?)])

@@ -28,6 +28,8 @@ eventually fails_with 'would leave the disk of the backup directory nearly full'
 must move "$BACKUPS"
 eventually k volume backup data-app-0 -n shop
 
+must grep --quiet '"N":1024,' "$BACKUPS"/volumes/*/keys/*
+
 step "two commands at once both succeed"
 k backup now > "$T/other" 2>&1 & other=$!
 must k backup now monday

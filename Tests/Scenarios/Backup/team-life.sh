@@ -18,7 +18,9 @@ else
         export ${S3?}
         cluster s1 s2 s3 -- --backup-dir s3://bucket/teams
     else
-        cluster s1 -- --backup-dir "$T/backups"
+        mkdir "$T/manifests"
+        echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: platform}}' > "$T/manifests/platform.yaml"
+        cluster s1 -- --backup-dir "$T/backups" --manifests "$T/manifests"
     fi
     import_hello
     must k apply -f - < <(awk '/^---$/ { n++ } n == 1' "$ROOT/manifests/quickstart/2-model.yaml")

@@ -1,4 +1,5 @@
-"""Every row that a team's database has committed is live, or one printed command away, or was reported as lost.
+"""Every row that a team's database has committed is live, or one printed command away, or was reported as lost. No good commit goes back, and
+no bad one is Ready.
 
 The oracle is a client's list of acknowledged rows. The teams of a run share its backups and its lost machines, so a run is
 repeated by its first seed and its count."""
@@ -33,7 +34,8 @@ def run(*words):
 
 
 class Team:
-    STEPS = ["commit", "harmful_commit", "delete_by_hand", "overwrite", "overwrite", "start_over", "lose_volume"]
+    STEPS = ["commit", "harmful_commit", "delete_by_hand", "overwrite", "overwrite", "start_over", "lose_volume",
+             "slow_migration", "failed_migration", "missing_image", "older_problem", "second_set"]
 
     def __init__(self, seed):
         self.name, self.random, self.log, self.error = f"team-{seed}", random.Random(seed), [], None
@@ -43,6 +45,8 @@ class Team:
         self.backups = {}
         # The rows of the last backup that is known of the present data.
         self.safe = set()
+        # The program refuses data of a later format than its own.
+        self.format = 0
         self.version, self.is_writing, self.repository, self.client = 0, True, T / self.name, None
 
     def keelson(self, *words, code=0):
@@ -51,41 +55,57 @@ class Team:
         assert code is None or found == code, f"exit code {found}"
         return text if code is not None else (found, text)
 
-    def push(self, has_database=True):
+    def push(self, has_database=True, conversion=":", **fields):
         self.version += 1
         labels = {"app": "db"}
-        container = {"name": "c", "image": "localhost/hello:1", "command": ["sleep", "9999"], "env": [{"name": "VERSION", "value": str(self.version)}],
-                     "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        script = (f"[ $(cat /data/format || echo 0) -le {self.format} ] || exit 1; "
+                  f"if ! grep -qx {self.format} /data/format; then echo {self.format} > /data/format; {conversion}; fi; touch /dev/shm/up; exec sleep 9999")
+        container = {"name": "c", "image": "localhost/hello:1", "command": ["sh", "-c", script], "env": [{"name": "VERSION", "value": str(self.version)}],
+                     "volumeMounts": [{"name": "data", "mountPath": "/data"}], **fields}
         claim = {"metadata": {"name": "data"}, "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
-        objects = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.name}},
+        objects = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.name}}, self.settings("settings", self.version),
                    {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "db"}, "spec": {
                        "selector": {"matchLabels": labels}, "volumeClaimTemplates": [claim],
-                       "template": {"metadata": {"labels": labels}, "spec": {"terminationGracePeriodSeconds": 0, "containers": [container]}}}}]
-        (self.repository / "app.yaml").write_text("\n---\n".join(map(json.dumps, objects[:1 + has_database])))
+                       "template": {"metadata": {"labels": labels}, "spec": {"terminationGracePeriodSeconds": 0, "securityContext": {"runAsUser": 0}, "containers": [container]}}}}]
+        self.save({"app/app.yaml": objects[:2 + has_database]})
+
+    @staticmethod
+    def settings(name, value=0):
+        return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": {"value": str(value)}}
+
+    def save(self, files):
+        for name, objects in files.items():
+            (self.repository / name).parent.mkdir(exist_ok=True)
+            (self.repository / name).write_text("\n---\n".join(map(json.dumps, objects)))
         for words in ["add", "-A"], ["-c", "user.name=team", "-c", "user.email=team@example.org", "commit", "--allow-empty", "-qm", "change"]:
             subprocess.run(["git", "-C", self.repository, *words], check=True)
 
     def found(self):
         subprocess.run(["git", "init", "-qb", "main", self.repository], check=True)
         self.push()
-        (self.repository / ".set").write_text(json.dumps({
-            "apiVersion": "keelson.dev/v1alpha1", "kind": "ManifestSet", "metadata": {"name": self.name},
-            "spec": {"git": {"url": f"git://{os.environ['GIT_HOST']}/{self.name}"}, "namespace": self.name, "minReady": "1s",
-                     "serviceAccount": {"namespace": "default", "name": "teams"}}}))
-        self.keelson("apply", "-f", str(self.repository / ".set"))
+        self.follow(self.name, "app")
         threading.Thread(target=self.write, daemon=True).start()
         self.check()
+
+    def follow(self, name, path):
+        self.apply({"apiVersion": "keelson.dev/v1alpha1", "kind": "ManifestSet", "metadata": {"name": name},
+                    "spec": {"git": {"url": f"git://{os.environ['GIT_HOST']}/{self.name}"}, "path": path, "namespace": self.name, "minReady": "1s",
+                             "serviceAccount": {"namespace": "default", "name": "teams"}}})
+
+    def apply(self, item):
+        (self.repository / ".object").write_text(json.dumps(item))
+        self.keelson("apply", "-n", self.name, "-f", str(self.repository / ".object"))
 
     def write(self):
         """A client that reconnects. A row counts once the database has acknowledged it."""
         for session in itertools.count():
-            script = f"i=0; while i=$((i + 1)); echo {session}.$i >> /data/rows; do echo {session}.$i; sleep 0.3; done"
+            script = f"i=0; while i=$((i + 1)); echo {session}.$i >> /data/rows; do echo {session}.$i; sleep 0.5; done"
             with subprocess.Popen([KEELSON, "exec", "-n", self.name, "db-0", "--", "sh", "-c", script], text=True,
                                   stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as self.client:
                 for line in self.client.stdout:
                     with self.lock:
                         self.rows.add(line.strip())
-            time.sleep(1)
+            time.sleep(2)
             if not self.is_writing:
                 return
 
@@ -102,11 +122,13 @@ class Team:
         """Waits until the database commits again. Returns the rows that were committed, and those that are live."""
         def read():
             committed = self.committed()
+            if not committed - before:
+                return False
             code, text = run(KEELSON, "exec", "-n", self.name, "db-0", "--", "cat", "/data/rows")
             live = set(text.split())
             return code == 0 and (committed - before) & live and (committed, live)
         before = self.committed()
-        return until(f"a new row of {self.name}", read, pause=0.7)
+        return until(f"a new row of {self.name}", read, pause=0.4)
 
     def check(self, needed=None):
         """Without `needed`, no row may be missing. Returns the rows that are no longer live."""
@@ -143,6 +165,79 @@ class Team:
         self.push()
         self.keelson("sync", "trigger", self.name)
         self.check()
+
+    def configure(self, **spec):
+        self.keelson("patch", "manifestset", self.name, "--type=merge", "-p", json.dumps({"spec": spec}))
+
+    def allow(self, timeout):
+        """The time is short only once a commit has shown what it is, so that a slow machine fails no good one."""
+        self.configure(timeout=timeout)
+
+    def await_pod(self, pattern):
+        self.keelson("sync", "trigger", self.name, "--no-wait")
+        fields = "jsonpath={.spec.containers[0].env[0].value} {.status.containerStatuses[0].state}{.status.containerStatuses[0].lastState}"
+        until(f"the new pod of {self.name}", lambda: re.match(f"{self.version} .*{pattern}", run(KEELSON, "get", "pod", "db-0", "-n", self.name, "-o", fields)[1]), pause=1)
+
+    def fail(self, symptom):
+        self.await_pod(symptom)
+        self.allow("1s")
+        text = self.keelson("sync", "trigger", self.name, code=1)
+        self.allow("5m")
+        return text
+
+    def slow_migration(self):
+        self.format += 1
+        self.push(conversion="sleep 14", startupProbe={"exec": {"command": ["cat", "/dev/shm/up"]}, "periodSeconds": 3, "timeoutSeconds": 30, "failureThreshold": 100})
+        self.await_pod("running")
+        self.allow("4s")
+        time.sleep(6)
+        self.allow("5m")
+        self.keelson("sync", "trigger", self.name)
+        self.check()
+
+    def failed_migration(self):
+        """The commit stays, and the printed command takes back its program and its data."""
+        # It has no probe, so it is ready until its node reports the exit.
+        self.configure(minReady="10s")
+        self.format += 1
+        self.push(command=["sh", "-c", f"echo {self.format} > /data/format; exit 1"])
+        self.format -= 1
+        text = self.keelson(*self.printed(self.fail("terminated"), r"restore --to \S+"), "--yes", *TIMEOUT)
+        self.configure(minReady="1s")
+        assert "To undo this" in text and "is resumed at commit" in text
+        self.rejected |= self.check(self.before)
+        self.safe = self.before
+        self.commit()
+
+    def missing_image(self):
+        self.push(image="localhost/absent:1", imagePullPolicy="Never")
+        assert "was rolled back" in self.fail("ErrImageNeverPull")
+        self.check()
+        self.commit()
+
+    def older_problem(self):
+        """A workload that was broken before uses a ConfigMap that the commit changes."""
+        self.apply({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "report"}, "spec": {"nodeSelector": {"disk": "none"}, "containers": [
+            {"name": "c", "image": "localhost/hello:1", "envFrom": [{"configMapRef": {"name": "settings"}}]}]}})
+        until("the problem", lambda: "pod/report" in run(KEELSON, "status", "-n", self.name, "--brief")[1], pause=1)
+        self.commit()
+        self.keelson("delete", "pod", "report", "-n", self.name)
+
+    def second_set(self):
+        """An object moves to another set of the repository and back."""
+        def owner():
+            return self.keelson("get", "configmap", "moved", "-n", self.name, "-o", r"jsonpath={.metadata.uid} {.metadata.annotations.keelson\.dev/manifest-set}").split()
+        tools, moved, own = self.name + "-tools", [self.settings("moved")], [self.settings("tools")]
+        self.save({"app/moved.yaml": moved, "tools/all.yaml": own})
+        self.keelson("sync", "trigger", self.name)
+        self.follow(tools, "tools")
+        uid = owner()[0]
+        for name, files in (tools, {"app/moved.yaml": [], "tools/all.yaml": own + moved}), (self.name, {"app/moved.yaml": moved, "tools/all.yaml": own}):
+            self.save(files)
+            for each in self.random.sample([self.name, tools], 2):
+                self.keelson("sync", "trigger", each)
+            assert owner() == [uid, name], "the object was not handed over"
+        self.keelson("sync", "remove", tools)
 
     def harmful_commit(self):
         self.push(has_database=False)
@@ -214,10 +309,14 @@ class Team:
         volume = self.keelson("get", "pvc", "data-db-0", "-n", self.name, "-o", "jsonpath={.spec.volumeName}")
         self.keelson("scale", "statefulset", "db", "-n", self.name, "--replicas", "0")
         until("the pod to end", lambda: "db-0" not in run(KEELSON, "get", "pods", "-n", self.name)[1], pause=0.7)
-        for path in glob.glob(f"{DISKS}/{volume}/rows" if DISKS else f"{T}/*/node/volumes/{volume}"):
-            os.remove(path) if DISKS else shutil.rmtree(path)
+        for path in glob.glob(f"{T}/*/node/volumes/{volume}"):
+            shutil.rmtree(path)
         time.sleep(2)
-        text = self.restore("--to", "1ms")
+        moment = time.strftime("%FT%TZ", time.gmtime())
+        if DISKS:
+            # A driver's disk is lost with its claim.
+            self.keelson("delete", "pvc", "data-db-0", "-n", self.name)
+        text = self.restore("--to", moment)
         assert re.search(r"restored from the backup of \S+ \(.*\), \w+ old", text), "the loss is not reported"
         self.keelson("scale", "statefulset", "db", "-n", self.name, "--replicas", "1")
         self.check(self.safe)
@@ -254,6 +353,12 @@ class Team:
         assert re.search(rf"The volume {self.name}/data-db-0 is restored from the backup of .* Later writes to it are lost", report), "the loss is not reported"
         self.check(self.safe or set())
 
+    def repair_source(self):
+        assert "is suspended" in self.keelson("sync", "trigger", self.name, code=1), "the set follows the bad commit"
+        self.push()
+        self.keelson("sync", "resume", self.name)
+        self.check()
+
     def attempt(self, method, *arguments):
         try:
             self.error or method(self, *arguments)
@@ -262,7 +367,7 @@ class Team:
             print(f"{self.name}: {error!r}", *self.log[-70:], sep="\n    ", flush=True)
 
 
-def lose_machines():
+def lose_machines(*flags):
     """Returns the report of the recovery."""
     code, text = run(KEELSON, "backup", "recovery-file", str(T / "recovery"))
     assert code == 0, text
@@ -272,15 +377,37 @@ def lose_machines():
     for machine in os.environ["MACHINES"].split():
         until("the end of " + machine, lambda name=machine: run("nsenter", f"--net=/run/netns/{name}", KEELSON, "down", "--purge", "--data-dir", str(T / name))[0] == 0, pause=1)
         shutil.rmtree(T / machine, ignore_errors=True)
+    has_manifests = (T / "manifests").exists()
+    shutil.rmtree(T / "manifests", ignore_errors=True)
     blank = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
-    done = subprocess.run(["nsenter", "--net=/run/netns/new", KEELSON, "recover", T / "recovery", "--data-dir", T / "new", "--alone", *TIMEOUT,
+    done = subprocess.run(["nsenter", "--net=/run/netns/new", KEELSON, "recover", T / "recovery", "--data-dir", T / "new", "--alone", *TIMEOUT, *flags,
                            "--", "--api-listen", "10.9.0.9:6443"], env=blank, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     assert done.returncode == 0, done.stdout
     os.environ["KUBECONFIG"] = str(T / "new/kubeconfig")
     for team in TEAMS:
         team.client.kill()
     until("the model's answer", lambda: "large" in run(KEELSON, "model", "call", "petals", "-d", '{"inputs": [{"name": "x", "shape": [1, 2], "datatype": "FP32", "data": [5, 2]}]}')[1], pause=1)
+    if has_manifests:
+        until("the manifests directory", lambda: list(T.glob("**/manifests/platform.yaml")), pause=1)
     return done.stdout
+
+
+def go_back_past_a_bad_commit():
+    """The machines are lost after a commit that removes every database, and the cluster returns to a backup from before it."""
+    for team in TEAMS:
+        team.safe = team.committed()
+    code, text = run(KEELSON, "backup", "now", "friday")
+    assert code == 0, text
+    everyone(lambda team: team.push(has_database=False))
+    everyone(Team.note_recovery, lose_machines("--to", "friday"))
+    everyone(Team.repair_source)
+
+
+def lose_volume_backups():
+    """A copy of the location lacks the teams' data."""
+    shutil.copytree(T / "backups", T / "copy", copy_function=os.link, ignore=shutil.ignore_patterns("*.part", "volumes*"))
+    code, text = run(KEELSON, "backup", "verify", "--from", str(T / "copy"))
+    assert code == 1 and "data-db-0" in text, "verify passes without the volumes: " + text
 
 
 def everyone(method, *arguments):
@@ -300,11 +427,16 @@ START, FIRST = time.monotonic(), int(sys.argv[1])
 TEAMS, WORLD = [Team(seed) for seed in range(FIRST, FIRST + int(sys.argv[2]))], random.Random(FIRST)
 everyone(Team.found)
 back_up("monday")
+if (T / "backups").exists():
+    lose_volume_backups()
 EVENTS = ["live", "live"] + ["lose"] * (not DISKS)
 WORLD.shuffle(EVENTS)
 for event in EVENTS:
     if event == "live":
         everyone(Team.live)
+    elif not any(team.error for team in TEAMS) and WORLD.random() < 0.3:
+        COUNTS["earlier recoveries"] += 1
+        go_back_past_a_bad_commit()
     elif not any(team.error for team in TEAMS):
         # A database that has no backup of its present data has to be reported, and is another test's subject.
         everyone(lambda team: team.safe or team.keelson("volume", "backup", "data-db-0", "-n", team.name))

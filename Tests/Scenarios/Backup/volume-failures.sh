@@ -151,7 +151,9 @@ rm -r "$data"
 must k scale statefulset app --replicas=1
 eventually says 'its directory is missing' k get events
 must k volume restore data-app-0
-rm -r "$data"
+# The pod goes on writing while the directory is removed.
+must mv "$data" "$T/lost-while-in-use"
+eventually rm -rf "$T/lost-while-in-use"
 must not says undo k volume restore data-app-0 --overwrite
 running default
 must test "$(cksum < "$data/file")" = "$sum"

@@ -19,7 +19,7 @@ struct FullRestoreOracleTests {
         try Scenario.run("Backup/volume-oracle", "keelson", "200")
     }
 
-    @Test(arguments: Array(stride(from: 1, to: 200, by: 10)))
+    @Test(arguments: Array(stride(from: 1, to: 300, by: 10)))
     func `ten teams lose no committed row that is not reported`(first: Int) throws {
         try Scenario.run("Backup/team-life", first % 50 == 1 ? "three" : "one", "\(first)", "10")
     }

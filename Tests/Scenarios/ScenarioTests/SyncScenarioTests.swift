@@ -11,6 +11,9 @@ struct SyncScenarioTests {
     @Test func `sets correct drift, prune and roll back`() throws {
         try Scenario.run("Sync/run", "sets")
     }
+
+    @Test(.enabled(if: areInstalled("helm"), "helm is not installed"))
+    func `charts behave as under Helm`() throws { try Scenario.run("Sync/run", "charts") }
 }
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))

@@ -3,6 +3,7 @@
 import concurrent.futures
 import re
 import sys
+import threading
 import time
 import traceback
 
@@ -43,6 +44,22 @@ class Site:
 
     def get(self, kind, name):
         return self.cluster.get(path(kind, self.name, name))
+
+    def created(self, *kinds):
+        """Returns a function that gives the names of the objects that were created since, in their order."""
+        found, version = [], self.get("ConfigMap", "")["metadata"]["resourceVersion"]
+
+        def follow(kind):
+            for event in self.cluster.watch(path(kind, self.name), "resourceVersion=" + version):
+                if event["type"] == "ADDED" and event["object"]["metadata"]["name"] != "kube-root-ca.crt":
+                    found.append((int(event["object"]["metadata"]["resourceVersion"]), event["object"]["metadata"]["name"]))
+        for kind in kinds:
+            threading.Thread(target=follow, args=[kind], daemon=True).start()
+        return lambda: [name for _, name in sorted(found)]
+
+    def expects(self, names, expected):
+        until(f"the objects {expected}", lambda: len(names()) >= len(expected))
+        assert names() == expected, names()
 
     def shows(self, pattern):
         until(pattern, lambda: not says(pattern, self.k("sync", "show", self.name)), pause=0.3, ignoring=AssertionError)

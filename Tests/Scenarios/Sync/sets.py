@@ -4,7 +4,7 @@ import json
 import sys
 
 from cases import Site, run_cases, says
-from world import Cluster, claim, path, template, thing, until, workload
+from world import SETS, Cluster, claim, job, path, template, thing, until, workload
 
 cluster = Cluster("main", is_stock="--stock" in sys.argv)
 SETTINGS = thing("ConfigMap", "settings", data={"colour": "blue"})
@@ -93,6 +93,9 @@ def apply_keeps_owners_and_the_parent_of_its_applyset(site):
     owner = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": site.get("ConfigMap", "owner")["metadata"]["uid"]}
     cluster.patch(path("ConfigMap", site.name, "settings"), {"metadata": {"ownerReferences": [owner]}})
     says("configmap/owner is not pruned: configmap/settings", prune(thing("Namespace", site.name), SETTINGS))
+    cluster.create(claim("data", ownerReferences=[owner]), site.name)
+    cluster.patch(path("ConfigMap", site.name, "settings"), {"metadata": {"ownerReferences": None}})
+    says("configmap/owner is not pruned: persistentvolumeclaim/data", prune(thing("Namespace", site.name), SETTINGS))
     says(f"namespace/{site.name} is not pruned: secret/site", prune(thing("Namespace", site.name + "-other")))
 
 
@@ -133,8 +136,8 @@ def a_bad_commit_goes_back_unless_its_job_has_run(site):
     says(f"was rolled back to {good[:8]}: .*cannot pull image `broken`", site.fail(workload("web", "broken"), claim("new")))
     site.shows("data is never rolled back")
     assert image(site) == "app:1" and site.get("PersistentVolumeClaim", "new")
-    job = thing("Job", "migrate", spec={"template": template("migrate", "app:2", restartPolicy="Never")})
-    says("It stays applied, since job/migrate in .* has run", site.fail(workload("web", "broken"), job))
+    
+    says("It stays applied, since job/migrate in .* has run", site.fail(workload("web", "broken"), job("migrate")))
     assert image(site) == "broken"
     site.configure(rollback="Always", timeout="1s")
     says("was rolled back", site.k("sync", "trigger", site.name, "--retry", code=1))
@@ -195,12 +198,153 @@ def a_statefulset_gets_its_pod_back(site):
 
 
 def a_job_that_has_expired_does_not_run_again(site):
-    job = thing("Job", "once", spec={"ttlSecondsAfterFinished": 0, "template": template("once", "app:1", restartPolicy="Never")})
-    site.commit(job)
+    once = job("once", ttlSecondsAfterFinished=0)
+    site.commit(once)
     site.add()
     until("the Job to go", lambda: not site.get("Job", "once"), pause=0.3)
-    site.push(job, SETTINGS)
+    says("pod/hook", site.push(once, thing("Pod", "hook", {"annotations": {"argocd.argoproj.io/hook": "PreSync"}}, spec=template("hook", "fails", restartPolicy="Never")["spec"]), code=1))
+    site.configure(timeout="1h")
+    site.push(once, SETTINGS)
     assert len({event["involvedObject"]["uid"] for event in site.get("Event", "")["items"] if event["involvedObject"]["kind"] == "Job"}) == 1
+
+
+def a_failed_job_is_remembered_after_its_ttl(site):
+    site.commit(job("once", "fails", ttlSecondsAfterFinished=0), SETTINGS)
+    says("job/once.*fail", site.add(code=1))
+    until("the Job to go", lambda: not site.get("Job", "once"), pause=0.3)
+    site.configure(timeout="1h")
+    says("is not Ready", site.k("sync", "trigger", site.name, code=1))
+    site.push(job("once", ttlSecondsAfterFinished=0), SETTINGS)
+
+
+def a_commit_that_renders_the_same_does_nothing(site):
+    site.commit(workload("web"))
+    site.add()
+    site.fail(workload("web", "broken"))
+    until("the rollback", lambda: image(site) == "app:1")
+    generation = site.get("Deployment", "web")["metadata"]["generation"]
+    says("was rolled back", site.push(workload("web", "broken"), files={"README": "note"}, code=1))
+    assert site.get("Deployment", "web")["metadata"]["generation"] == generation
+    site.push(workload("web"))
+    says("is applied", site.push(workload("web"), files={"README": "other"}))
+    assert cluster.get(f"{SETS}/{site.name}")["status"]["commit"] == site.repository.head
+
+
+def an_older_problem_fails_no_commit(site):
+    def other(image):
+        item = workload("other", image)
+        item["spec"]["template"]["spec"]["volumes"] = [{"name": "v", "configMap": {"name": "settings"}}]
+        return item
+    site.commit(workload("web"), other("app:1"), SETTINGS)
+    site.add("--ignore=Deployment:spec.template.spec.containers[*].image")
+    site.k("set", "image", "deployment/other", "main=broken")
+    until("the cause", lambda: "cannot pull" in site.k("status", "--brief", code=None), pause=0.5)
+    changed = {**SETTINGS, "data": {"colour": "red"}}
+    says("has made nothing worse.*cannot pull", site.push(workload("web"), other("app:1"), changed))
+    site.configure(timeout="1s")
+    says("a rollback would not cure", site.push(workload("web"), {**other("app:1"), "metadata": {"name": "other", "labels": {"a": "b"}}}, changed, code=1))
+    site.add("--no-wait")
+    says("configmap/settings .*is not pruned: deployment/other .*still uses it", site.push(workload("web"), other("app:2")))
+
+
+def nothing_is_pruned_before_its_successor_runs(site):
+    site.commit(workload("web"))
+    site.add()
+    uid = site.get("Deployment", "web")["metadata"]["uid"]
+    says("was rolled back", site.fail(workload("renamed", "broken", "ReplicaSet")))
+    assert site.get("Deployment", "web")["metadata"]["uid"] == uid
+
+
+def objects_move_between_sets(site):
+    def tree(**places):
+        return {f"{place}/{name}.yaml": json.dumps(thing("ConfigMap", name)) for name, place in {"a": "one", "b": "two", **places}.items()}
+    other = site.name + "-two"
+    site.commit(files=tree(left="one", right="two"))
+    site.add("--path=one")
+    site.k("sync", "add", other, "--git", site.repository.url, "--path=two")
+    uids = {name: site.get("ConfigMap", name)["metadata"]["uid"] for name in ("left", "right")}
+    for places, owner in ({"left": "two", "right": "one"}, other), ({"left": "one", "right": "one"}, site.name), ({"left": "two", "right": "two"}, other):
+        site.push(files=tree(**places))
+        until("the new owner", lambda owner=owner: site.get("ConfigMap", "left")["metadata"]["annotations"]["keelson.dev/manifest-set"] == owner)
+        site.k("sync", "trigger", other)
+    says("may move to manifestset", site.push(files={"one/c.yaml": json.dumps(SETTINGS), "two/a.yaml": "{"}))
+    assert site.get("ConfigMap", "a") and uids == {name: site.get("ConfigMap", name)["metadata"]["uid"] for name in uids}
+
+
+def moving_in_is_shown_saved_and_complete(site):
+    first = workload("web")
+    first["spec"]["template"]["spec"]["containers"][0]["env"] = [{"name": "DEBUG", "value": "1"}]
+    first["metadata"]["annotations"] = {"argocd.argoproj.io/compare-options": "IgnoreExtraneous"}
+    site.k("create", "namespace", site.name)
+    site.k("apply", "--server-side", "--field-manager=argocd-controller", "-f", "-", text=json.dumps(first))
+    site.k("create", "secret", "generic", "login", "--from-literal=word=by-hand")
+    cluster.create({**SETTINGS, "data": {"colour": "red"}}, site.name)
+    site.commit(first, SETTINGS, thing("Secret", "login"))
+    says(r'is adopted from argocd-controller.*3 to change', site.add("--dry-run", "--drift=Report"))
+    assert not cluster.get(f"{SETS}/{site.name}")
+    
+    output = site.add("--drift=Report", code=1)
+    for pattern in "adopts from argocd-controller: deployment/web", 'overwrites configmap/settings .*"red" -> "blue"', "compare-options is not honoured", "are saved: keelson sync pruned":
+        says(pattern, output)
+    assert "word" in site.get("Secret", "login")["data"]
+    later = workload("web")
+    later["spec"]["strategy"] = {"type": "Recreate"}
+    site.commit(later, SETTINGS)
+    says(r"~ deployment/web.*DEBUG.*= configmap/settings.*- secret/login", site.k("plan", "--set", site.name))
+    site.k("sync", "trigger", site.name)
+    assert "env" not in site.get("Deployment", "web")["spec"]["template"]["spec"]["containers"][0]
+
+
+def an_immutable_field_needs_a_replacement(site):
+    def frozen(colour, **annotations):
+        return thing("ConfigMap", "frozen", {"annotations": annotations}, immutable=True, data={"colour": colour})
+    replace = {"keelson.dev/replace": "true"}
+    site.commit(frozen("blue"), job("once"), claim("data"))
+    site.add()
+    says("immutable.*keelson.dev/replace", site.push(frozen("red"), job("once"), claim("data"), code=1))
+    says("replaces configmap/frozen", site.push(frozen("red", **replace), job("once"), claim("data")))
+    other = claim("data", annotations=replace)
+    other["spec"]["accessModes"] = ["ReadWriteMany"]
+    says("never replaces what holds data", site.push(frozen("red"), job("once"), other, code=1))
+    site.push(frozen("red"), job("once", "app:2"), claim("data"), code=1)
+    names = site.created("Job")
+    site.k("delete", "job/once")
+    cluster.await_set(site.name, "Ready", site.repository.head)
+    site.expects(names, ["once"])
+    assert site.get("Job", "once")["spec"]["template"]["spec"]["containers"][0]["image"] == "app:2"
+
+
+def hooks_and_waves_of_argo_cd_run_in_their_order(site):
+    def marked(**words):
+        return {"argocd.argoproj.io/" + key.replace("_", "-"): value for key, value in words.items()}
+
+    def objects(image):
+        first = job("", image, marked(hook="PreSync"))
+        first["metadata"]["generateName"] = "schema-"
+        first["spec"]["template"]["metadata"] = {}
+        return [first, job("last", annotations=marked(hook="PostSync", hook_delete_policy="HookSucceeded")), job("never", annotations=marked(hook="SyncFail")),
+                job("between", annotations=marked(hook="Sync", sync_wave="1")), thing("ConfigMap", "late", {"annotations": marked(sync_wave="2")}, data={"image": image}),
+                workload("web")]
+    names = site.created("Job", "ConfigMap", "Deployment")
+    site.commit(*objects("app:1"))
+    says("hook: SyncFail is not honoured", site.add())
+    site.expects(names, ["schema-hook", "web", "between", "late", "last"])
+    assert not site.get("Job", "last")
+    says("job/schema-hook.*fail", site.push(*objects("fails"), code=1))
+    assert site.get("ConfigMap", "late")["data"] == {"image": "app:1"}
+    site.push(*objects("app:2"))
+    site.expects(names, ["schema-hook", "web", "between", "late", "last", "schema-hook", "schema-hook", "between", "last"])
+
+
+def an_object_that_no_controller_answers_is_not_healthy(site):
+    status = {"type": "object", "properties": {"observedGeneration": {"type": "integer"}}}
+    site.commit({"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease", "metadata": {"name": "db"}}, thing(
+        "CustomResourceDefinition", "helmreleases.helm.toolkit.fluxcd.io", spec={
+            "group": "helm.toolkit.fluxcd.io", "scope": "Namespaced", "names": {"kind": "HelmRelease", "plural": "helmreleases"},
+            "versions": [{"name": "v2", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object", "properties": {"status": status}}}}]}))
+    site.add("--cluster-admin", "--no-wait")
+    site.shows("no controller has answered helmrelease/db.*no controller of Flux runs")
+    site.add("--cluster-admin", "--ignore=HelmRelease:status")
 
 
 def a_restore_suspends_the_set(site):
@@ -223,4 +367,7 @@ run_cases(cluster, [
     a_commit_is_validated_with_its_own_namespaces_and_kinds, a_tenants_account_confines_the_set, a_finding_keeps_a_commit_from_being_ready,
     a_rollback_deletes_no_claim_and_nothing_that_was_adopted, a_commit_whose_pod_has_run_on_a_claim_stays,
     an_indirect_owner_of_a_claim_and_an_object_marked_by_hand_are_not_pruned,
+    a_failed_job_is_remembered_after_its_ttl, a_commit_that_renders_the_same_does_nothing, an_older_problem_fails_no_commit,
+    nothing_is_pruned_before_its_successor_runs, objects_move_between_sets, moving_in_is_shown_saved_and_complete, an_immutable_field_needs_a_replacement,
+    hooks_and_waves_of_argo_cd_run_in_their_order, an_object_that_no_controller_answers_is_not_healthy,
     a_statefulset_gets_its_pod_back, a_job_that_has_expired_does_not_run_again, *[a_restore_suspends_the_set] * (not cluster.is_stock)])

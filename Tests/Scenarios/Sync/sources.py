@@ -9,9 +9,10 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 
 from cases import run_cases, says
-from world import SETS, TOOLS, WORK, Cluster, Link, free_port, path, run, thing, until, workload, write
+from world import SETS, TOOLS, WORK, Cluster, Link, Repository, Submodule, free_port, path, run, thing, until, workload, write
 
 CHART = {"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}"}
 DIRECTORY = pathlib.Path(WORK, "manifests")
@@ -42,7 +43,11 @@ def branches_tags_and_commits_are_followed(site):
 
 class GitHandler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        if self.headers["Authorization"] != "Basic " + base64.b64encode(b"ci:pa ss$word").decode():
+        if "busy" in self.path:
+            self.server.refusals += 1
+            self.wfile.write(b"HTTP/1.0 429 No\r\nRetry-After: 600\r\nContent-Length: 0\r\n\r\n")
+            return
+        if self.headers["Authorization"] not in ("Bearer token", "Basic " + base64.b64encode(b"ci:pa ss$word").decode()):
             self.wfile.write(b'HTTP/1.0 401 No\r\nWWW-Authenticate: Basic realm="git"\r\nContent-Length: 0\r\n\r\n')
             return
         place, _, query = self.path.partition("?")
@@ -66,6 +71,13 @@ def https_takes_a_password_and_a_ca(site):
     says("certificate", site.add(url=url, code=1))
     says("Authentication failed", site.add("--secret", site.secret("-wrong", {"ca.crt": certificate, "password": "wrong"}), url=url, code=1))
     site.add("--secret", site.secret("", {"ca.crt": certificate, "username": "ci", "password": "pa ss$word\n"}), url=url)
+    site.add("--secret", site.secret("-user", {"caFile": certificate, "password": "pa ss$word"}), url=url.replace("//", "//ci@"))
+    site.add("--secret", site.secret("-token", {"caFile": certificate, "bearerToken": "token"}), url=url)
+    server.refusals = 0
+    says("429", site.add("--secret", site.name, "--interval=1s", url=url + "-busy", code=1))
+    refusals = server.refusals
+    time.sleep(3)
+    assert server.refusals == refusals
 
 
 def ssh_takes_a_key_and_checks_the_host(site):
@@ -85,6 +97,9 @@ def ssh_takes_a_key_and_checks_the_host(site):
         return site.add("--secret", secret, url=f"ssh://git@127.0.0.1:{port}{site.repository.directory}", code=code)
     says("Host key verification failed", add("client", 1))
     add("host", 0)
+    run("ssh-keygen", "-q", "-p", "-P", "", "-N", "open sesame", "-f", home / "client")
+    cluster.patch(path("Secret", "kube-system", site.name + "host"), {"stringData": {"identity": (home / "client").read_text(), "password": "open sesame"}})
+    site.push(settings("red"))
 
 
 def a_source_that_hangs_stops_no_correction(site):
@@ -112,17 +127,6 @@ def kustomize_uses_a_base_with_a_sops_file(site):
     says("sops failed", site.push(files={**files, "base/login.yaml": files["base/login.yaml"].replace("login", "forged")}, code=1))
 
 
-def a_chart_takes_values_and_names_its_hooks(site):
-    chart = {**CHART, "values.yaml": "{a: chart, b: chart, c: chart}",
-             "templates/map.yaml": json.dumps(settings("{{ .Values.a }} {{ .Values.b }} {{ .Values.c }} {{ .Release.Namespace }}")),
-             "templates/hook.yaml": json.dumps(thing("ConfigMap", "hook", {"annotations": {"helm.sh/hook": "pre-install"}}))}
-    site.commit(files={"prod.yaml": "{b: file, c: file}", **{"chart/" + name: text for name, text in chart.items()}})
-    says(r"Helm hook configmap/hook \(pre-install\) is not run", site.add("--path=chart", "--values=prod.yaml"))
-    site.configure(helm={"values": {"c": "set"}})
-    site.k("sync", "trigger", site.name)
-    assert colour(site) == "chart file set " + site.name
-
-
 def a_chart_keeps_what_it_has_generated(site):
     def chart(size):
         return {**CHART, "templates/login.yaml": """{apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {
@@ -136,6 +140,35 @@ def a_chart_keeps_what_it_has_generated(site):
     site.k("patch", "secret/login", "-p", '{"stringData": {"word": "rotated"}}')
     site.push(files=chart("large"))
     assert values() == {**before, "word": "rotated", "file": before["file"].replace("small", "large")}, values()
+
+
+def submodules_and_remote_bases_come_from_allowed_hosts(site):
+    base, inner = Repository(site.name + "-base"), Repository(site.name + "-inner")
+    inner.commit(settings("inner"))
+    pinned = base.commit(files={"app/kustomization.yaml": "resources: [../inner/]", "inner/kustomization.yaml": "resources: [module/ConfigMap-settings.yaml]",
+                                "inner/module": Submodule(inner.head), ".gitmodules": f'[submodule "m"]\npath = inner/module\nurl = ../{site.name}-inner'})
+    base.commit(files={"README": "later"})
+    inner.commit(settings("later"))
+    site.commit(files={"module": Submodule(inner.head), ".gitmodules": f'[submodule "m"]\npath = module\nurl = {inner.url}'})
+    site.add()
+    assert colour(site) == "later"
+    os.mkdir(WORK + "/files")
+    write("files/extra.yaml", json.dumps(thing("ConfigMap", "extra")))
+    server = http.server.HTTPServer(("127.0.0.1", 0), lambda *arguments: http.server.SimpleHTTPRequestHandler(*arguments, directory=WORK + "/files"))
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    host = f"127.0.0.1:{server.server_port}"
+    says("--allow-host " + host, site.push(files={"kustomization.yaml": f"resources: ['{base.url}//app?ref={pinned}', 'http://{host}/extra.yaml']"}, code=1))
+    site.add("--allow-host", host)
+    assert colour(site) == "inner" and site.get("ConfigMap", "extra")
+    says("is not an https", site.push(files={"module": Submodule(inner.head), ".gitmodules": f'[submodule "m"]\npath = module\nurl = {inner.directory}'}, code=1))
+
+
+def sha256_is_followed(site):
+    repository = Repository(site.name + "-long", "--object-format=sha256")
+    repository.commit(settings())
+    for flags in [], ["--commit", repository.head]:
+        site.add(*flags, url=repository.url)
+    assert colour(site) == "blue"
 
 
 def an_lfs_pointer_is_refused_where_it_is_used(site):
@@ -162,7 +195,9 @@ def rendering_is_confined(site):
             ({"map.yaml": Link(outside / "map.yaml")}, "link leaves the source"),
             ({**CHART, "templates/map.yaml": Link("../" * 20 + f"{outside}/map.yaml")}, "link leaves the source"),
             ({"kustomization.yaml": f"resources: [{'../' * 20}{outside}]"}, "kubectl failed"),
-            ({"kustomization.yaml": f"resources: ['http://127.0.0.1:{server.server_port}/map.yaml']"}, "network is unreachable"),
+            ({"kustomization.yaml": f"resources: ['http://127.0.0.1:{server.server_port}/map.yaml']"}, "not in spec.allowedHosts"),
+            ({"kustomization.yaml": f"patches: [{{path: 'http://127.0.0.1:{server.server_port}/map.yaml'}}]"}, "network is unreachable"),
+            ({**CHART, "values.schema.json": json.dumps({"$ref": f"http://127.0.0.1:{server.server_port}/map.yaml"})}, "permission denied|network is unreachable"),
             ({**CHART, "templates/big.yaml": "{{ until 1000000000 }}"}, "more than 1024 MiB of memory"),
             ({"big.yaml": "a: [" + "1," * 5_000_000 + "]"}, "big.yaml: .*8388608"),
             ({"loop": Link(".")}, "too many levels")]:
@@ -177,7 +212,20 @@ def the_manifests_directory_is_followed(_):
     for name in "one", "two":
         (DIRECTORY / f"{name}.yaml").write_text(json.dumps(thing("ConfigMap", name)))
     until("the object", lambda: cluster.get(path("ConfigMap", "default", "two")), pause=0.3)
-    os.remove(DIRECTORY / "two.yaml")
+    uid = cluster.get(path("ConfigMap", "default", "two"))["metadata"]["uid"]
+    with open(DIRECTORY / "two.yaml", "w") as file:
+        file.write("# The objects follow.\n")
+        file.flush()
+        says("two.yaml is open for writing", cluster.await_set("manifests", "SourceUnavailable")["problems"][0]["message"])
+        file.truncate(0)
+    says("two.yaml is empty", cluster.await_set("manifests", "Invalid")["problems"][0]["message"])
+    (DIRECTORY / "two.yaml.skip").touch()
+    (DIRECTORY / "linked.yaml").symlink_to(write("linked.yaml", json.dumps(thing("ConfigMap", "linked"))))
+    until("the linked object", lambda: cluster.get(path("ConfigMap", "default", "linked")), pause=0.3)
+    cluster.await_set("manifests", "Ready")
+    assert cluster.get(path("ConfigMap", "default", "two"))["metadata"]["uid"] == uid
+    for name in "two.yaml", "two.yaml.skip", "linked.yaml":
+        os.remove(DIRECTORY / name)
     until("the prune", lambda: not cluster.get(path("ConfigMap", "default", "two")), pause=0.3)
     os.remove(DIRECTORY / "one.yaml")
     cluster.await_set("manifests", "SourceUnavailable")
@@ -209,5 +257,5 @@ def plan_drift_and_apply_take_a_kustomization(site):
 
 run_cases(cluster, [
     the_manifests_directory_is_followed, branches_tags_and_commits_are_followed, https_takes_a_password_and_a_ca, ssh_takes_a_key_and_checks_the_host,
-    a_source_that_hangs_stops_no_correction, kustomize_uses_a_base_with_a_sops_file, a_chart_takes_values_and_names_its_hooks, rendering_is_confined,
+    a_source_that_hangs_stops_no_correction, kustomize_uses_a_base_with_a_sops_file, submodules_and_remote_bases_come_from_allowed_hosts, sha256_is_followed, rendering_is_confined,
     a_chart_keeps_what_it_has_generated, an_lfs_pointer_is_refused_where_it_is_used, plan_drift_and_apply_take_a_kustomization])

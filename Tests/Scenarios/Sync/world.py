@@ -18,7 +18,7 @@ KEELSON, LOGS, TOOLS = os.environ["KEELSON"], os.environ["T"], os.environ["TOOLS
 # In memory, and private to the scenario.
 WORK = "/run/work"
 SETS = "/apis/keelson.dev/v1alpha1/manifestsets"
-VERSIONS = {"Deployment": "apps/v1", "StatefulSet": "apps/v1", "Job": "batch/v1", "CronJob": "batch/v1", "NetworkPolicy": "networking.k8s.io/v1",
+VERSIONS = {"Deployment": "apps/v1", "StatefulSet": "apps/v1", "ReplicaSet": "apps/v1", "Job": "batch/v1", "CronJob": "batch/v1", "NetworkPolicy": "networking.k8s.io/v1",
             "Role": "rbac.authorization.k8s.io/v1", "RoleBinding": "rbac.authorization.k8s.io/v1", "StorageClass": "storage.k8s.io/v1",
             "Lease": "coordination.k8s.io/v1", "HorizontalPodAutoscaler": "autoscaling/v2", "CustomResourceDefinition": "apiextensions.k8s.io/v1",
             "ManifestSet": "keelson.dev/v1alpha1", "Boat": "example.org/v1"}
@@ -47,6 +47,10 @@ def template(name, image, **spec):
 
 def workload(name, image="app:1", kind="Deployment"):
     return thing(kind, name, spec={"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template(name, image)})
+
+
+def job(name, image="app:1", annotations=(), **spec):
+    return thing("Job", name, {"annotations": dict(annotations)}, spec={"backoffLimit": 0, "template": template(name, image, restartPolicy="Never"), **spec})
 
 
 def claim(name, **metadata):
@@ -158,12 +162,12 @@ class Cluster:
 
 
 class StandInNode:
-    """Its pods are ready at once, and those of Jobs succeed. The image `broken` cannot be pulled."""
+    """Its pods are ready at once, and those of Jobs succeed. The image `broken` cannot be pulled, and `fails` exits with 1."""
 
     def __init__(self, cluster):
         self.cluster = cluster
         room = {"cpu": "1000", "memory": "1000Gi", "pods": "10000"}
-        cluster.create(thing("Node", "stand-in", {"labels": {"kubernetes.io/os": "linux"}}, status={
+        cluster.create(thing("Node", "stand-in", {"labels": {"kubernetes.io/os": "linux", "beta.kubernetes.io/os": "linux", "kubernetes.io/hostname": "stand-in"}}, status={
             "capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}))
         for work in self.beat, self.report:
             threading.Thread(target=self.repeat, args=[work], daemon=True).start()
@@ -182,7 +186,9 @@ class StandInNode:
     def report(self):
         for event in self.cluster.watch(path("Pod"), "fieldSelector=spec.nodeName=stand-in"):
             pod = event["object"]
-            if event["type"] == "ADDED" and "containerStatuses" not in pod["status"]:
+            if event["type"] != "DELETED" and "deletionTimestamp" in pod["metadata"]:
+                self.cluster.call("DELETE", path("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]) + "?gracePeriodSeconds=0", allowed=(404, 409))
+            elif event["type"] == "ADDED" and "containerStatuses" not in pod["status"]:
                 self.cluster.patch(path("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]) + "/status",
                                    {"metadata": {"uid": pod["metadata"]["uid"]}, "status": self.status(pod["spec"])}, "kubelet", allowed=(404, 409, 422))
 
@@ -192,6 +198,8 @@ class StandInNode:
         phase, state = "Running", {"running": {"startedAt": now}}
         if any(container["image"] == "broken" for container in spec["containers"]):
             phase, state = "Pending", {"waiting": {"reason": "ErrImagePull", "message": "not found"}}
+        elif spec["containers"][0]["image"] == "fails":
+            phase, state = "Failed", {"terminated": {"exitCode": 1, "reason": "Error"}}
         elif spec["restartPolicy"] != "Always":
             phase, state = "Succeeded", {"terminated": {"exitCode": 0, "reason": "Completed"}}
         return {"phase": phase, "podIP": "192.0.2.9", "podIPs": [{"ip": "192.0.2.9"}], "conditions": [{"type": "Ready", "status": str(phase == "Running"), "lastTransitionTime": now}],
@@ -203,17 +211,24 @@ class Link(str):
     """The target of a symbolic link."""
 
 
+class Submodule(str):
+    """The commit of a submodule."""
+
+
 class Repository:
-    def __init__(self, name):
+    def __init__(self, name, *flags):
         self.directory, self.url, self.head = f"{WORK}/git/{name}", f"git://127.0.0.1/{name}", None
-        run("git", "init", "--quiet", "--bare", "--template=", "--initial-branch=main", self.directory)
+        run("git", "init", "--quiet", "--bare", "--template=", "--initial-branch=main", *flags, self.directory)
 
     def commit(self, *objects, files=()):
         """Replaces the whole tree, with a file for each object."""
         tree = {**{f"{item['kind']}-{item['metadata']['name']}.yaml": json.dumps(item) for item in objects}, **dict(files)}
         stream = "commit refs/heads/main\nmark :1\ncommitter test <test@example.org> now\ndata 6\nchange\n" + (f"from {self.head}\n" if self.head else "") + "deleteall\n"
         for name, text in tree.items():
-            stream += f"M {120000 if isinstance(text, Link) else 100644} inline {name}\ndata {len(text.encode())}\n{text}\n"
+            if isinstance(text, Submodule):
+                stream += f"M 160000 {text} {name}\n"
+            else:
+                stream += f"M {120000 if isinstance(text, Link) else 100644} inline {name}\ndata {len(text.encode())}\n{text}\n"
         self.head = run("git", "-C", self.directory, "fast-import", "--quiet", "--date-format=now", text=stream + "\nget-mark :1\n").strip()
         return self.head
 

@@ -9,6 +9,14 @@ export KUBECONFIG=$DATA/kubeconfig
 must k up --data-dir "$DATA" --api-listen 127.0.0.1:6443 --node-name s1 --roles store,api,controllers --backup-dir "$PWD/backups" --manifests "$PWD/manifests"
 must says 127.0.0.1:5000 field clustersettings/default .spec.registryMirrors
 
+step "an unrelated file changes nothing"
+eventually k sync trigger manifests
+before=$(field secret/login .metadata.resourceVersion) commit=$(field manifestset/manifests .status.commit)
+echo note > manifests/NOTES.txt
+eventually not says "$commit" field manifestset/manifests .status.commit
+must k sync trigger manifests
+must says "^$before$" field secret/login .metadata.resourceVersion
+
 step "the set follows its chart, and keeps the generated password"
 sed -i s/1.0.0/1.1.0/ manifests/shop/Chart.yaml
 eventually says '^1.1.0$' field configmap/chart .data.version

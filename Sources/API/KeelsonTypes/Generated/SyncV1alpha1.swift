@@ -57,6 +57,14 @@ package enum SyncV1alpha1 {
         package var valuesFiles: [String] { get { json[strings: "valuesFiles"] } set { json[strings: "valuesFiles"] = newValue } }
         /// Override those of the files.
         package var values: JSON? { get { json["values"] } set { json["values"] = newValue } }
+        /// A chart of the repository, or an oci:// URL. The set's source then holds only values.
+        package var chart: String { get { json[string: "chart"] } set { json[string: "chart"] = newValue } }
+        /// The URL of a chart repository.
+        package var repository: String { get { json[string: "repository"] } set { json[string: "repository"] = newValue } }
+        /// The chart's version or a range; the newest if unset.
+        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
+        /// Secret in kube-system with the login for the repository or registry.
+        package var secretName: String { get { json[string: "secretName"] } set { json[string: "secretName"] = newValue } }
     }
 
     package struct IgnoreRule: JSONView {
@@ -113,6 +121,8 @@ package enum SyncV1alpha1 {
         package var rollback: String { get { json[string: "rollback"] } set { json[string: "rollback"] = newValue } }
         /// Stops fetching and writing.
         package var suspend: Bool { get { json[bool: "suspend"] } set { json[bool: "suspend"] = newValue } }
+        /// Further hosts from which the source may name charts, bases and submodules.
+        package var allowedHosts: [String] { get { json[strings: "allowedHosts"] } set { json[strings: "allowedHosts"] = newValue } }
     }
 
     package struct ManifestSetStatus: JSONView {
@@ -128,7 +138,7 @@ package enum SyncV1alpha1 {
         package var commit: String { get { json[string: "commit"] } set { json[string: "commit"] = newValue } }
         /// The number of the revision that is enforced.
         package var current: Int { get { json[int: "current"] } set { json[int: "current"] = newValue } }
-        /// Whether that revision has been written and pruned.
+        /// Whether that revision has been written.
         package var applied: Bool { get { json[bool: "applied"] } set { json[bool: "applied"] = newValue } }
         /// The number of the revision that a rollback returns to.
         package var lastReady: Int { get { json[int: "lastReady"] } set { json[int: "lastReady"] = newValue } }
@@ -144,6 +154,8 @@ package enum SyncV1alpha1 {
         package var warnings: [String] { get { json[strings: "warnings"] } set { json[strings: "warnings"] = newValue } }
         /// The objects of recent prunes, the newest first.
         package var restorePoints: [SyncV1alpha1.RestorePoint] { get { json[views: "restorePoints"] } set { json[views: "restorePoints"] = newValue } }
+        /// What the newest commit adopts, overwrites, replaces, deletes and does not honour.
+        package var plan: [String] { get { json[strings: "plan"] } set { json[strings: "plan"] = newValue } }
     }
 
     package struct Problem: JSONView {
@@ -191,5 +203,15 @@ package enum SyncV1alpha1 {
         package var job: String { get { json[string: "job"] } set { json[string: "job"] = newValue } }
         /// A changed pod that could write to a claim since the last Ready revision.
         package var writer: String { get { json[string: "writer"] } set { json[string: "writer"] = newValue } }
+        /// A digest of its charts, values and other manifests.
+        package var inputs: String { get { json[string: "inputs"] } set { json[string: "inputs"] = newValue } }
+        /// A digest of the rendered objects.
+        package var digest: String { get { json[string: "digest"] } set { json[string: "digest"] = newValue } }
+        /// How many of its hooks and waves are complete.
+        package var steps: Int { get { json[int: "steps"] } set { json[int: "steps"] = newValue } }
+        /// A Job of it that has failed.
+        package var failedJob: String { get { json[string: "failedJob"] } set { json[string: "failedJob"] = newValue } }
+        /// The backup from before the first write since the last Ready revision.
+        package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
     }
 }

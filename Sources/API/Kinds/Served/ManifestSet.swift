@@ -28,11 +28,19 @@ extension Findings {
     fileprivate mutating func manifestSet(_ set: SyncV1alpha1.ManifestSet) {
         let spec: SyncV1alpha1.ManifestSetSpec = set.spec
         let hasGit: Bool = !spec.git.json.isNull
-        if hasGit == spec.manifestsDirectory {
-            required("spec", "exactly one of git and manifestsDirectory")
+        let hasChart: Bool = !spec.helm.chart.isEmpty
+        if (hasGit || hasChart) == spec.manifestsDirectory {
+            required("spec", "either git or helm.chart, or else manifestsDirectory")
         }
         if hasGit { gitSource(spec.git) }
-        if hasGit || !spec.serviceAccount.json.isNull {
+        chartSource(spec)
+        for host in spec.allowedHosts
+        where host.wholeMatch(of: #/\*|((\*\.)?[\w.-]+|\[[\w:]+\])(:\d+)?/#) == nil {
+            invalid(
+                "spec.allowedHosts", .string(host),
+                "must be a host such as charts.example.org, example.org:5000 or *.example.org")
+        }
+        if hasGit || hasChart || !spec.serviceAccount.json.isNull {
             requiredForm(
                 "spec.serviceAccount.namespace", .string(spec.serviceAccount.namespace),
                 .dns1123Label)
@@ -45,6 +53,7 @@ extension Findings {
             ("spec.sopsSecretName", spec.sopsSecretName, .dns1123Subdomain),
             ("spec.git.secretName", spec.git.secretName, .dns1123Subdomain),
             ("spec.helm.releaseName", spec.helm.releaseName, .dns1123Subdomain),
+            ("spec.helm.secretName", spec.helm.secretName, .dns1123Subdomain),
         ]
         for (path, text, rule) in names where !text.isEmpty { form(path, .string(text), rule) }
         for (path, text) in [("spec.path", spec.path)]
@@ -75,6 +84,35 @@ extension Findings {
         }
     }
 
+    private mutating func chartSource(_ spec: SyncV1alpha1.ManifestSetSpec) {
+        let helm: SyncV1alpha1.HelmOptions = spec.helm
+        guard !helm.chart.isEmpty else {
+            if !(helm.repository + helm.version).isEmpty { required("spec.helm.chart") }
+            return
+        }
+        let isOCI: Bool = helm.chart.hasPrefix("oci://")
+        let url = RedactedURL(isOCI ? helm.chart : helm.repository)
+        if isOCI
+            ? !helm.repository.isEmpty : !["https://", "http://", "oci://"].contains(url.scheme)
+        {
+            forbidden(
+                "spec.helm.repository",
+                "must be an https, http or oci URL, or unset if the chart is an oci:// URL")
+        } else if url.userInfo != nil {
+            forbidden(
+                "spec.helm", "may not hold credentials: put them into the Secret of secretName")
+        } else if url.scheme == "http://", !helm.secretName.isEmpty {
+            forbidden("spec.helm.secretName", "credentials are not sent over http")
+        }
+        if !spec.path.isEmpty {
+            forbidden(
+                "spec.path", "cannot be combined with helm.chart: name values in helm.valuesFiles")
+        }
+        if spec.git.json.isNull, !helm.valuesFiles.isEmpty {
+            required("spec.git", "helm.valuesFiles are files of a git repository")
+        }
+    }
+
     private mutating func gitSource(_ git: SyncV1alpha1.GitSource) {
         let url = RedactedURL(git.url)
         let isSSH: Bool =
@@ -85,7 +123,8 @@ extension Findings {
             || git.url.utf8.contains(where: { $0 <= 0x20 })
         {
             forbidden("spec.git.url", "must be an https, ssh, http or git URL, or USER@HOST:PATH")
-        } else if let user = url.userInfo, !isSSH || user.contains(":") {
+        } else if let user = url.userInfo, user.contains(":") || !isSSH && git.secretName.isEmpty {
+            // Without a Secret, the name of a user is most likely a token.
             forbidden(
                 "spec.git.url", "may not hold credentials: put them into the Secret of secretName")
         } else if !git.secretName.isEmpty, !isSSH, !git.url.hasPrefix("https://") {
@@ -98,8 +137,9 @@ extension Findings {
         where text.utf8.contains(where: { $0 <= 0x20 || "~^:?*[\\".utf8.contains($0) }) {
             invalid("spec.git." + name, .string(text), "must be the name of a " + name)
         }
-        if !git.commit.isEmpty, git.commit.wholeMatch(of: #/[0-9a-f]{40}/#) == nil {
-            invalid("spec.git.commit", .string(git.commit), "must be a full hash of 40 digits")
+        if !git.commit.isEmpty, git.commit.wholeMatch(of: #/[0-9a-f]{40}([0-9a-f]{24})?/#) == nil {
+            invalid(
+                "spec.git.commit", .string(git.commit), "must be a full hash of 40 or 64 digits")
         }
     }
 }

@@ -41,6 +41,9 @@ enum ManifestSetSchema {
                 14, "rollback", .oneOf("Always", "Never", "UnlessJobRan"),
                 "Whether a bad commit goes back; UnlessJobRan if unset."),
             Field(15, "suspend", .boolean, "Stops fetching and writing."),
+            Field(
+                16, "allowedHosts", .list(.text),
+                "Further hosts from which the source may name charts, bases and submodules."),
         ])
 
     private static let gitSource = ObjectSchema(
@@ -61,11 +64,20 @@ enum ManifestSetSchema {
         ])
 
     private static let helmOptions = ObjectSchema(
-        prefix + "HelmOptions", "The arguments of helm template.",
+        prefix + "HelmOptions", "A chart and its values.",
         [
             Field(1, "releaseName", .text, "The set's name if unset."),
             Field(2, "valuesFiles", .list(.text), "Paths from the root of the source."),
             Field(3, "values", .any(preservesUnknown: true), "Override those of the files."),
+            Field(
+                4, "chart", .text,
+                "A chart of the repository, or an oci:// URL. The set's source then holds only values."
+            ),
+            Field(5, "repository", .text, "The URL of a chart repository."),
+            Field(6, "version", .text, "The chart's version or a range; the newest if unset."),
+            Field(
+                7, "secretName", .text,
+                "Secret in kube-system with the login for the repository or registry."),
         ])
 
     private static let ignoreRule = ObjectSchema(
@@ -89,7 +101,7 @@ enum ManifestSetSchema {
                 "Ready."),
             Field(4, "commit", .text, "The commit that is enforced."),
             Field(5, "current", .int64, "The number of the revision that is enforced."),
-            Field(6, "applied", .boolean, "Whether that revision has been written and pruned."),
+            Field(6, "applied", .boolean, "Whether that revision has been written."),
             Field(7, "lastReady", .int64, "The number of the revision that a rollback returns to."),
             Field(8, "history", .list(.object(revision)), "Recent revisions, the newest first."),
             Field(9, "drift", .list(.object(difference)), "Differences that exist now."),
@@ -101,6 +113,9 @@ enum ManifestSetSchema {
             Field(
                 13, "restorePoints", .list(.object(restorePoint)),
                 "The objects of recent prunes, the newest first."),
+            Field(
+                14, "plan", .list(.text),
+                "What the newest commit adopts, overwrites, replaces, deletes and does not honour."),
         ])
 
     private static let revision = ObjectSchema(
@@ -119,6 +134,13 @@ enum ManifestSetSchema {
             Field(
                 10, "writer", .text,
                 "A changed pod that could write to a claim since the last Ready revision."),
+            Field(11, "inputs", .text, "A digest of its charts, values and other manifests."),
+            Field(12, "digest", .text, "A digest of the rendered objects."),
+            Field(13, "steps", .int64, "How many of its hooks and waves are complete."),
+            Field(14, "failedJob", .text, "A Job of it that has failed."),
+            Field(
+                15, "backup", .text,
+                "The backup from before the first write since the last Ready revision."),
         ])
 
     private static let difference = ObjectSchema(

@@ -10,7 +10,7 @@ package typealias BackupRecord = KeelsonV1.BackupRecord
 
 extension BackupRecord {
     package enum Purpose: String, Sendable {
-        case scheduled, named, beforeUpgrade, beforeRestore, beforePrune
+        case scheduled, named, beforeUpgrade, beforeRestore, beforePrune, beforeCommit
     }
 
     package enum State: String, Sendable {

@@ -113,6 +113,8 @@ struct BackupNowCommand: ClusterCommand {
         for problem in report.policy.problems where report.policy[optional: \.remarks] != nil {
             session.tell(PlainText.line("error: " + problem))
         }
+        // All are asked first, so that nodes work at the same time and the data is of nearly one moment.
+        var requests: [(label: String, request: Result<(ClaimVolume, String?), any Error>)] = []
         for claim in report.items {
             let label: String = "persistentvolumeclaim/\(claim.name) in \(claim.namespace)"
             if let reason = claim.exemption {
@@ -120,9 +122,16 @@ struct BackupNowCommand: ClusterCommand {
                     PlainText.line("Warning: the data of \(label) is not backed up: \(reason)"))
                 continue
             }
-            do {
+            let request: Result<(ClaimVolume, String?), any Error> = Result {
                 let volume = try ClaimVolume(session, name: claim.name, namespace: claim.namespace)
-                try volume.follow(try volume.post("/backup").request, acceptsLater: true)
+                return (volume, try volume.post("/backup").request)
+            }
+            requests.append((label, request))
+        }
+        for (label, request) in requests {
+            do {
+                let (volume, id): (ClaimVolume, String?) = try request.get()
+                try volume.follow(id, acceptsLater: true)
             } catch {
                 session.tell(
                     PlainText.line(

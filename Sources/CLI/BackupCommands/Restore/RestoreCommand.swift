@@ -12,6 +12,7 @@ internal import Recording
 internal import ResourceModel
 internal import Restoring
 internal import StoreCommands
+internal import Sync
 
 /// `keelson restore`.
 package struct RestoreCommand: ClusterCommand {
@@ -23,7 +24,7 @@ package struct RestoreCommand: ClusterCommand {
             saves a restore point, prints the command that undoes the run, restores, waits until \
             the workloads are ready, and reads the result back. \
             An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
-            a revision such as r4711, or the name of a backup. A name gives that backup's data, or fails. With --from, the objects come from a recording or an etcd \
+            a revision such as r4711, or the name of a backup. A name gives that backup's data, or fails. The backup of a ManifestSet's failed commit, given alone, takes back that commit and its data. With --from, the objects come from a recording or an etcd \
             snapshot, and go through the API of any Kubernetes cluster, with the volumes that the location has.
 
             keelson restore -n shop --to 10m
@@ -84,6 +85,18 @@ package struct RestoreCommand: ClusterCommand {
     }
 
     func run(_ session: Session) throws {
+        if let to, to.hasPrefix(CommitBackup.prefix), undo == nil, backup.from == nil, !all,
+            objects.isEmpty,
+            try takeBackCommit(to, session)
+        {
+            return
+        }
+        try run(session, beforeWriting: {})
+    }
+
+    /// - Parameter beforeWriting: runs once the plan is confirmed.
+    func run(_ session: Session, beforeWriting: @escaping @Sendable () async throws -> Void) throws
+    {
         if let to, undo == nil, backup.from == nil, to.contains("before-"),
             let file = try RestorePoints(session).file(named: to)
         {
@@ -114,13 +127,13 @@ package struct RestoreCommand: ClusterCommand {
             let source: Source = try await source(
                 opened, at: moment, named: named, selection, session)
             (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
-            try await restore(source, selection, opened, waitTimeout, session)
+            try await restore(source, selection, opened, waitTimeout, session, beforeWriting)
         }
     }
 
     private func restore(
         _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
-        _ waitTimeout: Duration?, _ session: Session
+        _ waitTimeout: Duration?, _ session: Session, _ beforeWriting: () async throws -> Void
     ) async throws {
         let destination: VolumeDestination = VolumeDestination(source.volumes, session)
         (destination.objects, destination.isExact, destination.isQuiet) = (
@@ -188,6 +201,7 @@ package struct RestoreCommand: ClusterCommand {
                 "manifestset/\(name) suspended. Correct its source, and then run: keelson sync resume \(name)"
             )
         }
+        try await beforeWriting()
         let line: LiveLine? = output == nil ? LiveLine(isSaidOnPipes: false) : nil
         var count: Int = 0
         var interrupt: OverwriteInterrupt?

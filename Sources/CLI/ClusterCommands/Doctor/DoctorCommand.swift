@@ -11,6 +11,7 @@ internal import Objects
 internal import ProblemPlanning
 internal import ResourceModel
 internal import Runtimes
+internal import Sync
 
 /// `keelson doctor`.
 package struct DoctorCommand: ParsableCommand {
@@ -125,7 +126,7 @@ package struct DoctorCommand: ParsableCommand {
         if synchronized?.contains("=no") == true {
             report.note("the clock is not synchronized. \(ClockSkew.remedy)")
         }
-        for note in MachineNotes.all() { report.note(note) }
+        for note in MachineNotes.all() + SyncPrograms.shortcomings() { report.note(note) }
         if let own, !LocalNode.runsImages(own) {
             report.note(
                 "this node uses the process runtime, which needs no modules or firewall rules")

@@ -10,8 +10,12 @@ internal import SyncPlanning
 package struct PlanCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "plan",
-        abstract: "Preview what `apply` would create, change and restart.",
-        discussion: "keelson plan -f manifests/")
+        abstract: "Preview what `apply` or a ManifestSet would create, change and restart.",
+        discussion: "keelson plan -f manifests/\nkeelson plan --set shop --checkout .")
+    @Option(help: ArgumentHelp("Preview what this ManifestSet would do with the newest commit of its source.", valueName: "name"))
+    var set: String?
+    @Option(help: ArgumentHelp("With --set: read this copy of the source, from its root, instead.", valueName: "dir"), completion: .directory)
+    var checkout: String?
     @OptionGroup var files: FileOptions
     @OptionGroup var prune: PruneOptions
     @OptionGroup var format: JSONOption
@@ -20,6 +24,13 @@ package struct PlanCommand: ClusterCommand {
     package init() {}
 
     func run(_ session: Session) throws {
+        if let set {
+            guard files.isEmpty, !prune.prune, prune.applyset == nil, prune.selector == nil, !format.isJSON else {
+                throw CommandFailure("--set cannot be combined with files, selectors, --prune or -o. For local files, give --checkout")
+            }
+            return try session.printPreview(of: ManifestSet(session.get(session.manifestSet(set))), directory: checkout, impersonates: true)
+        }
+        guard checkout == nil else { throw CommandFailure("--checkout needs --set") }
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }
         let (objects, pruning) = try prune.plan(
             try files.objects(session, definesKinds: prune.allowsNewKinds), session)
@@ -77,7 +88,7 @@ package struct PlanCommand: ClusterCommand {
         let replacement: String? =
             changes.isEmpty ? nil : PodReplacement.text(from: before, to: after, isTemplateNew: isTemplateNew)
         var notes: [String] = try ObjectComparison.changes(from: after, to: comparison.withoutAdditions(after, object, before))
-            .map { "apply leaves what was set by hand: \($0.path): \($0.shortValues.before)" }
+            .map { "apply leaves what was set by hand, and a ManifestSet that corrects drift removes it: \($0.path): \($0.shortValues.before)" }
         if changes.contains(where: { $0.path == IgnoredFields.replicas }), comparison.isAutoscaled(object, before) {
             notes.append("apply resets the replicas that an autoscaler has chosen: leave spec.replicas out of the manifest")
         }

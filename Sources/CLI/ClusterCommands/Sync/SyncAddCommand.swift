@@ -8,22 +8,45 @@ internal import SyncPlanning
 
 struct SyncAddCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add", abstract: "Create or replace a set that follows a git repository.",
+        commandName: "add",
+        abstract: "Create or replace a set that follows a git repository or a chart.",
         discussion: """
             Without --service-account, the set gets a new account that is admin in the namespace of -n, \
-            which is created if it is missing. Run the command again, with all its flags, to change the set.
+            which is created if it is missing. The set says what it adopts and overwrites, and takes a backup first. \
+            Run the command again, with all its flags, to change the set.
 
             keelson sync add shop --git https://git.example.org/shop --path deploy -n shop
+            keelson sync add cache --chart oci://registry.example.org/charts/redis --chart-version 20.1.0 -n shop
             """)
     @Argument(help: "The set's name.") var name: String
     @Option(help: ArgumentHelp("The repository, over HTTPS or SSH.", valueName: "url")) var git:
-        String
+        String?
     @Option(help: "Branch to follow (default: the repository's default branch).") var branch:
         String?
     @Option(help: "Tag to follow.") var tag: String?
     @Option(help: "Full hash of a commit to stay at.") var commit: String?
     @Option(help: "Directory with manifests, a kustomization or a chart (default: the root).")
     var path: String?
+    @Option(
+        help: ArgumentHelp(
+            "A chart of --chart-repo, or an oci:// URL. The repository of --git then holds only values.",
+            valueName: "name")) var chart: String?
+    @Option(help: ArgumentHelp("The chart's repository.", valueName: "url")) var chartRepo: String?
+    @Option(
+        help: ArgumentHelp(
+            "The chart's version, or a range (default: the newest).", valueName: "version"))
+    var chartVersion: String?
+    @Option(
+        help: ArgumentHelp("Secret in kube-system with the login for charts.", valueName: "name"))
+    var chartSecret: String?
+    @Option(
+        help: ArgumentHelp(
+            "The Helm release to install or adopt (default: the set's name).", valueName: "name"))
+    var release: String?
+    @Option(
+        help: ArgumentHelp(
+            "Further host from which the source may name charts, bases and submodules; repeatable.",
+            valueName: "host")) var allowHost: [String] = []
     @Option(
         help: ArgumentHelp(
             "Values for the chart, from the root of the repository; repeatable.", valueName: "path")
@@ -49,6 +72,7 @@ struct SyncAddCommand: ClusterCommand {
     @Option(help: "Time between looks at the repository (default: 1m).") var interval: String?
     @Option(help: "How long a commit may take to become Ready (default: 5m).") var timeout: String?
     @Option(help: "How long its pods must stay ready (default: 10s).") var minReady: String?
+    @Option(help: "Show what the set would do, and create nothing.") var dryRun: DryRun = .none
     @OptionGroup var waiting: SyncWaitOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
@@ -58,6 +82,9 @@ struct SyncAddCommand: ClusterCommand {
     func run(_ session: Session) throws {
         guard serviceAccount == nil || !clusterAdmin else {
             throw CommandFailure("--cluster-admin cannot be combined with --service-account")
+        }
+        guard git != nil || chart != nil else {
+            throw CommandFailure("give --git, --chart or both")
         }
         var set: ManifestSet = try manifestSet(in: session.namespace)
         if let error = set.specError { throw CommandFailure(error) }
@@ -70,6 +97,12 @@ struct SyncAddCommand: ClusterCommand {
                     name: account.name))
         }
         let before: JSON? = try session.find(place)
+        guard dryRun == .none else {
+            var planned: ManifestSet = before.map { ManifestSet($0) } ?? set
+            planned.spec = set.spec
+            return try session.printPreview(
+                of: planned, directory: nil, impersonates: serviceAccount != nil)
+        }
         // The set owns its account, so it has to exist first, and waits for it.
         set.spec.suspend = true
         let owner = ManifestSet(try apply(set, session))
@@ -83,7 +116,9 @@ struct SyncAddCommand: ClusterCommand {
                 + (before == nil
                     ? "created"
                     : set.spec.suspend ? "configured, and still suspended" : "configured"))
-        if !set.spec.suspend { try waiting.wait(for: name, session) }
+        if !set.spec.suspend {
+            try waiting.wait(for: name, after: before.map { ManifestSet($0) }, session)
+        }
     }
 
     private func manifestSet(in namespace: String) throws -> ManifestSet {
@@ -93,10 +128,13 @@ struct SyncAddCommand: ClusterCommand {
             (\.git.secretName, secret), (\.path, path),
             (\.namespace, namespace), (\.sopsSecretName, sopsSecret), (\.drift, drift),
             (\.prune, prune), (\.rollback, rollback),
+            (\.helm.chart, chart), (\.helm.repository, chartRepo), (\.helm.version, chartVersion),
+            (\.helm.secretName, chartSecret), (\.helm.releaseName, release),
             (\.interval, interval), (\.timeout, timeout), (\.minReady, minReady),
         ]
         for case (let field, let text?) in texts { spec[keyPath: field] = text }
         if !values.isEmpty { spec.helm.valuesFiles = values }
+        if !allowHost.isEmpty { spec.allowedHosts = allowHost }
         for text in ignore {
             let parts: [String] = text.split(separator: ":", maxSplits: 1).map(String.init)
             spec.ignore.append(

@@ -94,6 +94,7 @@ struct SyncShowCommand: ClusterCommand {
         Standard.say(head.map { PlainText.line($0) })
         let sections: [(title: String, lines: [String])] = [
             ("Problems", status.problems.map(\.message)), ("Warnings", status.warnings),
+            ("The newest commit", status.plan),
             ("Drift", status.drift.map(\.summary)),
             ("Corrected", status.corrections.map(\.summary)),
             (

@@ -14,14 +14,39 @@ struct SyncWaitOptions: ParsableArguments {
     @Flag(help: "Do not wait until the set is Ready.") var noWait: Bool = false
 
     /// The set's own timeout ends the wait.
-    func wait(for name: String, _ session: Session) throws {
+    /// - Parameter before: the set before the command, if it existed.
+    func wait(for name: String, after before: ManifestSet?, _ session: Session) throws {
         guard !noWait else { return }
         let line = LiveLine(isSaidOnPipes: true)
         defer { line.end() }
         var set: ManifestSet = try session.awaitObservation(of: name, timeout: .seconds(600))
+        var said: Set<String> = []
+        // The set records all this before its first write.
+        func report() {
+            let newest: SyncV1alpha1.Revision? = set.status.history.first
+            let isNew: Bool =
+                newest?.number == set.status.current
+                && newest?.digest != before?.status.latestAttempt?.digest
+            let backup: [String] = [newest?.backup ?? ""].filter { !$0.isEmpty }.map {
+                "has taken the backup " + $0
+            }
+            let plan: [String] = (isNew ? set.status.plan + backup : []).map {
+                "manifestset/\(name) " + $0
+            }
+            for text in plan + set.status.warnings.map({ "Warning: " + $0 })
+            where said.insert(text).inserted {
+                line.end()
+                if plan.contains(text) {
+                    Standard.say(PlainText.line(text))
+                } else {
+                    Standard.complain(PlainText.line(text))
+                }
+            }
+        }
         _ = try Waiting(session, timeout: nil).follow(session.manifestSet(name)) { object in
             guard let object else { throw CommandFailure("manifestset/\(name) has been deleted") }
             set = ManifestSet(object)
+            report()
             if set.state == "Progressing" {
                 line.show(PlainText.line(set.status.conditions.first?.message ?? ""))
             }
@@ -29,11 +54,17 @@ struct SyncWaitOptions: ParsableArguments {
         }
         let message: String = PlainText.line(
             "manifestset/\(name): " + (set.status.conditions.first?.message ?? ""))
+        // A commit is not to blame for what was broken before it.
+        if set.state == "Unhealthy", let newest = set.status.history.first, newest.state == .ready,
+            newest.number != before?.status.history.first?.number
+        {
+            line.end(
+                "manifestset/\(name): commit \(newest.shortCommit) is applied, and has made nothing worse"
+            )
+            return Standard.complain("Warning: " + message)
+        }
         guard set.state == "Ready" else { throw CommandFailure(message) }
         line.end(message)
-        for warning in set.status.warnings {
-            Standard.complain(PlainText.line("Warning: " + warning))
-        }
     }
 }
 
@@ -43,23 +74,31 @@ struct SyncTriggerCommand: ClusterCommand {
         discussion:
             "Exits with 1 if the newest commit does not become Ready.\n\nkeelson sync trigger shop")
     @Argument(help: "The set.") var name: String
-    @Flag(help: "Try the commit again, also if it was rolled back.") var retry: Bool = false
+    @Flag(help: "Render and try the commit again, also if it was rolled back.") var retry: Bool =
+        false
+    @Flag(help: "Apply a commit that waits for its backup.") var withoutBackup: Bool = false
     @OptionGroup var waiting: SyncWaitOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         let place: ObjectPlace = try session.manifestSet(name)
-        guard try !ManifestSet(session.get(place)).spec.suspend else {
+        let before = ManifestSet(try session.get(place))
+        guard !retry || !withoutBackup else {
+            throw CommandFailure("--retry cannot be combined with --without-backup")
+        }
+        guard !before.spec.suspend else {
             throw CommandFailure(
                 "manifestset/\(name) is suspended. Run: keelson sync resume \(name)")
         }
         let patch = Resource.with {
             $0.metadata.annotations[ManifestSet.triggerAnnotation] =
-                (retry ? ManifestSet.retryPrefix : "") + "\(HostClock.now())"
+                (retry
+                    ? ManifestSet.retryPrefix
+                    : withoutBackup ? ManifestSet.withoutBackupPrefix : "") + "\(HostClock.now())"
         }
         _ = try session.patch(place, patch.json, type: .merge, manager: Session.syncManager)
         Standard.say("manifestset/\(name) triggered")
-        try waiting.wait(for: name, session)
+        try waiting.wait(for: name, after: before, session)
     }
 }
 
@@ -85,11 +124,11 @@ struct SyncResumeCommand: ClusterCommand {
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
-        _ = try session.patch(
+        let before: JSON = try session.patch(
             session.manifestSet(name), ["spec": ["suspend": .null]], type: .merge,
             manager: Session.syncManager)
         Standard.say("manifestset/\(name) resumed")
-        try waiting.wait(for: name, session)
+        try waiting.wait(for: name, after: ManifestSet(before), session)
     }
 }
 

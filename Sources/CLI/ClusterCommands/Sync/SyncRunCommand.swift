@@ -2,6 +2,7 @@ internal import APIClient
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
+internal import Dispatch
 internal import FoundationEssentials
 internal import HostSystem
 internal import Logging
@@ -52,10 +53,13 @@ struct SyncRunCommand: ClusterCommand {
         let lease = LeaderElection.Settings(
             name: "keelson-sync",
             identity: "\(ProcessInfo.processInfo.hostName)_\(UUID().uuidString.lowercased())")
+        let recorder = RecorderRoute(try cluster.session())
         let work: @Sendable (Leadership?) async -> Void = { leadership in
             log.info("following ManifestSets")
-            await SyncController(transport, rules: ModelFindings.rules, scratch: scratch, log: log)
-            { leadership?.isHeld != false }.run()
+            await SyncController(
+                transport, rules: ModelFindings.rules, scratch: scratch, log: log,
+                backups: recorder.send
+            ) { leadership?.isHeld != false }.run()
         }
         try session.withClient { [noLeaderElect] client in
             let stop = Wakeups()
@@ -69,6 +73,30 @@ struct SyncRunCommand: ClusterCommand {
                         .run(until: stop.stream, work)
                 }
                 group.cancelAll()
+            }
+        }
+    }
+}
+
+/// Takes the controller's requests for backups to the installed recorder.
+///
+/// SAFETY: the session is used only on the queue.
+private final class RecorderRoute: @unchecked Sendable {
+    private let queue = DispatchQueue(label: "keelson.recorder")
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
+    @Sendable func send(_ given: APIRequest) async throws -> JSON {
+        try await runBlocking(on: queue) { [self] in
+            var request = ClusterClient.Request(given.method, given.target)
+            if !given.body.isEmpty { request.body = given.body }
+            do {
+                return try session.client.json(request)
+            } catch let failure as APIFailure where failure.code == 404 {
+                // A recorder may be installed later.
+                session.client.detour = RecorderLink().send
+                throw failure
             }
         }
     }

@@ -109,7 +109,7 @@ package struct Pruning {
             }
             return place.map { ($0, object) }
         }
-        return PrunePlan(live: live, applied: objects.map(\.place), declared: declared)
+        return try PrunePlan(live: live, applied: objects.map(\.place), declared: declared, session)
     }
 
     /// Deletes what goes, says so, and notes down what is left.

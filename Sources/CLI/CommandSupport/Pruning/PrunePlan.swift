@@ -1,6 +1,7 @@
 package import ClusterAccess
 internal import Objects
 package import ResourceModel
+internal import Sync
 internal import SyncPlanning
 
 /// The `PruneDecision` for the objects of files.
@@ -10,8 +11,9 @@ package struct PrunePlan {
 
     /// - Parameter live: the cluster's objects that the prune covers, applied or not.
     init(
-        live: [(place: ObjectPlace, object: JSON)], applied: [ObjectPlace], declared: [ObjectPlace]
-    ) {
+        live: [(place: ObjectPlace, object: JSON)], applied: [ObjectPlace], declared: [ObjectPlace],
+        _ session: Session
+    ) throws {
         let objects = Dictionary(live.map { ($0.place.member, $0.object) }) { first, _ in first }
         let places = Dictionary((declared + live.map(\.place)).map { ($0.member, $0) }) { $1 }
         func item(_ place: ObjectPlace) -> PruneDecision.Item {
@@ -20,13 +22,34 @@ package struct PrunePlan {
                 json: objects[place.member] ?? .null)
         }
         let staying = Set(applied.map(\.member))
+        let candidates: [PruneDecision.Item] = live.map(\.place).filter {
+            !staying.contains($0.member)
+        }.map(item)
+        let policy: PrunePolicy = .command
+        let ids: [MemberID] = candidates.filter { policy.exemption($0) == nil }.map(\.id)
+        let others: [PruneDecision.Item] =
+            ids.isEmpty
+            ? []
+            : try session.withClient {
+                try await Dependents(of: ids, $0, skipsForbidden: true).items
+            }
+        let going = Set(ids)
         let decision = PruneDecision(
-            candidates: live.map(\.place).filter { !staying.contains($0.member) }.map(item),
-            survivors: declared.map(item))
+            candidates: candidates,
+            survivors: declared.map(item)
+                + others.filter { !going.contains($0.id) && policy.protects($0) },
+            exemption: policy.exemption)
         deleted = decision.deleted.compactMap { item in places[item.id].map { ($0, item.json) } }
-        for case (let id, .dependent(let other)) in decision.kept {
-            if let place = places[id], let dependent = places[other] {
-                kept.append((place, "\(dependent.printed) would be deleted with it"))
+        for (id, reason) in decision.kept {
+            guard let place = places[id] else { continue }
+            switch reason {
+            case .policy(let text): kept.append((place, text))
+            case .dependent(let other):
+                kept.append(
+                    (
+                        place,
+                        "\(places[other]?.printed ?? other.description) would be deleted with it"
+                    ))
             }
         }
     }

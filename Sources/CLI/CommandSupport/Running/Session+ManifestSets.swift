@@ -1,6 +1,8 @@
 internal import ClusterAccess
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
+internal import Sync
 package import SyncPlanning
 
 extension Session {
@@ -14,6 +16,26 @@ extension Session {
                 "this cluster has no ManifestSets. Start their controller with: keelson sync run")
         }
         return ObjectPlace(kind, namespace: "", name: String(name.trimmingPrefix("manifestset/")))
+    }
+
+    /// Prints what a set would do with its source, or with a local checkout of it.
+    package func printPreview(of set: ManifestSet, directory: String?, impersonates: Bool) throws {
+        let preview: SetPreview
+        do {
+            preview = try withTransport {
+                try await SetPreview(set, directory: directory, impersonates: impersonates, $0)
+            }
+        } catch let failure as SyncFailure {
+            throw CommandFailure(PlainText.line(failure.description))
+        }
+        Standard.say(preview.lines.map { PlainText.line($0) })
+        for warning in preview.warnings { Standard.complain(PlainText.line("Warning: " + warning)) }
+        func count(_ marks: String) -> Int {
+            preview.lines.count { $0.first.map(marks.contains) == true }
+        }
+        Standard.say(
+            "\(count("+")) to create, \(count("~!")) to change, \(count("=")) unchanged, \(count("-")) to prune"
+        )
     }
 
     /// Returns once the controller has stopped writing.

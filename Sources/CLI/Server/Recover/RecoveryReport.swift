@@ -190,8 +190,9 @@ struct RecoveryReport {
                     : claim.problem ?? claim.activity ?? "it is still being restored"
                 lost.append("The \(label) has no data: \(reason).")
             } else if let message = claim.outcome.message,
-                claim.outcome.id.map(moves.contains) != false
+                claim.outcome.id.map({ moves.contains($0) || $0.contains("@") }) != false
             {
+                // Without a request, the ID is that of an earlier restore of the claim, or there is none.
                 lost.append(
                     message.hasPrefix("restored")
                         ? "The \(label) is \(message). Later writes to it are lost."

@@ -14,23 +14,64 @@ struct ObjectChecker: Sendable {
         var isAutoscaled: Bool = false
         /// What a person has added, and the server does not let anybody remove.
         var refusal: String?
+        /// Whether it has additions that this commit leaves, and that are drift afterwards.
+        var hasSparedAdditions: Bool = false
         /// The manifest to apply, unless a JSON patch has to remove fields as well.
-        fileprivate var manifest: JSON?
-        fileprivate var operations: JSON?
+        var manifest: JSON?
+        var operations: JSON?
+    }
+
+    struct Mode: OptionSet {
+        let rawValue: Int
+
+        /// A commit is being written, and no drift corrected.
+        static let commit = Mode(rawValue: 1)
+        /// The commit changes the object, so what only an earlier tool has set goes.
+        static let takesOver = Mode(rawValue: 2)
+        /// A claim keeps its size.
+        static let keepsData = Mode(rawValue: 4)
     }
 
     let set: ManifestSet
-    let controller: ObjectClient
-    let account: ObjectClient
+    let controllerTransport: any APITransport
+    let accountTransport: any APITransport
+    /// Nil outside the controller.
+    let registry: SetRegistry?
+
+    var controller: ObjectClient { ObjectClient(controllerTransport, manager: Inventory.manager) }
+    var account: ObjectClient { ObjectClient(accountTransport, manager: Inventory.manager) }
+
+    /// - Parameter impersonates: false for a set whose account does not exist yet.
+    init(
+        _ set: ManifestSet, _ transport: SetTransport, registry: SetRegistry?,
+        impersonates: Bool = true
+    ) {
+        var limited: SetTransport = transport
+        let account: SyncV1alpha1.AccountReference = set.spec.serviceAccount
+        if impersonates, !account.name.isEmpty {
+            limited.impersonated = "system:serviceaccount:\(account.namespace):\(account.name)"
+        }
+        (self.set, self.registry) = (set, registry)
+        (controllerTransport, accountTransport) = (transport, limited)
+    }
 
     /// Writes nothing.
-    func check(_ object: DeclaredObject, keepsData: Bool = false) async throws -> Check {
+    func check(_ object: DeclaredObject, _ mode: Mode) async throws -> Check {
         for _ in 0..<5 {
             do {
-                return try await checkOnce(object, keepsData)
+                return try await checkOnce(object, mode)
             } catch let failure as APIFailure where failure.code == 409 {}
         }
-        return try await checkOnce(object, keepsData)
+        return try await checkOnce(object, mode)
+    }
+
+    /// Deletes an object, so that it can be created with other immutable fields. What may own a claim leaves its dependents.
+    func deleteForReplacement(_ object: DeclaredObject, isDryRun: Bool = false) async throws {
+        let keepsDependents: Bool =
+            object.kind.isCustom || object.id.groupKind == "StatefulSet.apps"
+        try await account.delete(
+            at: object.kind.path(of: object.id),
+            propagation: keepsDependents ? "Orphan" : "Background", isDryRun: isDryRun)
     }
 
     /// Fails with a conflict if the object has changed since the check.
@@ -44,7 +85,7 @@ struct ObjectChecker: Sendable {
     }
 
     /// Takes an object out of the set, so that no prune deletes it.
-    func release(_ object: DeclaredObject) async throws {
+    func release(at path: String) async throws {
         let patch: JSON = [
             "metadata": [
                 "labels": [Inventory.memberLabel: .null],
@@ -54,19 +95,20 @@ struct ObjectChecker: Sendable {
         do {
             _ = try await account.call(
                 APIRequest(
-                    "PATCH", object.kind.path(of: object.id) + ObjectClient.writeQuery(false),
+                    "PATCH", path + ObjectClient.writeQuery(false),
                     contentType: "application/merge-patch+json", body: patch.encoded))
         } catch {
             guard error.code == 404 else { throw error }
         }
     }
 
-    private func checkOnce(_ object: DeclaredObject, _ keepsData: Bool) async throws -> Check {
+    private func checkOnce(_ object: DeclaredObject, _ mode: Mode) async throws -> Check {
         let path: String = object.kind.path(of: object.id)
         guard let live = try await account.find(path) else { return Check() }
         try await refuseForeign(live, object.id)
         let declared: JSON = object.document.json
-        if ForeignDirective(declared) == .createOnly { return Check(live: live, differences: []) }
+        let directives = Directives(declared)
+        if directives.isCreateOnly { return Check(live: live, differences: []) }
         var autoscalers: [JSON] = []
         if object.kind.isNamespaced, IgnoredFields.dependsOnAutoscalers(declared, live: live) {
             autoscalers = try await controller.list(
@@ -76,7 +118,7 @@ struct ObjectChecker: Sendable {
         }
         var ignored = IgnoredFields(for: live, rules: set.spec.ignore, autoscalers: autoscalers)
         ignored.paths.formUnion(object.rotatedPaths(in: live))
-        if keepsData, object.id.holdsData {
+        if mode.contains(.keepsData), object.id.holdsData {
             ignored.paths.formUnion(["spec.resources", "spec.capacity"])
         }
         let comparison = ObjectComparison(declared, live: live, ignoring: ignored)
@@ -100,7 +142,11 @@ struct ObjectChecker: Sendable {
             rejection = error
             target = LocalAdmission.merged(comparison.declared, over: live)
         }
-        let reduced: JSON = comparison.withoutAdditions(target)
+        let onlyReports: Bool = mode.contains(.commit) && !set.spec.correctsDrift
+        let reduced: JSON = comparison.withoutAdditions(
+            target, sparesPeople: onlyReports || directives.keepsAdditions,
+            takesOver: mode.contains(.takesOver) && !directives.keepsAdditions)
+        check.hasSparedAdditions = onlyReports && comparison.withoutAdditions(reduced) != reduced
         if reduced != target {
             do throws(APIFailure) {
                 target = try await account.patch(
@@ -109,6 +155,13 @@ struct ObjectChecker: Sendable {
                 rejection = nil
             } catch {
                 guard error.code == 422 else { throw error }
+                // The commit has dropped an immutable field.
+                if mode.contains(.takesOver), directives.allowsReplacement,
+                    Inventory.owner(of: live) == set.name,
+                    DryRunRefusal.concernsImmutableField(error)
+                {
+                    throw error
+                }
                 check.refusal =
                     "\(object.id) has undeclared fields that cannot be removed: \(error.message.prefix(300))"
             }
@@ -118,11 +171,12 @@ struct ObjectChecker: Sendable {
         return check
     }
 
-    /// The objects of a set that was removed are free to be adopted.
+    /// The objects of a set that was removed, or whose source no longer has them, are free to be adopted.
     private func refuseForeign(_ live: JSON, _ id: MemberID) async throws {
         guard let owner = Inventory.owner(of: live), owner != set.name,
             NameRule.dns1123Label.allows(owner),
-            try await controller.find("\(SyncController.sets)/\(owner)") != nil
+            try await controller.find("\(SyncController.sets)/\(owner)") != nil,
+            await registry?.handsOver(id, from: owner, to: set.name) != true
         else { return }
         throw SyncFailure(
             .conflict,

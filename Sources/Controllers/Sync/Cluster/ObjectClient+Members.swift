@@ -51,6 +51,40 @@ extension ObjectClient {
                 contentType: "application/json-patch+json", body: operations.encoded))
     }
 
+    /// An object that is gone, or whose name another has taken, is no error.
+    func delete(
+        at path: String, uid: String? = nil, propagation: String = "Background",
+        isDryRun: Bool = false
+    )
+        async throws(APIFailure)
+    {
+        var options: JSON = [
+            "apiVersion": "v1", "kind": "DeleteOptions", "propagationPolicy": .string(propagation),
+            "dryRun": isDryRun ? ["All"] : [],
+        ]
+        options["preconditions"] = uid.map { ["uid": .string($0)] }
+        do {
+            _ = try await call(
+                APIRequest("DELETE", path, contentType: "application/json", body: options.encoded))
+        } catch {
+            guard error.code == 404 || error.code == 409 else { throw error }
+        }
+    }
+
+    /// Tries whether an object could be created, if none had its name.
+    func tryCreating(_ object: DeclaredObject) async throws(APIFailure) {
+        do {
+            _ = try await call(
+                APIRequest(
+                    "POST", object.kind.path(in: object.id.namespace) + Self.writeQuery(true),
+                    contentType: "application/json", body: object.document.bytes))
+        } catch {
+            guard error.code == 409 || error.message.contains("already allocated") else {
+                throw error
+            }
+        }
+    }
+
     static func writeQuery(_ isDryRun: Bool) -> String {
         "?fieldManager=\(Inventory.manager)&fieldValidation=Strict"
             + (isDryRun ? "&dryRun=All" : "")
@@ -79,7 +113,7 @@ struct SetTransport: APITransport {
             throw .serviceUnavailable("the controller is stopping")
         }
         var request: APIRequest = given
-        request.headers["impersonate-user"] = impersonated
+        if let impersonated { request.headers["impersonate-user"] = impersonated }
         return try await base.send(request)
     }
 }

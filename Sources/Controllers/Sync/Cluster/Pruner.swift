@@ -7,6 +7,8 @@ internal import SyncPlanning
 /// Finds and deletes the objects that a set has written and no longer declares.
 struct Pruner: Sendable {
     private(set) var decision = PruneDecision(candidates: [], survivors: [])
+    /// Whether the set has any object that it no longer declares.
+    private(set) var hasCandidates: Bool = false
     private let checker: ObjectChecker
     private var kinds: [String: MemberKind]
     /// What the cluster would delete along with a Namespace or a CRD.
@@ -19,10 +21,14 @@ struct Pruner: Sendable {
             first
         }
         let inventory = Inventory(recordedIn: set.json)
-        if !inventory.kinds.isSubset(of: kinds.keys) { try await discover() }
+        if !inventory.kinds.isSubset(of: kinds.keys) {
+            kinds.merge(try await checker.controller.preferredKinds()) { first, _ in first }
+        }
         var candidates: [PruneDecision.Item] = []
         for kind in inventory.kinds.sorted().compactMap({ kinds[$0] }) {
-            candidates += try await items(kind, at: MemberScope(set, inventory).target(kind)) {
+            candidates += try await checker.controller.items(
+                kind, at: MemberScope(set, inventory).target(kind)
+            ) {
                 object in
                 let id = MemberID(object)
                 return !commit.declares(id) && Inventory.owner(of: object) == set.name
@@ -33,8 +39,15 @@ struct Pruner: Sendable {
         guard !candidates.isEmpty else { return }
         let policy = PrunePolicy(set)
         let ids = Set(candidates.map(\.id))
-        let others: [PruneDecision.Item] = try await dependents(
-            of: candidates.filter { policy.exemption($0) == nil }.map(\.id))
+        let users: [MemberID: MemberID] = commit.users
+        func exemption(_ item: PruneDecision.Item) -> String? {
+            policy.exemption(item) ?? checker.registry?.reasonToKeep(item.id, in: set.name)
+                ?? users[item.id].map { "\($0) still uses it" }
+        }
+        hasCandidates = true
+        let dependents = try await Dependents(
+            of: candidates.filter { exemption($0) == nil }.map(\.id), checker.controller)
+        contents = dependents.contents
         let declared: [PruneDecision.Item] = commit.objects.values.sorted { $0.id < $1.id }.map {
             .init(
                 $0.id, groupResource: $0.kind.groupResource,
@@ -42,8 +55,9 @@ struct Pruner: Sendable {
         }
         decision = PruneDecision(
             candidates: candidates,
-            survivors: declared + others.filter { !ids.contains($0.id) && policy.protects($0) },
-            exemption: policy.exemption)
+            survivors: declared
+                + dependents.items.filter { !ids.contains($0.id) && policy.protects($0) },
+            exemption: exemption)
     }
 
     /// The manifests of all that will be deleted.
@@ -54,6 +68,21 @@ struct Pruner: Sendable {
         return (decision.deleted + inner).filter { seen.insert($0.id).inserted }.map {
             Inventory.restorable($0.json)
         }
+    }
+
+    /// The Helm releases whose objects go, and that the commit no longer has.
+    func endedReleases(_ commit: RenderedCommit) -> [ChartRelease] {
+        let named = Set(
+            decision.deleted.map { Resource($0.json) }.map {
+                [
+                    $0.annotation(ChartRelease.nameAnnotation) ?? "",
+                    $0.annotation(ChartRelease.namespaceAnnotation) ?? "",
+                ]
+            })
+        return named.subtracting(commit.releases.map { [$0.name, $0.namespace] })
+            .filter { $0.allSatisfy(NameRule.dns1123Subdomain.allows) }.map {
+                ChartRelease(name: $0[0], namespace: $0[1], inputs: "")
+            }
     }
 
     var warnings: [String] {
@@ -77,69 +106,8 @@ struct Pruner: Sendable {
 
     private func delete(_ item: PruneDecision.Item, _ isDryRun: Bool) async throws {
         guard let kind = kinds[item.id.groupKind] else { return }
-        let options: JSON = [
-            "apiVersion": "v1", "kind": "DeleteOptions", "propagationPolicy": "Background",
-            "preconditions": ["uid": .string(Resource(item.json).uid)],
-            "dryRun": isDryRun ? ["All"] : [],
-        ]
-        do {
-            _ = try await checker.account.call(
-                APIRequest(
-                    "DELETE", kind.path(of: item.id), contentType: "application/json",
-                    body: options.encoded))
-        } catch {
-            // It is gone, or another object has taken its name.
-            guard error.code == 404 || error.code == 409 else { throw error }
-        }
-    }
-
-    private mutating func discover() async throws {
-        kinds.merge(try await checker.controller.servedKinds().map { ($0.groupKind, $0) }) {
-            first, _ in first
-        }
-    }
-
-    /// The contents of Namespaces and CRDs, and the claims that a StatefulSet or an operator's object may own.
-    private mutating func dependents(of ids: [MemberID]) async throws -> [PruneDecision.Item] {
-        let containers: [MemberID] = ids.filter { $0.isNamespace || $0.isDefinition }
-        if !containers.isEmpty { try await discover() }
-        for id in containers {
-            for (_, kind) in kinds.sorted(by: { $0.key < $1.key })
-            where id.isNamespace
-                ? kind.isNamespaced && kind.resource != "events" : kind.groupResource == id.name
-            {
-                let found: [PruneDecision.Item] = try await items(
-                    kind, at: kind.path(in: id.isNamespace ? id.name : "") + "?limit=500")
-                contents[id, default: []] += found
-            }
-        }
-        var found: [PruneDecision.Item] = containers.flatMap { contents[$0] ?? [] }
-        var chains = OwnerChains(checker.controller)
-        let namespaces = Set(ids.map(\.namespace))
-        // A cluster-scoped object may own claims in any namespace.
-        for namespace in namespaces.contains("") ? [""] : namespaces.sorted() {
-            for var claim in try await items(
-                .claim, at: MemberKind.claim.path(in: namespace) + "?limit=500")
-            {
-                // The claim of an ephemeral volume is meant to go with its pod.
-                if Resource(claim.json).controller?.kind?.kind != "Pod" {
-                    claim.ancestors = try await chains.owners(of: claim.json).map {
-                        Resource($0.json).uid
-                    }
-                }
-                found.append(claim)
-            }
-        }
-        return found
-    }
-
-    private func items(
-        _ kind: MemberKind, at target: String, where isWanted: (JSON) -> Bool = { _ in true }
-    ) async throws -> [PruneDecision.Item] {
-        try await checker.controller.list(target: target, of: kind.type) {
-            isWanted($0) ? $0 : .null
-        }.objects.filter { !$0.isNull }
-            .map { PruneDecision.Item(MemberID($0), groupResource: kind.groupResource, json: $0) }
+        try await checker.account.delete(
+            at: kind.path(of: item.id), uid: Resource(item.json).uid, isDryRun: isDryRun)
     }
 }
 

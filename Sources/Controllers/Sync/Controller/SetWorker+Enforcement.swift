@@ -21,9 +21,10 @@ extension SetWorker {
     func enforce() async throws {
         if .now >= enforced.nextRetry {
             compareAgain(enforced.failures.keys)
-            if enforced.pruneFailure != nil { enforced.needsPrune = true }
+            let hasFailed: Bool = exchange(&enforced.pruneFailure, with: nil) != nil
+            if hasFailed { enforced.needsPrune = true }
             enforced.retries =
-                enforced.failures.isEmpty && enforced.pruneFailure == nil ? 0 : enforced.retries + 1
+                enforced.failures.isEmpty && !hasFailed ? 0 : enforced.retries + 1
             enforced.nextRetry = .now + Self.backoff.delay(retry: enforced.retries)
         }
         let isNew: Bool = !set.status.applied || watchPlan == nil
@@ -33,11 +34,36 @@ extension SetWorker {
                 Inventory(recordedIn: set.json).union(
                     Inventory(of: Array(enforced.commit.objects.keys))))
         }
+        repeat { try await writeDueObjects() } while try await advance()
+        if isNew { updateWatches() }
+        guard currentStep == nil else { return }
+        let isReady: Bool = set.status.currentRevision?.state == .ready
+        if !set.status.applied, enforced.failures.isEmpty {
+            set.status.applied = true
+            enforced.absent = []
+            compareAgain(exchange(&enforced.spared, with: []))
+        }
+        if set.status.applied, enforced.needsReleaseRecords, enforced.pruneFailure == nil {
+            await recordReleases()
+        }
+        if isReady, enforced.needsPrune, enforced.pruneFailure == nil { await prune() }
+    }
+
+    private func writeDueObjects() async throws {
+        let (written, allowed): (Int?, Int?) = waves
+        func isAhead(_ object: DeclaredObject) -> Bool { allowed.map { object.wave > $0 } != false }
         // A new commit stops at the first stage that fails. A rollback repairs all that it can.
-        let isStrict: Bool = !set.status.applied && set.status.currentRevision?.state != .ready
-        let due: Set<MemberID> = exchange(&enforced.dirty, with: []).filter {
+        let isStrict: Bool = currentStep != nil
+        // What the commit does not change is corrected also before its turn.
+        let later: Set<MemberID> =
+            isStrict
+            ? enforced.dirty.filter {
+                enforced.commit.isUnproven($0) && enforced.commit.objects[$0].map(isAhead) == true
+            } : []
+        let due: Set<MemberID> = exchange(&enforced.dirty, with: later).subtracting(later).filter {
             observed[$0] == nil || observed[$0]?.digest != enforced.compared[$0]?.digest
         }
+
         for stage in enforced.commit.stages(of: due) {
             let isBlocked: Bool =
                 isStrict
@@ -51,24 +77,24 @@ extension SetWorker {
                 // they share their flushes to disk.
                 let mixed: [DeclaredObject] = stage.sorted { $0.id.name < $1.id.name }
                 _ = await mixed.concurrentMap(width: ObjectChecker.width) {
-                    await self.reconcile($0)
+                    object in
+                    await self.reconcile(
+                        object,
+                        isDrift: written.map { object.wave <= $0 } == true
+                            || allowed.map { object.wave > $0 } != false)
                 }
             }
         }
         try Task.checkCancellation()
         enforced.absent = []
         enforced.lookups = 0
-        if isNew { updateWatches() }
-        guard !isStrict || enforced.failures.isEmpty else { return }
-        if exchange(&enforced.needsPrune, with: false) { await prune() }
-        if enforced.failures.isEmpty { set.status.applied = true }
     }
 
-    private func reconcile(_ object: DeclaredObject) async {
+    private func reconcile(_ object: DeclaredObject, isDrift: Bool) async {
         enforced.compared[object.id] = nil
         for _ in 0..<5 {
             do {
-                try await compareAndWrite(object)
+                try await compareAndWrite(object, isDrift: isDrift)
                 enforced.failures[object.id] = nil
                 return
             } catch {
@@ -80,20 +106,60 @@ extension SetWorker {
         }
     }
 
-    private func compareAndWrite(_ object: DeclaredObject) async throws {
+    /// Deletes an object whose immutable fields the commit changes, if its manifest allows that.
+    private func check(_ object: DeclaredObject, isDrift: Bool) async throws -> ObjectChecker.Check
+    {
+        var mode: ObjectChecker.Mode = set.status.isRolledBack ? .keepsData : []
+        if !isDrift {
+            mode.formUnion(
+                enforced.unchanged.contains(object.id) ? .commit : [.commit, .takesOver])
+        }
+        do {
+            return try await checker.check(object, mode)
+        } catch let failure as APIFailure
+            where !isDrift && !object.id.isIrreplaceable
+            && DryRunRefusal.concernsImmutableField(failure)
+        {
+            // A rollback goes back over the replacement that the failed commit has asked for.
+            let live: JSON? =
+                set.status.isRolledBack
+                ? try await checker.account.find(object.kind.path(of: object.id)) : nil
+            guard
+                [object.document.json, live].contains(where: {
+                    $0.map { Directives($0).allowsReplacement } == true
+                })
+            else { throw failure }
+            // The Job of an earlier commit has run already.
+            if object.id.isJob, let live { return ObjectChecker.Check(live: live, differences: []) }
+            try await checker.deleteForReplacement(object)
+            guard let present = try await checker.account.find(object.kind.path(of: object.id))
+            else { return ObjectChecker.Check() }
+            return ObjectChecker.Check(live: present, differences: [])
+        }
+    }
+
+    private func compareAndWrite(_ object: DeclaredObject, isDrift: Bool) async throws {
         let id: MemberID = object.id
-        let isDrift: Bool = set.status.applied
         var check =
             enforced.absent.remove(id) != nil
-            ? ObjectChecker.Check()
-            : try await checker.check(object, keepsData: set.status.isRolledBack)
+            ? ObjectChecker.Check() : try await self.check(object, isDrift: isDrift)
+        if check.live == nil, isDrift, immutable.contains(id) {
+            // It was probably deleted to make way for the newest commit.
+            if enforced.drift.updateValue(check.differences, forKey: id) == nil {
+                retriesInvalid = true
+                triggers.send()
+            }
+            return
+        }
+        if check.hasSparedAdditions { enforced.spared.insert(id) }
         if let live = check.live, Resource(live).isTerminating {
             throw SyncFailure(
                 .writeFailed,
                 "\(id) is being deleted, and cannot be created again before it is gone")
         }
         if check.live == nil, object.expires,
-            isDrift || enforced.unchanged.contains(id) || set.status.isRolledBack
+            isDrift || !enforced.commit.isUnproven(id) || enforced.unchanged.contains(id)
+                || set.status.isRolledBack
         {
             check.differences = []
         }
@@ -106,14 +172,18 @@ extension SetWorker {
         enforced.contested[id] = nil
         let reported: [Difference]? = enforced.drift.removeValue(forKey: id)
         guard !check.differences.isEmpty else {
-            enforced.compared[id] = check.live.map(observation)
+            enforced.compared[id] = check.live.map {
+                observation(of: $0, enforced.commit.reportingKinds)
+            }
             return
         }
         guard !isDrift || set.spec.correctsDrift && enforced.limiter.allows(id, at: now) else {
             let isKnown: Bool = reported?.map(\.change) == check.differences.map(\.change)
             let drift: [Difference] = isKnown ? reported ?? [] : await attributed(check, object)
             enforced.drift[id] = drift
-            enforced.compared[id] = check.live.map(observation)
+            enforced.compared[id] = check.live.map {
+                observation(of: $0, enforced.commit.reportingKinds)
+            }
             guard set.spec.correctsDrift else { return }
             enforced.contested[id] = SyncFailure(
                 .contested,
@@ -127,7 +197,7 @@ extension SetWorker {
         if check.live == nil, Resource(written).metadata.managedFields.count > 1 {
             compareAgain([id])
         } else {
-            enforced.compared[id] = observation(of: written)
+            enforced.compared[id] = observation(of: written, enforced.commit.reportingKinds)
         }
         guard isDrift else { return }
         enforced.limiter.record(id, check.differences, at: now)
@@ -156,24 +226,50 @@ extension SetWorker {
 
     private func prune() async {
         do {
+            if let start = enforced.askedSiblingsAt, !areSiblingsCurrent(since: start, asks: false),
+                .now < start + SourceLimits.lookupTime + SourceLimits.fetchTime
+            {
+                return
+            }
+            let hasAsked: Bool = exchange(&enforced.askedSiblingsAt, with: nil) != nil
+            enforced.needsPrune = false
+            let start: ContinuousClock.Instant = .now
+            let isKnown: Bool = hasAsked || areSiblingsCurrent(since: start, asks: false)
             let pruner = try await Pruner(set, enforced.commit, checker)
+            if pruner.hasCandidates, !isKnown {
+                _ = areSiblingsCurrent(since: start, asks: true)
+                (enforced.askedSiblingsAt, enforced.needsPrune) = (start, true)
+                return
+            }
             enforced.kept = pruner.warnings
             if !pruner.decision.deleted.isEmpty {
                 // A prune that is refused again and again must not push out the restore points of earlier ones.
                 try await pruner.delete(isDryRun: true)
-                try await saveRestorePoint(pruner.restorePoint)
+                try await addRestorePoint(pruner.restorePoint)
+                try await save(isPruning: true)
+                try await removeUnusedBlobs()
+                // A record that stays only makes a later install an upgrade.
+                for release in pruner.endedReleases(enforced.commit) {
+                    try? await HelmStorage(release, checker).remove()
+                }
                 try await pruner.delete(isDryRun: false)
                 compareAgain(enforced.autoscaled)
             }
             try await record(
                 Inventory(of: enforced.commit.objects.keys + pruner.decision.kept.map(\.id)))
-            enforced.pruneFailure = nil
         } catch {
             enforced.pruneFailure = SyncFailure(.writeFailed, "cannot prune: " + error.text)
         }
     }
 
-    private func saveRestorePoint(_ objects: [JSON]) async throws {
+    private func areSiblingsCurrent(since start: ContinuousClock.Instant, asks: Bool) -> Bool {
+        controller.registry.areSiblingsCurrent(
+            of: set.name, at: set.status.commit, since: start, asks: asks)
+    }
+
+    /// - Returns: its number.
+    @discardableResult
+    func addRestorePoint(_ objects: [JSON]) async throws -> Int {
         var point = SyncV1alpha1.RestorePoint([:])
         point.number = (set.status.restorePoints.first?.number ?? 0) + 1
         point.time = now.text
@@ -182,7 +278,6 @@ extension SetWorker {
         try await blobs.save(JSON.array(objects).encoded, as: BlobStore.restorePoint(point.number))
         set.status.restorePoints =
             [point] + set.status.restorePoints.prefix(Self.restorePointsMax - 1)
-        try await save(isPruning: true)
-        try await removeUnusedBlobs()
+        return point.number
     }
 }

@@ -6,17 +6,17 @@ internal import SyncPlanning
 
 /// Returns to the last Ready revision, unless that could harm data.
 extension SetWorker {
-    func fail(because cause: String) async throws {
-        try await noteWriter()
-        let risk: RollbackRisk? = try await rollbackRisk()
+    func fail(because cause: String, policy: String) async throws {
+        try await inspectPods()
+        let risk: RollbackRisk = try await rollbackRisk()
         func outcome(_ danger: String?, remark: String = "") -> SyncV1alpha1.ManifestSetStatus {
             var status: SyncV1alpha1.ManifestSetStatus = set.status
             status.fail(
                 because: String(cause.unicodeScalars.prefix(1_200)) + remark,
-                rollback: set.spec.rollback, danger: danger)
+                rollback: policy, danger: danger)
             return status
         }
-        guard let risk, outcome(nil).current == set.status.lastReady else {
+        guard outcome(nil).current == set.status.lastReady else {
             set.status = outcome(nil)
             return
         }
@@ -24,7 +24,7 @@ extension SetWorker {
             set.status = outcome(danger)
             return
         }
-        let adopted: String = risk.adopted.map(\.id.description).joined(separator: ", ")
+        let adopted: String = risk.adopted.map(\.description).joined(separator: ", ")
         set.status = outcome(
             nil,
             remark: adopted.isEmpty
@@ -36,65 +36,72 @@ extension SetWorker {
         wakeups.send()
     }
 
-    /// Records the first changed pod that has run on a claim, since the pod may be gone when the commit fails.
-    func noteWriter() async throws {
-        guard set.status.currentRevision?.writer.isEmpty == true,
-            let risk = try await rollbackRisk()
-        else { return }
+    /// Looks at the pods that the commit has changed. It records the first that has run on a claim, since that
+    /// may be gone when the commit fails.
+    func inspectPods() async throws {
+        let start: ContinuousClock.Instant = .now
+        defer {
+            enforced.trial.nextPodSearch = .now + max(.seconds(2), start.duration(to: .now) * 20)
+        }
+        let risk: RollbackRisk = try await rollbackRisk()
         var chains = OwnerChains(controller.client)
-        for namespace in Set(try await claims(near: risk).map(\.namespace)).sorted() {
-            for json in try await controller.client.list(
-                target: "/api/v1/namespaces/\(namespace)/pods?limit=500"
-            ).objects {
+        var report = PodReport()
+        for namespace in enforced.commit.podNamespaces {
+            let needsWriter: Bool = set.status.currentRevision?.writer.isEmpty == true
+            let now: WallTime = now
+            let pods: [Pod?] = try await controller.client.list(
+                target: (namespace.isEmpty ? "/api/v1" : "/api/v1/namespaces/" + namespace)
+                    + "/pods?limit=500"
+            ) { json in
                 let pod = Pod(json)
-                guard let claim = risk.writableClaim(of: pod),
-                    risk.isChanged(pod, owners: try await chains.owners(of: json).map(\.id))
-                else { continue }
-                return set.status.note(writer: "pod/\(pod.name) on claim \(namespace)/\(claim)")
+                let isNew: Bool = pod.creation.seconds >= risk.sinceSeconds
+                return isNew && !PodReport(pod, at: now).isEmpty
+                    || needsWriter && risk.writableClaim(of: pod) != nil ? pod : nil
+            }.objects
+            for case let pod? in pods
+            where risk.isChanged(pod, owners: try await chains.owners(of: pod.json).map(\.id)) {
+                if pod.creation.seconds >= risk.sinceSeconds { report.add(PodReport(pod, at: now)) }
+                guard let claim = risk.writableClaim(of: pod) else { continue }
+                set.status.updateCurrent {
+                    if $0.writer.isEmpty {
+                        $0.writer = "pod/\(pod.name) on claim \(pod.namespace)/\(claim)"
+                    }
+                }
             }
         }
+        enforced.trial.pods = report
     }
 
-    /// Nil if there is no revision to return to.
-    private func rollbackRisk() async throws -> RollbackRisk? {
-        if enforced.trial.risk == nil, let target = try await load(set.status.lastReady) {
-            enforced.trial.risk = RollbackRisk(
-                from: enforced.commit, to: target, sinceSeconds: set.status.trialStartSeconds)
-        }
-        return enforced.trial.risk
+    /// Its target is empty if there is no revision to return to.
+    func rollbackRisk() async throws -> RollbackRisk {
+        if let risk = enforced.trial.risk { return risk }
+        let target: RenderedCommit = try await load(set.status.lastReady) ?? RenderedCommit()
+        let risk = RollbackRisk(
+            from: enforced.commit, to: target, sinceSeconds: set.status.trialStartSeconds)
+        if !Task.isCancelled { enforced.trial.risk = risk }
+        return risk
     }
 
     /// - Returns: why the rollback must not begin.
     private func prepareRollback(_ risk: RollbackRisk) async throws -> String? {
-        var chains = OwnerChains(controller.client)
-        for claim in try await claims(near: risk) {
-            if let owner = risk.threat(
-                to: claim, owners: try await chains.owners(of: claim.json).map(\.id))
-            {
+        for near in try await NearbyClaim.all(of: enforced.commit, controller.client) {
+            if let owner = risk.threat(to: near.claim, owners: near.owners) {
                 return
-                    "a rollback of \(owner) could delete the claim \(claim.name). Push a fix, or revert the commit"
+                    "a rollback of \(owner) could delete the claim \(near.id.name). Push a fix, or revert the commit"
             }
         }
-        for object in risk.adopted {
+        let kinds: [String: MemberKind] =
+            risk.adopted.isEmpty ? [:] : try await controller.client.preferredKinds()
+        for id in risk.adopted {
+            guard let kind = kinds[id.groupKind] else { continue }
             do {
-                try await checker.release(object)
+                try await checker.release(at: kind.path(of: id))
             } catch {
                 return
-                    "a rollback would delete \(object.id), which cannot be taken out of the set: \(error.text)"
+                    "a rollback would delete \(id), which cannot be taken out of the set: \(error.text)"
             }
         }
         return nil
     }
 
-    /// Those of the changed objects' namespaces. A cluster-scoped object may have dependents in any.
-    private func claims(near risk: RollbackRisk) async throws -> [PersistentVolumeClaim] {
-        let namespaces = Set(risk.changed.map(\.namespace))
-        var claims: [JSON] = []
-        for namespace in namespaces.contains("") ? [""] : namespaces.sorted() {
-            claims += try await controller.client.list(
-                target: MemberKind.claim.path(in: namespace) + "?limit=500"
-            ).objects
-        }
-        return claims.map { PersistentVolumeClaim($0) }
-    }
 }

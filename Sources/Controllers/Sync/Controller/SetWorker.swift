@@ -7,12 +7,15 @@ internal import SyncPlanning
 
 /// Keeps the cluster equal to one generation of a ManifestSet.
 ///
-/// One task reads the source, so that a source that hangs stops nothing else, and others watch the
-/// objects. They only leave notes for `step`, which makes all writes.
+/// One task reads the source, so that a source that hangs stops nothing else, one runs hooks and backups, and
+/// others watch the objects. They only leave notes for `step`, which writes the objects and the status.
 actor SetWorker {
     /// What is known about the objects of the enforced revision.
     struct Enforcement {
-        var commit = RenderedCommit()
+        let commit: RenderedCommit
+        let schedule: SyncSchedule
+        /// The step that another task is working on.
+        var running: RunningStep?
         var dirty: Set<MemberID> = []
         /// The state of each object at its last comparison, which need not be compared again.
         var compared: [MemberID: Observation] = [:]
@@ -22,6 +25,8 @@ actor SetWorker {
         var unchanged: Set<MemberID> = []
         /// Compared at each interval, since no watch tells that an autoscaler is gone.
         var autoscaled: Set<MemberID> = []
+        /// Compared again once the commit is written, to report their drift.
+        var spared: Set<MemberID> = []
         var drift: [MemberID: [Difference]] = [:]
         var refusals: [MemberID: String] = [:]
         var failures: [MemberID: SyncFailure] = [:]
@@ -31,10 +36,22 @@ actor SetWorker {
         var lookups: Int = 0
         var needsPrune: Bool = true
         var pruneFailure: SyncFailure?
+        /// When the other sets of the source were asked whether they take over what this one prunes.
+        var askedSiblingsAt: ContinuousClock.Instant?
+        var needsReleaseRecords: Bool = true
+        /// Warnings from writing the commit.
+        var remarks: [String] = []
         var kept: [String] = []
         var retries: Int = 0
         var nextRetry: ContinuousClock.Instant = .now
-        var trial = Trial()
+        var trial: Trial
+
+        init(_ commit: RenderedCommit, _ spec: SyncV1alpha1.ManifestSetSpec) {
+            self.commit = commit
+            schedule = SyncSchedule(commit)
+            dirty = Set(commit.objects.keys)
+            trial = Trial(spec)
+        }
     }
 
     let controller: SyncController
@@ -42,11 +59,18 @@ actor SetWorker {
     let blobs: BlobStore
     let wakeups = Wakeups()
     let watchPlans = AsyncStream<WatchPlan>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    let stepTasks = AsyncStream<StepTask?>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    /// Each makes the worker look at the source.
+    let triggers: Wakeups
     /// With the status as it will be saved next.
     var set: ManifestSet
-    var enforced = Enforcement()
-    /// The entries of a `HealthBaseline`: what was wrong while the last Ready commit was enforced.
-    var knownProblems: [String] = []
+    var enforced: Enforcement
+    /// The objects that keep the newest commit from being valid. If one is deleted, it is not created in its old form.
+    var immutable: Set<MemberID> = []
+    var retriesInvalid: Bool = false
+    var hasSoughtInputs: Bool = false
+    /// The objects of the newest commit that was rendered; nil if it did not render.
+    var wanted: Set<MemberID>?
     var watchPlan: WatchPlan?
     var observed: [MemberID: Observation] = [:]
     var pendingPoll: Poll?
@@ -58,19 +82,14 @@ actor SetWorker {
 
     var now: WallTime { WallTime(seconds: HostClock.unixSeconds) }
 
-    init(_ set: ManifestSet, _ controller: SyncController) {
+    init(_ set: ManifestSet, _ controller: SyncController, triggers: Wakeups) {
         self.set = set
         self.controller = controller
         stored = set
         sent = set.status.json
-        var transport: SetTransport = controller.transport
-        let account: SyncV1alpha1.AccountReference = set.spec.serviceAccount
-        if !account.name.isEmpty {
-            transport.impersonated = "system:serviceaccount:\(account.namespace):\(account.name)"
-        }
-        checker = ObjectChecker(
-            set: set, controller: controller.client,
-            account: ObjectClient(transport, manager: Inventory.manager))
+        self.triggers = triggers
+        enforced = Enforcement(RenderedCommit(), set.spec)
+        checker = ObjectChecker(set, controller.transport, registry: controller.registry)
         blobs = BlobStore(client: controller.client, owner: Resource(set.json))
         sourceFailure = set.status.problems.compactMap { problem in
             SyncFailure.Reason(rawValue: problem.reason).map { SyncFailure($0, problem.message) }
@@ -78,17 +97,28 @@ actor SetWorker {
     }
 
     /// - Parameter trigger: gives the latest value of the trigger annotation.
-    func run(triggers: Wakeups, trigger: @escaping @Sendable () -> String) async throws {
+    func run(trigger: @escaping @Sendable () -> String) async throws {
         guard !set.spec.suspend, set.specError == nil else { return try await standStill() }
-        enforced.commit = try await load(set.status.current) ?? RenderedCommit()
-        enforced.dirty = Set(enforced.commit.objects.keys)
+        enforced = Enforcement(try await load(set.status.current) ?? RenderedCommit(), set.spec)
+        wanted = Set(enforced.commit.objects.keys)
+        if let revision = set.status.currentRevision, revision.state != .ready,
+            set.trigger == ManifestSet.restoredPrefix + revision.backup
+        {
+            try await fail(
+                because: "it was taken back with its data by keelson restore", policy: "Always")
+        }
         let interval: Duration = set.spec.pollInterval
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             group.addTask {
-                repeat { triggers.send() } while (try? await Task.sleep(for: interval)) != nil
+                repeat { self.triggers.send() } while (try? await Task.sleep(for: interval)) != nil
             }
-            group.addTask { await self.followSource(triggers, trigger) }
+            group.addTask { await self.followSource(trigger) }
+            group.addTask {
+                await self.stepTasks.stream.restarting {
+                    if let task = $0 { await self.perform(task) }
+                }
+            }
             group.addTask { await self.watchPlans.stream.restarting { await self.watch($0) } }
             group.addTask {
                 for await _ in self.alarms.stream {
@@ -117,20 +147,23 @@ actor SetWorker {
     }
 
     private func step() async throws {
+        var isRepeated: Bool = false
         if let poll = exchange(&pendingPoll, with: nil) {
             defer { poll.adopted.send() }
             try await adopt(poll)
+            if case .repeated = poll.outcome { isRepeated = true }
         }
         if set.status.current != 0 {
             try await enforce()
             try await judge()
         }
         try await save()
+        if isRepeated { try await removeUnusedBlobs() }
         let isWaiting: Bool =
             set.status.currentRevision?.state == .progressing
-            || enforced.trial.readySince != nil && enforced.trial.nextDiagnosis != nil
-        if isWaiting || !enforced.failures.isEmpty || !enforced.dirty.isEmpty
-            || enforced.pruneFailure != nil
+            || enforced.trial.judge.readySince != nil && enforced.trial.nextDiagnosis != nil
+        if isWaiting || !enforced.failures.isEmpty || set.status.applied && !enforced.dirty.isEmpty
+            || enforced.pruneFailure != nil || enforced.askedSiblingsAt != nil
         {
             alarms.send()
         }
@@ -150,14 +183,14 @@ actor SetWorker {
 
     /// Switches to the revision that the status names, and saves the status.
     func begin(_ commit: RenderedCommit) async throws {
-        var next = Enforcement(commit: commit)
+        var next = Enforcement(commit, set.spec)
         next.unchanged = unchanged(in: commit)
         let settled: Set<MemberID> = next.unchanged.filter {
             enforced.drift[$0] == nil && enforced.refusals[$0] == nil
                 && !enforced.autoscaled.contains($0) && !$0.holdsData
         }
         next.compared = enforced.compared.filter { settled.contains($0.key) }
-        next.dirty = Set(commit.objects.keys)
+        stepTasks.continuation.yield(nil)
         next.needsPrune = !Inventory(recordedIn: set.json).kinds.isEmpty
         enforced = next
         try await save()
@@ -165,12 +198,16 @@ actor SetWorker {
     }
 
     func unchanged(in commit: RenderedCommit) -> Set<MemberID> {
-        // An object whose Namespace or CRD is not there yet counts on their being changed too.
-        guard stored.status.applied else { return [] }
+        // An object whose Namespace or CRD is not there yet counts on their being changed too. A Job that has
+        // run for a Ready commit does not run again.
+        let isReady: Bool = stored.status.currentRevision?.state == .ready
         return Set(
             commit.objects.values.filter {
-                enforced.commit.objects[$0.id]?.document.bytes == $0.document.bytes
+                (stored.status.applied
+                    || $0.expires && (isReady || !enforced.commit.isUnproven($0.id)))
+                    && enforced.commit.objects[$0.id]?.document.bytes == $0.document.bytes
                     && enforced.failures[$0.id] == nil
+                    && $0.id.description != stored.status.currentRevision?.failedJob
             }.map(\.id))
     }
 
@@ -199,10 +236,12 @@ actor SetWorker {
         set.status.drift = Array(
             ordered(enforced.drift).flatMap { entries($1, of: $0) }.prefix(limit))
         set.status.warnings = Array(
-            (enforced.commit.warnings + enforced.kept + ordered(enforced.refusals).map(\.value))
+            (enforced.commit.warnings + enforced.remarks + enforced.kept
+                + ordered(enforced.refusals).map(\.value))
                 .prefix(limit))
         var failures: [SyncFailure] =
-            [sourceFailure, enforced.pruneFailure].compactMap(\.self)
+            [sourceFailure, enforced.pruneFailure, enforced.running?.backupFailure].compactMap(
+                \.self)
             + ordered(enforced.contested).map(\.value)
         // While a commit is on trial, a failed write is only something that it waits for.
         if set.status.currentRevision?.state != .progressing {

@@ -30,16 +30,21 @@ package struct SyncController: Sendable {
     let rules: DiagnosisRules
     private let scratchRoot: String
     private let handles = Handles()
+    let registry = SetRegistry()
+    let backups: CommitBackup.Route
 
     var client: ObjectClient { ObjectClient(transport, manager: Inventory.manager) }
     var scratch: String { "\(scratchRoot)/\(getpid())" }
 
     /// - Parameter scratch: an absolute path, under which sources are rendered.
+    /// - Parameter backups: nil if the API server has the routes for backups.
     package init(
         _ transport: any APITransport, rules: DiagnosisRules, scratch: String, log: Logger,
-        mayWrite: @escaping @Sendable () -> Bool
+        backups: CommitBackup.Route? = nil, mayWrite: @escaping @Sendable () -> Bool
     ) {
         self.transport = SetTransport(base: transport, mayWrite: mayWrite)
+        let client = ObjectClient(self.transport, manager: Inventory.manager)
+        self.backups = backups ?? { try await client.call($0) }
         self.rules = rules
         self.log = log
         scratchRoot = scratch
@@ -84,12 +89,20 @@ package struct SyncController: Sendable {
             case .event(.deleted(let object)): gone = [Resource(object).uid]
             case .event(.bookmark): break
             }
-            for uid in gone { handles.removeValue(forKey: uid)?.restarts.continuation.finish() }
+            for handle in gone.compactMap({ handles.removeValue(forKey: $0) }) {
+                handle.restarts.continuation.finish()
+                registry.remove(handle.set.name)
+            }
             return present.map { ManifestSet($0) }.compactMap { set in
                 let old: Handle? = handles[set.uid]
                 var handle: Handle = old ?? Handle(set: set)
                 handle.set = set
                 handles[set.uid] = handle
+                if old?.set.generation != set.generation
+                    || old?.set.metadata.annotations != set.metadata.annotations
+                {
+                    registry.update(set)
+                }
                 if old?.set.generation != set.generation { handle.restarts.continuation.yield() }
                 if old?.set.trigger != set.trigger { handle.triggers?.send() }
                 return old == nil ? handle : nil
@@ -108,7 +121,8 @@ package struct SyncController: Sendable {
                         ManifestSet($0)
                     }), set.uid == known.uid, !set.isTerminating
                 else { return }
-                return try await SetWorker(set, self).run(triggers: triggers) {
+                registry.attach(triggers, to: set.name)
+                return try await SetWorker(set, self, triggers: triggers).run {
                     handles.byUID.withLock { $0[set.uid]?.set.trigger ?? "" }
                 }
             } catch {

@@ -9,9 +9,12 @@ internal import SyncPlanning
 /// SAFETY: the path lives for the duration of the call.
 struct FileTree {
     let root: String
+    /// For an administrator's own directory, whose links may lead anywhere.
+    var isTrusted: Bool = false
 
     /// Nil if nothing is there.
     func status(_ path: String) throws -> stat? {
+        if isTrusted { return HostFiles.status(root + "/" + path) }
         let directory: Descriptor = try HostFiles.open(root, O_RDONLY | O_DIRECTORY)
         defer { withExtendedLifetime(directory) {} }
         let number: Int32 = unsafe keelson_open_beneath(directory.number, "./" + path)
@@ -70,6 +73,64 @@ struct FileTree {
             }
         }
         return found.sorted()
+    }
+
+    func has(_ names: [String], in path: String) throws -> Bool {
+        try first(of: names, in: path) != nil
+    }
+
+    /// The path of the first of some files that a directory has.
+    func first(of names: [String], in path: String) throws -> String? {
+        guard try status(path)?.st_mode.kind == S_IFDIR else { return nil }
+        return try names.map { path.isEmpty ? $0 : path + "/" + $0 }.first { try status($0) != nil }
+    }
+
+    func kustomization(in path: String) throws -> String? {
+        try first(of: ["kustomization.yaml", "kustomization.yml", "Kustomization"], in: path)
+    }
+
+    func isChart(_ path: String) throws -> Bool {
+        try kustomization(in: path) == nil && has(["Chart.yaml"], in: path)
+    }
+
+    /// The kustomizations, charts and other files at and below a path.
+    func units(in path: String) throws -> [String] {
+        try files(in: path, skipping: Self.isHidden) {
+            try kustomization(in: $0) != nil || isChart($0)
+        }
+    }
+
+    /// The absolute path of a place that is about to be written, once it is known to be inside the tree.
+    func writable(_ path: String) throws -> String {
+        _ = try status(path)
+        try HostFiles.makeFolder(BytePath(root + "/" + path).directory)
+        return root + "/" + path
+    }
+
+    /// Whether a process has the file open for writing. The kernel grants no read lease then.
+    func isBeingWritten(_ path: String) -> Bool {
+        guard let file = try? HostFiles.open(root + "/" + path, O_RDONLY | O_NONBLOCK) else {
+            return false
+        }
+        defer { withExtendedLifetime(file) {} }
+        let (setSignal, setLease): (Int32, Int32) = (10, 1_024)
+        // A writer that comes meanwhile is announced by a signal, and this one does no harm.
+        guard fcntl(file.number, setSignal, SIGURG) == 0 else { return false }
+        guard fcntl(file.number, setLease, F_RDLCK) == 0 else {
+            return errno == EAGAIN && !isRemote
+        }
+        _ = fcntl(file.number, setLease, F_UNLCK)
+        return false
+    }
+
+    /// NFS and SMB refuse leases for other reasons too.
+    private var isRemote: Bool {
+        (HostFiles.text("/proc/self/mounts") ?? "").split(separator: "\n").map {
+            $0.split(separator: " ")
+        }.contains {
+            $0.count > 2 && ["nfs", "cifs", "smb"].contains(where: $0[2].hasPrefix)
+                && BytePath(root).isWithin(String($0[1]))
+        }
     }
 
     static func isHidden(_ path: String) -> Bool {

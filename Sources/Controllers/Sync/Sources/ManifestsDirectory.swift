@@ -37,8 +37,8 @@ package struct ManifestsDirectory: Sendable {
         return record.json
     }
 
-    /// Publishes each state of the directory that has lasted for a second, so that a file is not
-    /// read while it is being written. Without a path, withdraws what an earlier start has published.
+    /// Publishes each state of the directory that has lasted for a second, unless a file is open for
+    /// writing. Without a path, withdraws what an earlier start has published.
     package func publish(_ path: String?) async {
         var seen: String?
         var published: String?
@@ -87,7 +87,9 @@ package struct ManifestsDirectory: Sendable {
         let files: [(name: String, bytes: Bytes)] =
             archive.isEmpty ? [] : try Self.files(in: archive)
         let present: Set<String> = try await runBlocking {
-            Set(try FileTree(root: path).files(in: "", skipping: FileTree.isHidden))
+            Set(
+                try FileTree(root: path, isTrusted: true).files(in: "", skipping: FileTree.isHidden)
+            )
         }
         if present.isEmpty {
             try await runBlocking { try Self.write(files, to: path, syncs: true) }
@@ -141,14 +143,20 @@ package struct ManifestsDirectory: Sendable {
         }
     }
 
+    /// Copies a directory as a server would publish it.
+    static func copy(_ path: String, to directory: String) throws {
+        try write(files(in: archive(of: path)), to: directory, syncs: false)
+    }
+
     /// Changes with any file; empty without files.
     private static func signature(of path: String) -> String {
         do {
             try HostFiles.makeFolder(path)
-            return try FileTree(root: path).files(in: "", skipping: FileTree.isHidden).map { name in
+            let tree = FileTree(root: path, isTrusted: true)
+            return try tree.files(in: "", skipping: FileTree.isHidden).map { name in
                 let status: stat = HostFiles.status(path + "/" + name) ?? stat()
                 return
-                    "\(name) \(status.st_size) \(status.st_ctim.tv_sec) \(status.st_ctim.tv_nsec)"
+                    "\(name) \(status.st_size) \(status.st_ctim.tv_sec) \(status.st_ctim.tv_nsec) \(tree.isBeingWritten(name))"
             }.joined(separator: "\n")
         } catch {
             return error.text
@@ -157,9 +165,13 @@ package struct ManifestsDirectory: Sendable {
 
     /// A JSON list of `[path, contents in base64]`.
     private static func archive(of path: String) throws -> Bytes {
-        let tree = FileTree(root: path)
+        let tree = FileTree(root: path, isTrusted: true)
         var size: Int = 0
         let files: [JSON] = try tree.files(in: "", skipping: FileTree.isHidden).map { name in
+            guard !tree.isBeingWritten(name) else {
+                throw SyncFailure.invalid(
+                    "\(name) is open for writing. Nothing changes until it is closed")
+            }
             let bytes: Bytes = try tree.read(name)
             size += bytes.count
             guard size <= SourceLimits.renderedBytes else {

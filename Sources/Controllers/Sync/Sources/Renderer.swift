@@ -6,8 +6,8 @@ internal import Primitives
 internal import ResourceModel
 internal import SyncPlanning
 
-/// Turns the files in a sandbox into documents. A directory with a kustomization goes to kubectl, one
-/// with a chart to helm, and an encrypted file to sops first.
+/// Turns the files in a sandbox into documents. A directory with a kustomization goes to kubectl, and an
+/// encrypted file to sops first. Charts are only found.
 struct Renderer: Sendable {
     /// One commit renders at a time, which bounds the memory of all sets together.
     static let queue = DispatchQueue(label: "keelson.render")
@@ -15,60 +15,77 @@ struct Renderer: Sendable {
 
     let set: ManifestSet
     let sandbox: Sandbox
-    let served: [MemberKind]
-    let serverVersion: String
     let ageKeys: [String]
+    /// Whether kustomizations may run Helm.
+    let inflatesCharts: Bool
+    /// The enforced commit.
+    let before: RenderedCommit
 
     private var tree: FileTree { FileTree(root: sandbox.tree) }
 
-    func render() throws -> GeneratedValues {
+    /// - Returns: the documents, those of a second render that came out differently, and the paths of the charts.
+    func render() throws -> (output: SourceOutput, repeated: SourceOutput, charts: [String]) {
+        let hasFiles: Bool = set.spec.helm.chart.isEmpty
         // This also refuses the links inside charts and kustomizations.
-        let own: [String] =
-            try tree.files(in: set.spec.path, skipping: FileTree.isHidden)
-            + set.spec.helm.valuesFiles.flatMap { try tree.files(in: $0) { _ in true } }
-        let units: [String] = try tree.files(in: set.spec.path, skipping: FileTree.isHidden) {
-            try isKustomization($0) || isChart($0)
-        }
-        guard try set.spec.helm.json.isNull || units.contains(where: isChart) else {
+        let own: [String] = try ownFiles()
+        let units: [String] = hasFiles ? try tree.units(in: set.spec.path) : []
+        let charts: [String] = try units.filter(tree.isChart)
+        let helm: SyncV1alpha1.HelmOptions = set.spec.helm
+        guard
+            !hasFiles || !charts.isEmpty
+                || helm.releaseName.isEmpty && helm.valuesFiles.isEmpty && helm.values == nil
+        else {
             throw SyncFailure.invalid("spec.helm is set, but spec.path has no Chart.yaml")
         }
         for path in own { try decrypt(path) }
         let locked: [String: any Error] =
-            try units.contains(where: isKustomization) ? decryptBases() : [:]
-        var collected = DocumentCollector()
-        var repeated = DocumentCollector()
+            try units.contains { try tree.kustomization(in: $0) != nil } ? decryptBases() : [:]
+        var (collected, repeated): (DocumentCollector, DocumentCollector) = (
+            DocumentCollector(), DocumentCollector()
+        )
+        var result = SourceOutput()
+        let markers: Set<String> =
+            set.spec.manifestsDirectory ? Set(units.filter { $0.hasSuffix(".skip") }) : []
         for path in units {
+            guard !markers.contains(path + ".skip") else {
+                result.skippedFiles.append(path)
+                continue
+            }
             do {
-                if let output = try output(of: path) {
-                    try refusePointers(in: output.text)
-                    try collected.add(output.text, name: output.name)
-                    if try !isKustomization(path) && isChart(path),
-                        let again = try self.output(of: path), again.text != output.text
-                    {
-                        try repeated.add(again.text, name: again.name)
-                    }
+                guard !charts.contains(path), let output = try output(of: path) else { continue }
+                try refusePointers(in: output.text)
+                try collected.add(output.text, name: output.name)
+                if inflatesCharts, let again = try self.output(of: path), again.text != output.text
+                {
+                    try repeated.add(again.text, name: again.name)
                 }
             } catch {
-                if let pointer = try own.first(where: {
-                    try error.text.contains(BytePath($0).name) && lfsPointer(at: $0) != nil
-                }) {
-                    throw Self.refusal(ofPointer: pointer)
-                }
-                throw locked.first { error.text.contains($0.key) }?.value ?? error
+                throw try explained(locked.first { error.text.contains($0.key) }?.value ?? error)
             }
         }
-        let commit = try RenderedCommit(collected.documents, of: set, served: served)
-        return GeneratedValues(
-            commit,
-            repeated.documents.isEmpty
-                ? RenderedCommit()
-                : try RenderedCommit(
-                    repeated.documents, of: set, served: served + commit.objects.values.map(\.kind),
-                    mayBeEmpty: true))
+        result.documents = collected.documents
+        var second = SourceOutput()
+        second.documents = repeated.documents
+        return (result, second, charts.filter { !markers.contains($0 + ".skip") })
+    }
+
+    /// The refusal of an LFS pointer, if the error is about one.
+    func explained(_ error: any Error) throws -> any Error {
+        try ownFiles().first {
+            try error.text.contains(BytePath($0).name) && lfsPointer(at: $0) != nil
+        }
+        .map(Self.refusal(ofPointer:)) ?? error
+    }
+
+    private func ownFiles() throws -> [String] {
+        try
+            (set.spec.helm.chart.isEmpty
+            ? tree.files(in: set.spec.path, skipping: FileTree.isHidden) : [])
+            + set.spec.helm.valuesFiles.flatMap { try tree.files(in: $0) { _ in true } }
     }
 
     /// A repository may have any number of LFS files that no manifest uses.
-    private func refusePointers(in output: Bytes) throws {
+    func refusePointers(in output: Bytes) throws {
         guard ManifestText.mentionsLFS(output) else { return }
         for path in try tree.files(
             in: "", skipping: { HostFiles.link(sandbox.tree + "/" + $0) != nil })
@@ -93,47 +110,32 @@ struct Renderer: Sendable {
         )
     }
 
-    private func isKustomization(_ path: String) throws -> Bool {
-        try has(["kustomization.yaml", "kustomization.yml", "Kustomization"], in: path)
-    }
-    private func isChart(_ path: String) throws -> Bool { try has(["Chart.yaml"], in: path) }
-
-    private func has(_ names: [String], in path: String) throws -> Bool {
-        try HostFiles.isFolder(sandbox.tree + "/" + path)
-            && names.contains { try tree.status(path + "/" + $0) != nil }
-    }
-
     private func output(of path: String) throws -> (text: Bytes, name: String)? {
-        if try isKustomization(path) {
-            return (
-                try sandbox.run(["kubectl", "kustomize", "./" + path]),
-                "output of kustomize ./" + path
-            )
+        if try tree.kustomization(in: path) != nil {
+            return (try kustomize(path), "output of kustomize ./" + path)
         }
-        if try isChart(path) {
-            return (try sandbox.run(helmCommand(path)), "output of helm ./" + path)
+        guard Self.manifestEndings.contains(where: path.lowercased().hasSuffix) else { return nil }
+        let text: Bytes = try tree.read(path)
+        // The command that was to write it may have failed.
+        if set.spec.manifestsDirectory, text.isEmpty, !before.members(from: path).isEmpty {
+            throw SyncFailure.invalid("\(path) is empty. To delete its objects, delete the file")
         }
-        return Self.manifestEndings.contains(where: path.lowercased().hasSuffix)
-            ? (try tree.read(path), path) : nil
+        return (text, path)
     }
 
-    private func helmCommand(_ chart: String) throws -> [String] {
-        let helm: SyncV1alpha1.HelmOptions = set.spec.helm
-        try HostFiles.write(
-            (helm.values ?? [:]).encoded, at: sandbox.directory + "/values.json", mode: 0o600)
-        let versions = Set(
-            served.flatMap {
-                ["\($0.type.groupVersion)", "\($0.type.groupVersion)/\($0.type.kind)"]
-            })
-        let options: [String] = [
-            "--include-crds", "--skip-tests", "--namespace=" + set.spec.defaultNamespace,
-            "--kube-version=" + serverVersion,
-        ]
-        let values: [String] = (helm.valuesFiles + ["../values.json"]).map { "--values=./" + $0 }
-        return [
-            "helm", "template", helm.releaseName.isEmpty ? set.name : helm.releaseName,
-            "./" + chart,
-        ] + options + values + versions.map { "--api-versions=" + $0 }
+    private func kustomize(_ path: String) throws -> Bytes {
+        let helm: [String] = inflatesCharts ? [Spawn.find("helm") ?? "helm"] : []
+        do {
+            return try sandbox.run(
+                ["kubectl", "kustomize", "./" + path]
+                    + helm.flatMap { ["--enable-helm", "--helm-command=" + $0] },
+                helpers: helm)
+        } catch let failure as SyncFailure {
+            throw SyncFailure(
+                failure.reason,
+                [failure.description, SyncPrograms.shortcoming(of: "kubectl")].compactMap(\.self)
+                    .joined(separator: ". "))
+        }
     }
 
     /// A kustomization may use any file of the repository. One that this set's keys do not open is

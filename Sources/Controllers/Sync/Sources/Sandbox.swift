@@ -12,6 +12,20 @@ internal import Synchronization
 /// SAFETY: the lists of paths and the sandbox outlive the start of the process, and `poll` is given
 /// one descriptor.
 final class Sandbox: Sendable {
+    enum Network: Equatable {
+        case none
+        /// For fetching.
+        case any
+        /// One TCP port.
+        case port(Int)
+    }
+
+    private static let proxyVariables: [String] = [
+        "https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY", "no_proxy", "NO_PROXY",
+    ]
+    private static let authorityVariables: [String] = [
+        "SSL_CERT_FILE", "SSL_CERT_DIR", "GIT_SSL_CAINFO",
+    ]
     private static let systemFiles: [String] = [
         "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/libexec", "/usr/share", "/bin", "/lib",
         "/lib64", "/nix/store", "/etc/ld.so.cache", "/dev/urandom",
@@ -27,6 +41,9 @@ final class Sandbox: Sendable {
     private let isCancelled = Atomic(false)
     private let deadline = Mutex<ContinuousClock.Instant>(.now)
 
+    /// Whether the kernel can hold a program to one port.
+    static var confinesPorts: Bool { keelson_landlock_version() >= 4 }
+
     /// Where the source's files are.
     var tree: String { directory + "/tree" }
 
@@ -35,10 +52,24 @@ final class Sandbox: Sendable {
         try HostFiles.makeFolder(tree)
     }
 
-    /// The next start of the controller removes what is left.
-    func remove() async {
-        try? await runBlocking { [directory] in try HostFiles.removeTree(directory) }
+    /// A path outside the tree that nothing has yet.
+    func newPath(_ kind: String) -> String {
+        "\(directory)/\(kind)-\(UInt64.random(in: 0 ... .max))"
     }
+
+    /// Removes the directory after the work. The next start of the controller removes what a crash has left.
+    static func using<Value>(
+        _ parent: String, isolation: isolated (any Actor)? = #isolation,
+        _ work: (Sandbox) async throws -> Value
+    ) async throws -> Value {
+        let sandbox = try Sandbox(in: parent)
+        let result: Result<Value, any Error>
+        do { result = .success(try await work(sandbox)) } catch { result = .failure(error) }
+        try? await runBlocking { try HostFiles.removeTree(sandbox.directory) }
+        return try result.get()
+    }
+
+    func allow(_ time: Duration) { deadline.withLock { $0 = .now + time } }
 
     /// Runs blocking work. Its programs are killed when the time is over or the task is cancelled.
     func perform<Value: Sendable>(
@@ -47,7 +78,7 @@ final class Sandbox: Sendable {
     ) async throws -> Value {
         try await withTaskCancellationHandler {
             try await runBlocking(on: queue) {
-                self.deadline.withLock { $0 = .now + time }
+                self.allow(time)
                 return try work()
             }
         } onCancel: {
@@ -55,22 +86,35 @@ final class Sandbox: Sendable {
         }
     }
 
-    /// Runs a program in the tree. Only git has a network.
+    /// Runs a program in the tree.
+    /// - Parameter helpers: further programs that it may run.
     /// - Returns: its standard output.
-    func run(_ words: [String], environment: [String: String] = [:]) throws -> Bytes {
+    func run(
+        _ words: [String], environment given: [String: String] = [:], network: Network = .none,
+        input: Bytes = [], helpers: [String] = []
+    ) throws -> Bytes {
         let name: String = words[0]
-        let isGit: Bool = name == "git"
-        let reason: SyncFailure.Reason = isGit ? .sourceUnavailable : .invalid
+        let reason: SyncFailure.Reason = network == .any ? .sourceUnavailable : .invalid
         guard let program = Spawn.find(name) else {
             throw SyncFailure(reason, "\(name) is not installed where the controller runs")
         }
-        guard isGit || keelson_landlock_version() > 0 else {
+        guard ["git", "ssh-keygen"].contains(name) || keelson_landlock_version() > 0 else {
             throw SyncFailure(
                 reason,
                 "\(name) cannot be confined: the kernel needs Landlock (Linux 5.13 or later)")
         }
-        let streams: [Descriptor] = try ["/dev/null", directory + "/output", directory + "/errors"]
-            .map { try HostFiles.open($0, O_RDWR | O_CREAT | O_TRUNC) }
+        let (source, output, log): (String, String, String) = (
+            newPath("input"), newPath("output"), newPath("errors")
+        )
+        defer { for path in [source, output, log] { try? HostFiles.remove(path) } }
+        try HostFiles.write(input, at: source, mode: 0o600)
+        let streams: [Descriptor] = try [source, output, log].map {
+            try HostFiles.open($0, O_RDWR | O_CREAT)
+        }
+        var environment: [String: String] = given
+        for name in network == .any ? Self.proxyVariables + Self.authorityVariables : [] {
+            environment[name] = given[name] ?? Standard.variable(name)
+        }
         var spawn = Spawn(
             path: program, arguments: [program] + words.dropFirst(), standard: streams.map(\.number)
         )
@@ -79,7 +123,7 @@ final class Sandbox: Sendable {
             ["HOME=" + directory, "TMPDIR=" + directory, "PATH=/usr/bin:/bin", "LC_ALL=C"]
             + environment.map { "\($0)=\($1)" }
         let code: Int32? = try withExtendedLifetime(streams) {
-            wait(for: try start(spawn, isGit: isGit))
+            wait(for: try start(spawn, network, helpers: helpers))
         }
         guard let code else { throw SyncFailure(reason, "\(name) did not finish in time") }
         guard HostFiles.status(of: streams[1].number)?.st_size ?? 0 < SourceLimits.renderedBytes
@@ -89,7 +133,7 @@ final class Sandbox: Sendable {
         }
         guard code == 0 else {
             let errors: String = String(
-                decoding: try HostFiles.read(directory + "/errors", bytesMax: 1 << 20).prefix(
+                decoding: try HostFiles.read(log, bytesMax: 1 << 20).prefix(
                     1_500), as: UTF8.self)
             let line: String = errors.replacing(tree + "/", with: "").replacing(directory, with: "")
                 .split(whereSeparator: \.isWhitespace).joined(separator: " ")
@@ -102,23 +146,27 @@ final class Sandbox: Sendable {
                         ? "it needs more than \(SourceLimits.programMemoryBytes >> 20) MiB of memory"
                         : line.isEmpty ? "exit code \(code)" : line))
         }
-        return try HostFiles.read(directory + "/output", bytesMax: SourceLimits.renderedBytes)
+        return try HostFiles.read(output, bytesMax: SourceLimits.renderedBytes)
     }
 
-    private func start(_ spawn: Spawn, isGit: Bool) throws -> Int32 {
+    private func start(_ spawn: Spawn, _ network: Network, helpers: [String]) throws -> Int32 {
+        let isFetching: Bool = network == .any
+        let access: Int = if case .port(let port) = network { port } else { isFetching ? 1 : 0 }
+        let authorities: [String] = Self.authorityVariables.compactMap(Standard.variable)
         // A git outside /usr has its helpers and libraries beside its bin directory.
         let prefix: String = BytePath(BytePath(spawn.path).directory).directory
         let readable: [String] =
-            Self.systemFiles + [spawn.path]
-            + (isGit ? Self.networkFiles + [prefix + "/lib", prefix + "/libexec"] : [])
+            Self.systemFiles + [spawn.path] + helpers
+            + (isFetching
+                ? Self.networkFiles + authorities + [prefix + "/lib", prefix + "/libexec"] : [])
         let started: keelson_start = unsafe Spawn.withCStrings(readable) { readable in
             unsafe Spawn.withCStrings([directory, "/dev/null"]) { writable in
                 let sandbox = unsafe keelson_sandbox(
                     readable: keelson_landlock_version() > 0 ? readable : nil, writable: writable,
-                    has_network: isGit ? 1 : 0,
+                    has_network: Int32(access),
                     memory_bytes: UInt64(SourceLimits.programMemoryBytes),
                     file_bytes: UInt64(
-                        isGit ? SourceLimits.repositoryBytes : SourceLimits.renderedBytes))
+                        isFetching ? SourceLimits.repositoryBytes : SourceLimits.renderedBytes))
                 return unsafe withUnsafePointer(to: sandbox) { pointer in
                     unsafe spawn.start { process in
                         unsafe process.sandbox = pointer

@@ -10,6 +10,11 @@ struct ManualFields {
         "keelson", "k9s", "oc", "curl", "HTTPie", "Mozilla", "node-fetch", "dashboard",
         "dashboard-api", "headlamp", "rancher",
     ]
+    /// The tools from which a set takes objects over. They will not write again, so they remove no field.
+    static let formerTools: Set<String> = [
+        "helm", "helm-controller", "kustomize-controller", "argocd-controller",
+        "argocd-application-controller",
+    ]
     /// Bookkeeping. Taking back `rollout restart` would restart the pods a second time.
     private static let exempt: Set<String> = [
         "status", "metadata.labels." + Inventory.memberLabel,
@@ -18,6 +23,7 @@ struct ManualFields {
         "metadata.annotations.kubernetes.io/change-cause",
         "metadata.annotations.deployment.kubernetes.io/revision",
         "metadata.annotations." + ManifestSet.triggerAnnotation,
+        "metadata.annotations." + Directives.replaceAnnotation,
         "spec.template.metadata.annotations.kubectl.kubernetes.io/restartedAt",
     ]
 
@@ -49,13 +55,27 @@ struct ManualFields {
     ) -> JSON {
         let entries: [MetaV1.ManagedFieldsEntry] = Resource(object).metadata.managedFields
         let derived: [MetaV1.ManagedFieldsEntry] =
-            entries.contains { $0.manager == Inventory.manager }
-            ? derivedDefaults(of: declared) : []
+            strategyDefaults(of: declared)
+            + (entries.contains { $0.manager == Inventory.manager }
+                ? derivedDefaults(of: declared) : [])
         guard let owned = Self.union(entries.filter(isManual) + derived) else { return object }
         let context = Context(
             others: Self.union(entries.filter { !isManual($0) }), declared: declared,
             defaulted: LocalAdmission.withDefaults(declared))
         return remainder(of: object, owned, context, at: "") ?? object
+    }
+
+    /// The defaults of a rolling update, which no other strategy allows.
+    private func strategyDefaults(of declared: JSON) -> [MetaV1.ManagedFieldsEntry] {
+        ["strategy", "updateStrategy"].filter {
+            Resource(declared).kind.group == "apps"
+                && ["Recreate", "OnDelete"].contains(
+                    declared.value(at: "spec.\($0).type").stringValue)
+        }.map {
+            MetaV1.ManagedFieldsEntry([
+                "fieldsV1": ["f:spec": ["f:" + $0: ["f:rollingUpdate": [:]]]]
+            ])
+        }
     }
 
     /// Defaults that the server derives from another field once, and that nobody owns. They would

@@ -24,10 +24,17 @@ package struct ObjectComparison: Sendable {
 
     /// Removes what people have added, and what only an earlier commit of a set has declared.
     /// - Parameter spared: the managers whose undeclared fields are known to be defaults.
-    package func withoutAdditions(_ applied: JSON, sparing spared: Set<String> = []) -> JSON {
+    /// - Parameter sparesPeople: keeps what was added by hand.
+    /// - Parameter takesOver: also removes what only Helm, Flux or Argo CD has set.
+    package func withoutAdditions(
+        _ applied: JSON, sparing spared: Set<String> = [], sparesPeople: Bool = false,
+        takesOver: Bool = false
+    ) -> JSON {
         ManualFields(ignored: ignored).removed(from: applied, declared: declared) {
             $0.subresource != "status" && !spared.contains($0.manager)
-                && (ManualFields.isPerson($0.manager) || $0.manager == Inventory.manager)
+                && ($0.manager == Inventory.manager
+                    || !sparesPeople && ManualFields.isPerson($0.manager)
+                    || takesOver && ManualFields.formerTools.contains($0.manager))
         }
     }
 

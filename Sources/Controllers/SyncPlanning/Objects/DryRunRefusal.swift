@@ -18,6 +18,15 @@ package enum DryRunRefusal: Equatable, Sendable {
         "Role.rbac.authorization.k8s.io", "ClusterRole.rbac.authorization.k8s.io",
     ]
 
+    /// Whether the server refuses a change that it would accept in a new object.
+    package static func concernsImmutableField(_ failure: APIFailure) -> Bool {
+        let phrases: [String] = [
+            "immutable", "updates to statefulset spec", "cannot change roleRef", "may not change",
+            "updates to parameters are forbidden", "may not be changed",
+        ]
+        return failure.code == 422 && phrases.contains { failure.message.contains($0) }
+    }
+
     /// - Parameter changed: the objects that the commit adds or changes.
     package init(_ failure: APIFailure, of object: DeclaredObject, changed: Set<MemberID>) {
         let definition = MemberID(MemberID.definitionKind, "", object.kind.groupResource)

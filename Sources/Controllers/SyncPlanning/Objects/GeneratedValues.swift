@@ -2,8 +2,8 @@ internal import Objects
 internal import Primitives
 package import ResourceModel
 
-/// Keeps the passwords and certificates that a chart generates. `helm template` makes new ones each time, so
-/// they are the values that differ between two renders.
+/// Keeps the passwords and certificates that a chart generates. Unless it finds them with `lookup`, it makes new
+/// ones each time, so they are the values that differ between two renders.
 package struct GeneratedValues: Sendable {
     private static let podAnnotations: String = "spec.template.metadata.annotations"
 
@@ -12,9 +12,23 @@ package struct GeneratedValues: Sendable {
     private let first: RenderedCommit
     private let second: RenderedCommit
 
-    package init(_ first: RenderedCommit, _ second: RenderedCommit) {
+    /// The Secrets and ConfigMaps that are hooks, and count as objects until their values are merged.
+    private let lent: Set<MemberID>
+
+    package init(_ givenFirst: RenderedCommit, _ givenSecond: RenderedCommit) {
+        func withHooks(_ given: RenderedCommit) -> RenderedCommit {
+            var commit: RenderedCommit = given
+            for hook in given.hooks where ["Secret", "ConfigMap"].contains(hook.id.groupKind) {
+                commit.objects[hook.id] = given.objects[hook.id] ?? hook.object
+            }
+            return commit
+        }
+        let (first, second): (RenderedCommit, RenderedCommit) = (
+            withHooks(givenFirst), withHooks(givenSecond)
+        )
         self.first = first
         self.second = second
+        lent = Set(first.objects.keys).subtracting(givenFirst.objects.keys)
         objects = first.objects.values.filter { object in
             second.objects[object.id].map { $0.document.bytes != object.document.bytes } == true
         }.sorted { $0.id < $1.id }
@@ -51,8 +65,7 @@ package struct GeneratedValues: Sendable {
                     )
                 }
                 commit.objects[object.id] = DeclaredObject(
-                    id: object.id, kind: object.kind,
-                    document: SourceDocument(json, origin: object.document.origin),
+                    json, kind: object.kind, origin: object.document.origin,
                     generatedPaths: merge.isSecret ? merge.whole : [])
                 // A hash or a certificate stays even if its inputs have changed, so each is named.
                 if !merge.kept.isEmpty {
@@ -62,6 +75,10 @@ package struct GeneratedValues: Sendable {
                 }
             }
         }
+        for (index, hook) in commit.hooks.enumerated() where lent.contains(hook.id) {
+            commit.hooks[index].object = commit.objects[hook.id] ?? hook.object
+        }
+        for id in lent { commit.objects[id] = nil }
         return commit
     }
 

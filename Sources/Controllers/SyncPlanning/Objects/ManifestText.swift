@@ -26,6 +26,38 @@ package enum ManifestText {
         return parts + [(start.index..<text.count, start.line)]
     }
 
+    /// Takes the files of the `crds` directories out of the output of `helm template`.
+    package static func separatingDefinitions(inHelmOutput text: Bytes) -> (
+        definitions: Bytes, rest: Bytes
+    ) {
+        var (definitions, rest): (Bytes, Bytes) = ([], [])
+        var isDefinition: Bool = false
+        for line in text.split(separator: 0x0A, omittingEmptySubsequences: false) {
+            if line.starts(with: "# Source: ".utf8) {
+                let path: String = String(decoding: line, as: UTF8.self)
+                let parts: [Substring] = path.split(separator: "/")
+                // The path is the chart's name, then `charts/NAME` for each subchart, and then a directory.
+                isDefinition =
+                    stride(from: 1, to: parts.count, by: 2).map { parts[$0] }.first {
+                        $0 != "charts"
+                    } == "crds"
+                // The separator before this line has gone to the part before.
+                if isDefinition { definitions += "---\n".utf8 } else { rest += "---\n".utf8 }
+            }
+            if isDefinition { definitions += line + [0x0A] } else { rest += line + [0x0A] }
+        }
+        return (definitions, rest)
+    }
+
+    /// Whether a packaged chart has a `crds` directory, or another package that may have one.
+    package static func mayHaveDefinitions(inTar archive: Bytes) -> Bool {
+        // A long name is in a block of its own, or is split between two fields of the header.
+        stride(from: 0, to: archive.count, by: 512).contains { start in
+            let block: ArraySlice<UInt8> = archive[start..<min(start + 512, archive.count)]
+            return block.last == 0 && ["/crds", ".tgz"].contains { contains($0, in: block) }
+        }
+    }
+
     /// Whether rendered text has the first line of a Git LFS pointer, as it is or in base64.
     package static func mentionsLFS(_ text: Bytes) -> Bool {
         [lfsHeader, Base64.encode(lfsHeader.utf8)].contains { contains($0, in: text[...]) }
@@ -44,7 +76,7 @@ package enum ManifestText {
         }
     }
 
-    static func contains(_ word: String, in text: ArraySlice<UInt8>) -> Bool {
+    package static func contains(_ word: String, in text: ArraySlice<UInt8>) -> Bool {
         let wanted = Bytes(word.utf8)
         return text.indices.contains {
             text[$0] == wanted.first && text[$0...].starts(with: wanted)

@@ -37,6 +37,9 @@ package struct MemberID: Hashable, Comparable, Sendable, CustomStringConvertible
         groupKind == "PersistentVolumeClaim" || groupKind == "PersistentVolume"
     }
 
+    /// Whether data or other objects would be deleted with it.
+    package var isIrreplaceable: Bool { holdsData || isNamespace || isDefinition }
+
     package static func < (left: Self, right: Self) -> Bool {
         (left.namespace, left.groupKind, left.name) < (right.namespace, right.groupKind, right.name)
     }

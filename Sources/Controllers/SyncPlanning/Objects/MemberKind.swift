@@ -8,6 +8,10 @@ package struct MemberKind: Hashable, Sendable {
         BuiltInKinds.all.map { ($0.groupVersionKind.groupKind, $0.traits.restoreRank) }
     ) { first, _ in first }
 
+    private static let podSpecPaths: [String: String] = BuiltInKinds.all.reduce(into: [:]) {
+        $0["\($1.groupVersionKind.group)/\($1.kind)"] = $1.traits.podSpecPath
+    }
+
     package static let claim = MemberKind(
         type: PersistentVolumeClaim.groupVersionKind, resource: "persistentvolumeclaims",
         isNamespaced: true)
@@ -22,7 +26,8 @@ package struct MemberKind: Hashable, Sendable {
         type.group.isEmpty ? resource : "\(resource).\(type.group)"
     }
 
-    var isCustom: Bool { Self.ranks[type.groupKind] == nil }
+    package var isCustom: Bool { Self.ranks[type.groupKind] == nil }
+    package var podSpecPath: String? { Self.podSpecPaths["\(type.group)/\(type.kind)"] }
 
     /// Objects refer only to objects of earlier stages. Webhooks follow their backends, and custom
     /// resources follow their webhooks.
@@ -51,6 +56,23 @@ package struct MemberKind: Hashable, Sendable {
                         isNamespaced: $0["scope"] == "Namespaced")
                 }
             }
+        }
+    }
+
+    /// The kinds that the CRDs among the documents will add.
+    package static func defined(among output: SourceOutput) -> [MemberKind] {
+        (output.documents + output.charts.flatMap { $0.definitions + $0.documents })
+            .filter { ManifestText.contains("\"CustomResourceDefinition\"", in: $0.bytes[...]) }
+            .map(\.json).filter { MemberID($0).isDefinition }.flatMap(defined(by:))
+    }
+
+    /// Whether a CRD says that a controller reports on each of its objects.
+    package static func expectsStatus(_ definition: JSON) -> Bool {
+        ApiextensionsV1.CustomResourceDefinition(definition).spec.versions.contains { version in
+            let status: JSON? = version.schema.openAPIV3Schema.json.value(
+                at: "properties.status.properties")
+            return status["conditions"] != nil || status["observedGeneration"] != nil
+                || version.additionalPrinterColumns.contains { $0.jsonPath.hasPrefix(".status.") }
         }
     }
 

@@ -9,8 +9,8 @@ package struct PruneDecision: Sendable {
         let groupResource: String
         /// Null for a declared object that was not read.
         package let json: JSON
-        /// The UIDs of its owners' owners, at every level.
-        package var ancestors: [String] = []
+        /// The objects that would take it with them: its owners at every level, and those of its Namespace.
+        package var ancestors: [Item] = []
 
         package init(_ id: MemberID, groupResource: String, json: JSON = .null) {
             self.id = id
@@ -45,10 +45,11 @@ package struct PruneDecision: Sendable {
             var containers: [MemberID: MemberID] = [:]
             var owners: [String: MemberID] = [:]
             for item in exchange(&survivors, with: []).reversed() {
-                containers[MemberID("Namespace", "", item.id.namespace)] = item.id
-                containers[MemberID(MemberID.definitionKind, "", item.groupResource)] = item.id
-                for owner in Resource(item.json).owners { owners[owner.uid] = item.id }
-                for uid in item.ancestors { owners[uid] = item.id }
+                for link in [item] + item.ancestors {
+                    containers[MemberID("Namespace", "", link.id.namespace)] = item.id
+                    containers[MemberID(MemberID.definitionKind, "", link.groupResource)] = item.id
+                    for owner in Resource(link.json).owners { owners[owner.uid] = item.id }
+                }
             }
             for item in exchange(&deleted, with: []) {
                 if let dependent = containers[item.id] ?? owners[Resource(item.json).uid] {

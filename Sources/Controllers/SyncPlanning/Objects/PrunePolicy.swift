@@ -1,26 +1,39 @@
 internal import Objects
 internal import ResourceModel
 
-/// What a ManifestSet may delete in its present state.
+/// What a prune may delete.
 package struct PrunePolicy: Sendable {
     static let keepMarks: [(key: String, value: String)] = [
         ("helm.sh/resource-policy", "keep"), ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
         ("argocd.argoproj.io/sync-options", "Prune=false"),
+        ("argocd.argoproj.io/sync-options", "Prune=confirm"),
     ]
 
-    private let set: ManifestSet
+    /// That of `apply --prune`. As in kubectl, the claims and Namespaces that have left the manifests go.
+    package static let command = PrunePolicy(mode: "", isRolledBack: false)
 
-    package init(_ set: ManifestSet) { self.set = set }
+    /// `spec.prune`; empty for a command.
+    private let mode: String
+    private let isRolledBack: Bool
 
-    private var isReady: Bool { self.set.status.currentRevision?.state == .ready }
-    private var deletesData: Bool {
-        self.set.spec.prune == "All" && isReady && !set.status.isRolledBack
+    package init(_ set: ManifestSet) {
+        self.init(
+            mode: set.spec.prune.isEmpty ? "KeepData" : set.spec.prune,
+            isRolledBack: set.status.isRolledBack)
     }
 
-    /// Why an object stays that the set no longer declares.
+    private init(mode: String, isRolledBack: Bool) {
+        self.mode = mode
+        self.isRolledBack = isRolledBack
+    }
+
+    private var deletesData: Bool { mode == "All" && !isRolledBack }
+
+    /// Why an object stays that is no longer declared.
     package func exemption(_ item: PruneDecision.Item) -> String? {
-        if set.spec.prune == "Never" { return "spec.prune is Never" }
+        if mode == "Never" { return "spec.prune is Never" }
         if let mark = Self.keepMark(of: item) { return "it has " + mark }
+        guard !mode.isEmpty else { return nil }
         // Its deletion would wait for as long as it is needed, and no later commit could take that back.
         if !item.id.holdsData,
             Resource(item.json).finalizers.contains(where: {
@@ -29,14 +42,9 @@ package struct PrunePolicy: Sendable {
         {
             return "it is still in use, or kept for a rollback"
         }
-        // A rollback could not bring back the contents, and would run a Job again.
-        if !isReady,
-            item.id.holdsData || item.id.isNamespace || item.id.isDefinition || item.id.isJob
-        {
-            return "the commit is not Ready yet"
-        }
+
         guard item.id.holdsData, !deletesData else { return nil }
-        return set.spec.prune == "All"
+        return mode == "All"
             ? "data is never rolled back"
             : "it holds data. Delete it by hand, or set spec.prune to All"
     }
@@ -49,7 +57,7 @@ package struct PrunePolicy: Sendable {
         {
             return true
         }
-        return !deletesData && !Self.isGenerated(item)
+        return mode.isEmpty ? item.id.holdsData : !deletesData && !Self.isGenerated(item)
     }
 
     /// Whether a controller has made it, and would make it again.

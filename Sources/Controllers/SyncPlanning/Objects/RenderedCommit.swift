@@ -1,132 +1,69 @@
 internal import Objects
-package import Primitives
+internal import Primitives
 package import ResourceModel
 
-/// A document that a source has yielded. It stays encoded, which takes a fraction of the memory.
-package struct SourceDocument: Sendable {
-    /// As in `deploy/web.yaml:12`.
-    package let origin: String
-    package let bytes: Bytes
-
-    package init(_ json: JSON, origin: String) {
-        self.origin = origin
-        bytes = json.encoded
-    }
-
-    /// The bytes were encoded from a value, so they parse.
-    package var json: JSON { (try? JSON(parsing: bytes)) ?? .null }
-}
-
-/// An object as a set applies it.
-package struct DeclaredObject: Sendable {
-    package let id: MemberID
-    package let kind: MemberKind
-    package let document: SourceDocument
-    /// The values of a Secret that its chart has generated.
-    var generatedPaths: [String] = []
-
-    /// Whether the cluster deletes it once it has run, so that its absence is no drift.
-    package var expires: Bool { id.isJob && Job(document.json).spec.ttlSecondsAfterFinished != nil }
-}
-
-/// All objects of one commit.
+/// All objects of one commit, and what was known when it was accepted.
 package struct RenderedCommit: Sendable {
     package internal(set) var objects: [MemberID: DeclaredObject] = [:]
-    package internal(set) var warnings: [String] = []
+    /// Those that run in this sync.
+    package internal(set) var hooks: [Hook] = []
+    package var releases: [ChartRelease] = []
+    package var warnings: [String] = []
     /// The objects that existed outside the set until this commit, or an earlier one that never became Ready.
     package var adopted: Set<MemberID> = []
+    /// The objects that have changed since the last Ready commit; nil for all.
+    package var unproven: Set<MemberID>?
+    package var baseline = CommitBaseline()
+    /// The custom kinds whose controllers report in a status.
+    package var reportingKinds: Set<String> = []
+    package var needsBackup: Bool = false
+    /// Tells its hooks from those of an earlier sync.
+    package var run: String = ""
     /// Declared, but not to be applied. Their kinds may be unknown, so each is listed with and without a namespace.
-    private var skipped: Set<MemberID> = []
+    var skipped: Set<MemberID> = []
+    /// The digests of all hooks, also of those that this sync does not run.
+    var hookDigests: [Bytes] = []
 
     package init() {}
 
-    package init(
-        _ documents: [SourceDocument], of set: ManifestSet, served: [MemberKind],
-        mayBeEmpty: Bool = false
-    )
-        throws(SyncFailure)
-    {
-        var kinds = Dictionary(served.map { ($0.type, $0) }) { first, _ in first }
-        let label: String = Inventory.id(of: MemberID(set.json))
-        var later: [SourceDocument] = []
-        for document in documents {
-            let object = Resource(document.json)
-            if skip(object, defaultNamespace: set.spec.defaultNamespace) { continue }
-            if let kind = kinds[object.kind] {
-                try add(object, kind, document.origin, set, label)
-                guard kind.groupKind == MemberID.definitionKind else { continue }
-                for new in MemberKind.defined(by: object.json) where kinds[new.type] == nil {
-                    kinds[new.type] = new
-                }
-            } else {
-                later.append(document)
-            }
-        }
-        for document in later {
-            let object = Resource(document.json)
-            guard !object.kind.kind.isEmpty, !object.kind.version.isEmpty else {
-                throw .invalid("\(document.origin): apiVersion and kind are required")
-            }
-            guard let kind = kinds[object.kind] else {
-                throw .invalid(
-                    "\(document.origin): the cluster has no kind \(object.kind.kind) in \(object.kind.groupVersion), and the commit has no CRD for it"
-                )
-            }
-            try add(object, kind, document.origin, set, label)
-        }
-        if objects.isEmpty, !mayBeEmpty { throw .invalid("it declares no objects") }
-    }
-
     package func declares(_ id: MemberID) -> Bool { objects[id] != nil || skipped.contains(id) }
 
-    private mutating func skip(_ object: Resource, defaultNamespace: String) -> Bool {
-        guard case .skip(let warning)? = ForeignDirective(object.json) else { return false }
-        warnings.append(warning)
-        let id = MemberID(object.json)
-        for namespace in ["", id.namespace.isEmpty ? defaultNamespace : id.namespace] {
-            skipped.insert(MemberID(id.groupKind, namespace, id.name))
-        }
-        return true
+    /// A CRD among its objects, or in the `crds` directory of a chart.
+    package func definition(_ id: MemberID) -> JSON? {
+        (objects[id] ?? hooks.first { $0.id == id }?.object)?.document.json
     }
 
-    private mutating func add(
-        _ given: Resource, _ kind: MemberKind, _ origin: String, _ set: ManifestSet, _ label: String
-    ) throws(SyncFailure) {
-        let namespace: String =
-            given.namespace.isEmpty ? set.spec.defaultNamespace : given.namespace
-        guard BytePath(given.name).isFileName else {
-            throw .invalid("\(origin): metadata.name is missing or not a valid name")
-        }
-        guard NameRule.dns1123Label.allows(namespace),
-            given.json["metadata"]["namespace"].map({ $0.isNull || $0.stringValue != nil }) != false
-        else {
-            throw .invalid("\(origin): metadata.namespace must be a DNS label")
-        }
-        // The server's message would quote a Secret's value.
-        for path in ["metadata.labels", "metadata.annotations"]
-            + (kind.groupKind == "Secret" ? ["data", "stringData"] : [])
+    package func isUnproven(_ id: MemberID) -> Bool { unproven?.contains(id) != false }
+
+    /// The objects that another commit lacks, or has in another form.
+    package func changes(since other: RenderedCommit) -> Set<MemberID> {
+        Set(
+            objects.values.filter { other.objects[$0.id]?.document.bytes != $0.document.bytes }
+                .map(\.id))
+    }
+
+    /// Equal for two commits that render the same.
+    package var digest: String {
+        var digest = Digest()
+        for id in objects.keys.sorted() { digest.update(objects[id]?.document.bytes ?? []) }
+        for bytes in hookDigests
+            + releases.map({ Bytes($0.chart.utf8) }).sorted(by: {
+                $0.lexicographicallyPrecedes($1)
+            })
         {
-            guard let map = given.json.value(at: path), !map.isNull else { continue }
-            guard
-                map.objectValue?.members.allSatisfy({
-                    $0.value.stringValue != nil || $0.value.isNull
-                }) == true
-            else {
-                throw .invalid("\(origin): \(path) must be a map of strings")
+            digest.update(bytes)
+        }
+        return String(digest.text.suffix(24))
+    }
+
+    /// Whether it renders the same as a commit of release 0.4.0, which has no digest, no marks of Helm and no hooks.
+    package func rendersSame(asReleased other: RenderedCommit) -> Bool {
+        let moved = Set(hooks.map(\.id)).union(skipped)
+        return other.objects.keys.allSatisfy { objects[$0] != nil || moved.contains($0) }
+            && objects.values.allSatisfy { object in
+                other.objects[object.id].map { ChartRelease.unmarked($0.document.json) }
+                    == ChartRelease.unmarked(object.document.json)
             }
-        }
-        var object = Resource(ObjectComparison.withEncodedData(Inventory.manifest(of: given.json)))
-        object.json["metadata"]["namespace"] = kind.isNamespaced ? .string(namespace) : nil
-        object.metadata.labels[Inventory.memberLabel] = label
-        object.metadata.annotations[Inventory.setAnnotation] = set.name
-        let id = MemberID(object.json)
-        if let first = objects.updateValue(
-            DeclaredObject(
-                id: id, kind: kind, document: SourceDocument(object.json, origin: origin)),
-            forKey: id)
-        {
-            throw .invalid("\(origin): \(id) is also declared in \(first.document.origin)")
-        }
     }
 
     /// Groups objects in the order in which they are written. Those of one group do not depend on each other.
@@ -149,47 +86,25 @@ package struct RenderedCommit: Sendable {
         }.min()
     }
 
-    /// A line of JSON with the warnings and an item `[list, kind, namespace, name]` for each adopted or skipped
-    /// object, and then a line `[resource, origin, object, generated paths]` for each object.
-    package var encoded: Bytes {
-        let listed: [JSON] = [("adopted", adopted), ("skipped", skipped)].flatMap { list, ids in
-            ids.map { JSON.array([list, $0.groupKind, $0.namespace, $0.name].map(JSON.string)) }
-        }
-        return objects.values.reduce(into: JSON.array(warnings.map(JSON.string) + listed).encoded) {
-            bytes, object in
-            bytes +=
-                "\n[\"\(object.kind.resource)\",\(JSON.string(object.document.origin).encodedText),"
-                .utf8
-            bytes += object.document.bytes
-            bytes += ",\(JSON.array(object.generatedPaths.map(JSON.string)).encodedText)]".utf8
-        }
+    /// Where it can have pods and claims; one empty name for all namespaces.
+    package var podNamespaces: [String] {
+        let all = Set(
+            (Array(objects.values) + hooks.map(\.object)).filter {
+                $0.kind.isCustom || $0.kind.podSpecPath != nil
+            }.map(\.id.namespace))
+        return all.contains("") || all.count > 20 ? [""] : all.sorted()
     }
 
-    package init(decoding bytes: Bytes) throws(JSONError) {
-        let lines: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "\n"))
-        let header: [JSON] = try JSON(parsing: Bytes(lines.first ?? [])).arrayValue ?? []
-        warnings = header.compactMap(\.stringValue)
-        for item in header {
-            guard let words = item.arrayValue?.compactMap(\.stringValue), words.count == 4 else {
-                continue
+    /// For each ConfigMap, Secret and claim, a workload that cannot start without it.
+    package var users: [MemberID: MemberID] {
+        var users: [MemberID: MemberID] = [:]
+        for object in objects.values where !object.id.isJob {
+            for id in object.podSpec?.references(in: object.id.namespace, includesOptional: false)
+                ?? []
+            {
+                users[id] = min(object.id, users[id] ?? object.id)
             }
-            let id = MemberID(words[1], words[2], words[3])
-            if words[0] == "adopted" { adopted.insert(id) }
-            if words[0] == "skipped" { skipped.insert(id) }
         }
-        for line in lines.dropFirst() {
-            let row = try JSON(parsing: Bytes(line))
-            let object = Resource(row[2] ?? .null)
-            // Release 0.4.0 saved Argo CD's hooks as ordinary objects.
-            if skip(object, defaultNamespace: "") { continue }
-            let id = MemberID(object.json)
-            let kind = MemberKind(
-                type: object.kind, resource: row[0].stringValue ?? "",
-                isNamespaced: !id.namespace.isEmpty)
-            objects[id] = DeclaredObject(
-                id: id, kind: kind,
-                document: SourceDocument(object.json, origin: row[1].stringValue ?? ""),
-                generatedPaths: row[3].arrayValue?.compactMap(\.stringValue) ?? [])
-        }
+        return users
     }
 }

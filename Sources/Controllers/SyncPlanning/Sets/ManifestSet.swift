@@ -11,6 +11,10 @@ extension ManifestSet {
     package static let triggerAnnotation: String = "keelson.dev/trigger"
     /// A trigger that begins with it also tries a commit again that was rolled back.
     package static let retryPrefix: String = "retry-"
+    /// A trigger that begins with it lets the commit go on that waits for a backup.
+    package static let withoutBackupPrefix: String = "without-backup-"
+    /// A trigger that begins with it, and goes on with the name of the failed commit's backup, rolls that commit back.
+    package static let restoredPrefix: String = "restored-"
     /// The generation at which a restore of the cluster has suspended the set.
     private static let restoreAnnotation: String = "keelson.dev/suspended-by-restore"
     /// Where the credentials and the controller's own Secrets are.
@@ -94,6 +98,13 @@ extension SyncV1alpha1.ManifestSetSpec {
     package var settlingTime: Duration {
         .milliseconds(PolicyDuration.milliseconds(minReady) ?? 10_000)
     }
+    /// Whether `ignore` has the field `status` for an object, whose health then does not count.
+    package func ignoresHealth(of id: MemberID) -> Bool {
+        ignore.contains {
+            $0.fields.contains("status") && ["", id.objectID.kind].contains($0.kind)
+                && ["", id.name].contains($0.name)
+        }
+    }
     package var correctsDrift: Bool { drift != "Report" }
 
     /// Changes when the same commit would render differently.
@@ -107,10 +118,12 @@ extension SyncV1alpha1.ManifestSetSpec {
     }
 
     package var sourceText: String {
+        let chart: String = [helm.repository, helm.chart, helm.version].filter { !$0.isEmpty }
+            .joined(separator: " ")
         let reference: String = git.branch + git.tag + git.commit.prefix(8)
         return [
             manifestsDirectory
-                ? "--manifests" : git.url + (reference.isEmpty ? "" : "#" + reference), path,
+                ? "--manifests" : git.url + (reference.isEmpty ? "" : "#" + reference), path, chart,
         ].filter { !$0.isEmpty }.joined(separator: " ")
     }
 }

@@ -8,9 +8,12 @@ package enum MemberHealth: Equatable, Sendable {
     case waiting(String)
     /// A rollout with checks and deadlines of its own, which the set's timeout does not cut short.
     case supervised(String)
+    /// Like `waiting`, but a rollback would not end it.
+    case held(String)
     case failed(String)
 
-    package init(_ json: JSON, rules: DiagnosisRules) {
+    /// - Parameter reportingKinds: the custom kinds whose controllers write a status.
+    package init(_ json: JSON, rules: DiagnosisRules, reportingKinds: Set<String> = []) {
         let id = MemberID(json)
         if let rollout = rules.rollout(json) {
             switch rollout.progress {
@@ -24,7 +27,23 @@ package enum MemberHealth: Equatable, Sendable {
             }
             return
         }
-        let conditions = Conditions(of: json)
+        if let health = MemberHealth(builtIn: json) {
+            self = health
+        } else if reportingKinds.contains(id.groupKind), !Self.isAnswered(json) {
+            self = .held(
+                "no controller has answered \(id). If none is meant to, give the set --ignore \(id.objectID.kind):status"
+            )
+        } else {
+            self =
+                Conditions(of: json)["Ready"] == nil
+                ? .ready(hasPods: false) : Self.condition("Ready", of: json)
+        }
+    }
+
+    /// Nil for a kind that has no rule of its own.
+    init?(builtIn json: JSON) {
+        let id = MemberID(json)
+        let hasPods: Bool = !id.isJob && json.value(at: IgnoredFields.replicas) != 0
         switch id.groupKind {
         case "Job.batch" where Job(json).spec.suspend == true: self = .ready(hasPods: false)
         case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "Job.batch", "Pod":
@@ -33,22 +52,37 @@ package enum MemberHealth: Equatable, Sendable {
             // A Deployment keeps the condition of an earlier rollout for a moment.
             case .failed(let text):
                 self = id.groupKind == "Deployment.apps" ? .waiting(text) : .failed(text)
-            case .done, .none:
-                self = .ready(hasPods: !id.isJob && json.value(at: IgnoredFields.replicas) != 0)
+            case .done, .none: self = .ready(hasPods: hasPods)
             }
+        // Both kinds have these fields.
+        case "ReplicaSet.apps", "ReplicationController":
+            let set = AppsV1.ReplicaSet(json)
+            let (ready, wanted): (Int, Int) = (set.status.availableReplicas, set.spec.replicas ?? 1)
+            self =
+                ready >= wanted && set.status.observedGeneration >= set.generation
+                ? .ready(hasPods: hasPods)
+                : .waiting("\(id) has \(ready) of \(wanted) pods available")
         // A set may declare itself.
         case "ManifestSet.keelson.dev": self = .ready(hasPods: false)
-        default:
-            let type: String = id.isDefinition ? "Established" : "Ready"
-            if conditions[type] == nil && !id.isDefinition
-                || Readiness.hasCondition(json, type, "True")
-            {
-                self = .ready(hasPods: false)
-            } else {
-                self = .waiting(
-                    "\(id) is not \(type): " + MetaV1.Condition(conditions[type] ?? .null).message)
-            }
+        case MemberID.definitionKind: self = Self.condition("Established", of: json)
+        default: return nil
         }
+    }
+
+    private static func condition(_ type: String, of json: JSON) -> MemberHealth {
+        Readiness.hasCondition(json, type, "True")
+            ? .ready(hasPods: false)
+            : .waiting(
+                "\(MemberID(json)) is not \(type): "
+                    + MetaV1.Condition(Conditions(of: json)[type] ?? .null).message)
+    }
+
+    /// Whether a controller has seen the present spec.
+    package static func isAnswered(_ json: JSON) -> Bool {
+        guard let observed = json.value(at: "status.observedGeneration").integerValue else {
+            return json["status"].objectValue?.members.isEmpty == false
+        }
+        return observed >= Resource(json).generation
     }
 
     /// The worst of several.
@@ -61,16 +95,17 @@ package enum MemberHealth: Equatable, Sendable {
     package var obstacle: String? {
         switch self {
         case .ready: nil
-        case .waiting(let text), .supervised(let text), .failed(let text): text
+        case .waiting(let text), .supervised(let text), .held(let text), .failed(let text): text
         }
     }
 
     private var severity: Int {
         switch self {
         case .ready(let hasPods): hasPods ? 1 : 0
-        case .supervised: 2
-        case .waiting: 3
-        case .failed: 4
+        case .held: 2
+        case .supervised: 3
+        case .waiting: 4
+        case .failed: 5
         }
     }
 

@@ -37,6 +37,24 @@ extension SyncV1alpha1.ManifestSetStatus {
         history.first.flatMap { $0.commit == commit && $0.settings == settings ? $0 : nil }
     }
 
+    /// The newest revision that was written.
+    package var latestAttempt: Revision? { history.first { $0.state != .invalid } }
+
+    /// Records a commit that renders the same as the latest attempt. It takes that attempt's place, and nothing is written.
+    package mutating func repeatLatest(as given: Revision) {
+        guard let earlier = latestAttempt else { return }
+        var revision: Revision = earlier
+        (revision.commit, revision.subject, revision.time) = (
+            given.commit, given.subject, given.time
+        )
+        (revision.settings, revision.inputs) = (given.settings, given.inputs)
+        if !given.digest.isEmpty { revision.digest = given.digest }
+        updateCurrent { if $0.state == .progressing { $0.state = .superseded } }
+        record(revision)
+        if lastReady == earlier.number { lastReady = history[0].number }
+        if current == earlier.number { (current, commit) = (history[0].number, given.commit) }
+    }
+
     package mutating func reject(_ given: Revision, because cause: String) {
         var revision: Revision = given
         revision.state = .invalid
@@ -51,6 +69,10 @@ extension SyncV1alpha1.ManifestSetStatus {
         if let previous = currentRevision, previous.state != .ready {
             if revision.job.isEmpty { revision.job = previous.job }
             revision.writer = previous.writer
+            // Once data may have changed, only the earlier backup fits the last Ready commit.
+            if lastReady == 0 || !(previous.job + previous.writer).isEmpty {
+                revision.backup = previous.backup
+            }
         }
         updateCurrent { if $0.state == .progressing { $0.state = .superseded } }
         record(revision)
@@ -63,8 +85,6 @@ extension SyncV1alpha1.ManifestSetStatus {
             .filter { $0.state != .invalid }
         return tried.last.flatMap { Timestamp.seconds($0.time) } ?? 0
     }
-
-    package mutating func note(writer: String) { updateCurrent { $0.writer = writer } }
 
     package mutating func markReady() {
         updateCurrent {
@@ -87,11 +107,15 @@ extension SyncV1alpha1.ManifestSetStatus {
             } else if policy != "Always", !job.isEmpty {
                 "\(job) has run, and spec.rollback is not Always"
             } else if policy != "Always", let writer = currentRevision?.writer, !writer.isEmpty {
-                "\(writer) may have changed its data, and spec.rollback is not Always. Push a fix, or take back both with keelson restore --overwrite-volumes --suspend-sync"
+                "\(writer) may have changed its data, and spec.rollback is not Always"
             } else { danger }
         updateCurrent {
             $0.state = obstacle == nil ? .rolledBack : .failed
-            $0.message = cause + (obstacle.map { ". It stays applied, since " + $0 } ?? "")
+            let advice: String =
+                $0.backup.isEmpty
+                ? ""
+                : ". Push a fix, or take back program and data with: keelson restore --to \($0.backup)"
+            $0.message = cause + (obstacle.map { ". It stays applied, since " + $0 + advice } ?? "")
         }
         if let target, obstacle == nil { enforce(target) }
     }
@@ -128,7 +152,7 @@ extension SyncV1alpha1.ManifestSetStatus {
             .map(\.element)
     }
 
-    private mutating func updateCurrent(_ change: (inout Revision) -> Void) {
+    package mutating func updateCurrent(_ change: (inout Revision) -> Void) {
         if let index = history.firstIndex(where: { $0.number == current }) {
             change(&history[index])
         }

@@ -7,23 +7,18 @@ package struct RollbackRisk: Sendable {
     /// The objects that the rollback would change or delete.
     package let changed: Set<MemberID>
     private let current: RenderedCommit
-    private let sinceSeconds: Int64
+    package let sinceSeconds: Int64
 
     /// - Parameter sinceSeconds: when the first commit after the target was accepted.
     package init(from current: RenderedCommit, to target: RenderedCommit, sinceSeconds: Int64) {
         self.current = current
         self.target = target
         self.sinceSeconds = sinceSeconds
-        changed = Set(
-            current.objects.values.filter {
-                target.objects[$0.id]?.document.bytes != $0.document.bytes
-            }.map(\.id))
+        changed = current.changes(since: target)
     }
 
     /// The objects that the rollback leaves as they are, because the commit has not created them.
-    package var adopted: [DeclaredObject] {
-        current.adopted.sorted().filter { !target.declares($0) }.compactMap { current.objects[$0] }
-    }
+    package var adopted: [MemberID] { current.adopted.sorted().filter { !target.declares($0) } }
 
     /// A claim to which a container of the pod could write, if that container has started since the commit.
     package func writableClaim(of pod: Pod) -> String? {
@@ -49,26 +44,35 @@ package struct RollbackRisk: Sendable {
 
     /// Whether the commit has changed the pod, one of its owners, or its configuration.
     package func isChanged(_ pod: Pod, owners: [MemberID]) -> Bool {
-        var sources: [(configMap: String?, secret: String?)] = []
-        for volume in pod.spec.volumes {
-            sources.append((volume.configMap?.name, volume.secret?.secretName))
-            for source in volume.projected?.sources ?? [] {
-                sources.append((source.configMap?.name, source.secret?.name))
+        !changed.isDisjoint(with: owners + [MemberID("Pod", pod.namespace, pod.name)])
+            || usesChangedConfiguration(pod.spec, in: pod.namespace)
+    }
+
+    /// Whether the set's workloads keep data in a claim.
+    package func uses(_ claim: MemberID, owners: [MemberID]) -> Bool {
+        owners.contains { current.objects[$0] != nil } || workloads.contains { $0.mounts(claim) }
+    }
+
+    /// Whether the commit can change the data of such a claim. A Job may reach any database over the network.
+    package func touches(_ claim: MemberID, owners: [MemberID]) -> Bool {
+        guard uses(claim, owners: owners) else { return false }
+        return changed.contains(where: \.isJob) || current.hooks.contains(where: \.runsProgram)
+            || !changed.isDisjoint(with: owners)
+            || workloads.contains { workload in
+                workload.mounts(claim)
+                    && (changed.contains(workload.id)
+                        || workload.podSpec.map {
+                            usesChangedConfiguration($0, in: claim.namespace)
+                        } == true)
             }
-        }
-        for container in pod.spec.initContainers + pod.spec.containers {
-            for source in container.envFrom {
-                sources.append((source.configMapRef?.name, source.secretRef?.name))
-            }
-            for source in container.env.compactMap(\.valueFrom) {
-                sources.append((source.configMapKeyRef?.name, source.secretKeyRef?.name))
-            }
-        }
-        return !changed.isDisjoint(with: owners + [MemberID("Pod", pod.namespace, pod.name)])
-            || sources.contains {
-                changed.contains(MemberID("ConfigMap", pod.namespace, $0.configMap ?? ""))
-                    || changed.contains(MemberID("Secret", pod.namespace, $0.secret ?? ""))
-            }
+    }
+
+    private var workloads: [DeclaredObject] {
+        current.objects.values.filter { $0.kind.podSpecPath != nil } + current.hooks.map(\.object)
+    }
+
+    private func usesChangedConfiguration(_ spec: PodSpec, in namespace: String) -> Bool {
+        spec.references(in: namespace).contains { !$0.holdsData && changed.contains($0) }
     }
 
     /// The object whose controller may delete a claim when it gets its earlier spec back. The pruner guards against deleted owners.

@@ -14,6 +14,7 @@ package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible 
         case drifted = "Drifted"
         case unhealthy = "Unhealthy"
         case suspended = "Suspended"
+        case backupFailed = "BackupFailed"
 
         /// Whether only the next look at the source can end it.
         package var concernsSource: Bool {
@@ -23,6 +24,10 @@ package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible 
 
     package let reason: Reason
     package let description: String
+    /// The objects that an invalid commit cannot change while they exist.
+    package var immutable: Set<MemberID> = []
+    /// How long the source has asked to be left alone.
+    package var retryAfterSeconds: Int?
 
     package init(_ reason: Reason, _ message: String) {
         self.reason = reason

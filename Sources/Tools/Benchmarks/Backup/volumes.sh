@@ -46,8 +46,8 @@ must test "$(cat "$data"/* | cksum)" = "$sum"
 row() { awk -v n="$1" -v a="$2" -v b="$3" -v goal="$4" 'BEGIN {printf "| %s | %.2f s | %.2f s | %.3f | %s |\n", n, a / 1000, b / 1000, a / b, goal}'; }
 echo "| volume of $megabytes MB, $(restic version | cut -d' ' -f1-2) | Keelson | compared with | ratio | goal |"
 echo "|---|---|---|---|---|"
-row "first backup, beside plain restic" "${backup% *}" "${plain_backup% *}" 1.2
+row "first backup, beside plain restic" "${backup% *}" "${plain_backup% *}" 1.1
 row "its CPU time" "${backup#* }" "${plain_backup#* }" ''
-row "restore, beside plain restic" "${restore% *}" "${plain_restore% *}" 1.2
+row "restore, beside plain restic" "${restore% *}" "${plain_restore% *}" 1.1
 row "its CPU time" "${restore#* }" "${plain_restore#* }" ''
 row "freeze for 1 % changed, beside the first backup" "$freeze" "${backup% *}" 0.05

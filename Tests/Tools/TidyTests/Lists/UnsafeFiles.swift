@@ -143,6 +143,7 @@ let unsafeFiles: [String] = [
     "Sources/Node/Runtimes/Shim/Supervision.swift",
     "Sources/Node/Runtimes/Volumes/VolumeFolders.swift",
     "Sources/Node/Runtimes/Volumes/VolumeTree.swift",
+    "Sources/Node/VolumeData/NewRepository.swift",
     "Sources/Node/VolumeData/RepositoryListener.swift",
     "Sources/Node/VolumeData/ResticProcess.swift",
     "Sources/Node/VolumeData/VolumeFiles.swift",

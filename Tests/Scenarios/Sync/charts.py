@@ -1,0 +1,163 @@
+"""A chart behaves as under `helm upgrade --install`, wherever it comes from."""
+
+import base64
+import http.server
+import json
+import pathlib
+import threading
+
+from cases import run_cases, says
+from world import WORK, Cluster, Process, claim, free_port, job, path, run, thing, until, write
+
+DIRECTORY, SERVED = pathlib.Path(WORK, "manifests"), pathlib.Path(WORK, "served")
+cluster = Cluster("main", f"--manifests={DIRECTORY}", f"--backup-dir={WORK}/backups")
+SERVED.mkdir()
+http.server.SimpleHTTPRequestHandler.log_message = lambda *_: None
+server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), lambda *arguments: http.server.SimpleHTTPRequestHandler(*arguments, directory=SERVED))
+threading.Thread(target=server.serve_forever, daemon=True).start()
+HOST = f"127.0.0.1:{server.server_port}"
+
+
+def helm(*words):
+    return run("helm", "--kubeconfig", cluster.config, *words, env={"HOME": WORK, "PATH": run("printenv", "PATH").strip()})
+
+
+def chart(*objects, name="shop", version="1.0.0", files=(), **fields):
+    return {"Chart.yaml": json.dumps({"apiVersion": "v2", "name": name, "version": version, **fields}),
+            **{f"templates/{item['kind']}-{item['metadata']['name']}.yaml": json.dumps(item).replace('\\"', '"') for item in objects}, **dict(files)}
+
+
+def stored(place, files):
+    for name, text in files.items():
+        pathlib.Path(WORK, place, name).parent.mkdir(parents=True, exist_ok=True)
+        write(f"{place}/{name}", text)
+    return f"{WORK}/{place}"
+
+
+def settings(text, name="settings"):
+    return thing("ConfigMap", name, data={"text": text})
+
+
+def text(site, name="settings"):
+    return site.get("ConfigMap", name)["data"]["text"]
+
+
+def hook(events, **more):
+    return {"helm.sh/hook": events, **{"helm.sh/hook-" + key.replace("_", "-"): value for key, value in more.items()}}
+
+
+for release in "1.0.0", "1.1.0":
+    helm("package", stored("cache", chart(settings("{{ .Chart.Version }} {{ .Values.size }}", "cache"), name="cache", version=release, files={"values.yaml": "size: small"})), "-d", SERVED)
+helm("repo", "index", SERVED)
+
+
+def values_lookup_and_capabilities_are_helms(site):
+    files = chart(settings('{{ .Values.a }} {{ .Values.b }} {{ .Values.c }} {{ .Release.IsUpgrade }} {{ .Capabilities.APIVersions.Has "policy/v1beta1" }} '
+                           '{{ (lookup "v1" "ConfigMap" .Release.Namespace "other").data.text }} {{ len (lookup "v1" "Secret" "kube-system" "") }}'),
+                  files={"values.yaml": "{a: chart, b: chart, c: chart}"})
+    site.k("create", "namespace", site.name)
+    cluster.create(settings("found", "other"), site.name)
+    site.commit(files={"prod.yaml": "{b: file, c: file}", **{"chart/" + name: content for name, content in files.items()}})
+    says("may not read /api/v1/namespaces/kube-system/secrets", site.add("--path=chart", "--values=prod.yaml"))
+    assert text(site) == "chart file file false false found 0"
+    site.configure(helm={"values": {"c": "set"}})
+    site.k("sync", "trigger", site.name)
+    assert text(site) == "chart file set true false found 0"
+    assert [one["status"] for one in json.loads(helm("history", site.name, "-n", site.name, "-o", "json"))] == ["superseded", "deployed"]
+    site.k("sync", "remove", site.name)
+    helm("upgrade", site.name, stored(site.name, files), "-n", site.name, "--reset-values")
+    assert text(site).startswith("chart chart chart true")
+
+
+def hooks_run_as_in_helm(site):
+    def files(size, image="app:1"):
+        return chart(
+            thing("Service", "web", spec={"type": "ExternalName", "externalName": "example.org"}), settings(size), settings("", "other"), job("b-second", image, hook("pre-install,pre-upgrade", weight="1", delete_policy="hook-succeeded,hook-failed")),
+            job("z-first", annotations=hook("pre-install", weight="-5")), job("after", annotations=hook("post-install,post-upgrade"), ttlSecondsAfterFinished=0),
+            job("test", annotations=hook("test")), job("drop", annotations=hook("pre-delete")), claim("data", annotations=hook("pre-install,pre-upgrade")),
+            thing("Secret", "login", {"annotations": hook("pre-install,pre-upgrade")}, stringData={"word": "{{ randAlphaNum 9 }}"}))
+    names = site.created("Job", "Service", "PersistentVolumeClaim")
+    site.commit(files={"chart/" + name: content for name, content in files("small").items()})
+    says("runs the hooks job/z-first.*job/b-second.*job/after.*pre-delete is not honoured", site.add("--path=chart"))
+    expected = ["z-first", "data", "b-second", "web", "after"]
+    site.expects(names, expected)
+    login = site.get("Secret", "login")["data"]
+    site.push(files={"README": "note", **{"chart/" + name: content for name, content in files("small").items()}})
+    site.push(files={"chart/" + name: content for name, content in files("large").items()})
+    site.expects(names, expected + ["b-second", "after"])
+    says("job/b-second.*fail", site.push(files={"chart/" + name: content for name, content in files("huge", "fails").items()}, code=1))
+    assert (text(site), site.get("Secret", "login")["data"], site.get("Job", "b-second")) == ("large", login, None)
+    site.k("delete", "configmap/other", "--wait=false")
+    until("the correction while the commit has failed", lambda: "Corrected" in site.k("sync", "show", site.name), pause=0.3)
+    assert [one["revision"] for one in json.loads(helm("list", "-n", site.name, "-o", "json"))] == ["2"]
+
+
+def a_release_is_adopted_and_its_crds_are_shared(site):
+    definition = thing("CustomResourceDefinition", "boats.example.org", spec={
+        "group": "example.org", "scope": "Namespaced", "names": {"kind": "Boat", "plural": "boats"},
+        "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]})
+    objects = [thing("Boat", "one"), thing("Secret", "login", stringData={"word": "{{ randAlphaNum 9 }}"}), settings('{{ .Capabilities.APIVersions.Has "example.org/v1" }}')]
+    files = chart(*objects, files={"crds/boats.yaml": json.dumps(definition)})
+    site.commit(files=files)
+    cluster.k("sync", "add", site.name + "-first", "--git", site.repository.url, "-n", site.name + "-first", "--cluster-admin")
+    assert cluster.get(path("ConfigMap", site.name + "-first", "settings"))["data"] == {"text": "true"}
+    helm("install", "shop", stored(site.name, {**files, **chart(settings("", "older"))}), "-n", site.name, "--create-namespace")
+    login = site.get("Secret", "login")["data"]
+    says("adopts from helm.*configmap/older is of the Helm release shop.*has taken the backup before-commit-", site.add("--cluster-admin", "--release=shop"))
+    assert site.get("Secret", "login")["data"] == login
+    assert login["word"] in helm("get", "manifest", "shop", "-n", site.name)
+    site.push(files=chart(*objects[1:]))
+    assert cluster.get(path("CustomResourceDefinition", "", "boats.example.org")) and not site.get("Boat", "one")
+
+
+def a_chart_comes_from_a_repository_or_a_registry(site):
+    site.commit(files={"values.yaml": "size: large"})
+    site.add("--chart=cache", "--chart-repo=http://" + HOST, "--chart-version=1.0.0", "--values=values.yaml")
+    assert text(site, "cache") == "1.0.0 large"
+    says("not found|no chart", site.k("sync", "add", site.name, "--chart=cache", "--chart-repo=http://" + HOST, "--chart-version=9.0.0", code=1))
+    port = free_port()
+    Process(["docker-registry", "serve", write("registry.yaml", json.dumps({"version": "0.1", "storage": {"inmemory": {}}, "http": {"addr": f"127.0.0.1:{port}"}}))], WORK + "/registry.log")
+    for version in "1.0.0", "1.1.0":
+        until("the registry", lambda version=version: helm("push", SERVED / f"cache-{version}.tgz", f"oci://127.0.0.1:{port}/charts", "--plain-http") or True, ignoring=AssertionError)
+        if version == "1.0.0":
+            site.k("sync", "add", site.name, f"--chart=oci://127.0.0.1:{port}/charts/cache", "--chart-version=1.x")
+        site.k("sync", "trigger", site.name)
+        assert text(site, "cache") == version + " small"
+
+
+def dependencies_and_the_charts_of_kustomize_are_fetched(site):
+    needed = [{"name": "cache", "version": "1.x", "repository": "http://" + HOST}, {"name": "common", "version": "1.0.0", "repository": "file://../common"}]
+    lock = json.dumps({"dependencies": [{**needed[0], "version": "1.0.0"}, needed[1]]})
+    parts = {"shop/": chart(dependencies=needed, files={"Chart.lock": lock}), "common/": chart(settings("local"), name="common")}
+    site.commit(files={place + name: content for place, files in parts.items() for name, content in files.items()})
+    says("--allow-host " + HOST, site.add("--path=shop", code=1))
+    site.add("--path=shop", "--allow-host", HOST)
+    assert (text(site, "cache"), text(site)) == ("1.0.0 small", "local")
+    site.push(files={"shop/kustomization.yaml": json.dumps({"helmCharts": [{"name": "cache", "repo": "http://" + HOST, "version": "1.1.0", "valuesInline": {"size": "tiny"}}]})})
+    assert text(site, "cache") == "1.1.0 tiny"
+
+
+def the_helmchart_of_k3s_works_in_the_directory(site):
+    def put(name, kind, **spec):
+        (DIRECTORY / f"{kind}-{name}.yaml").write_text(json.dumps({"apiVersion": "helm.cattle.io/v1", "kind": kind, "metadata": {"name": name, "namespace": "kube-system"}, "spec": spec}))
+    until("the directory", DIRECTORY.is_dir)
+    put("cache", "HelmChart", chart="cache", repo="http://" + HOST, version="1.0.0", targetNamespace=site.name, createNamespace=True, valuesContent="size: large")
+    until("the chart", lambda: site.get("ConfigMap", "cache"), pause=0.3)
+    put("cache", "HelmChartConfig", valuesContent="size: huge")
+    until("the new values", lambda: text(site, "cache") == "1.0.0 huge", pause=0.3)
+    put("inline", "HelmChart", chartContent=base64.b64encode((SERVED / "cache-1.1.0.tgz").read_bytes()).decode(), targetNamespace="default", set={"size": "a,b"})
+    until("the second chart", lambda: (cluster.get(path("ConfigMap", "default", "cache")) or {}).get("data") == {"text": "1.1.0 a,b"}, pause=0.3)
+    cluster.await_set("manifests", "Ready")
+    assert [(one["name"], one["revision"]) for one in json.loads(helm("list", "-n", site.name, "-o", "json"))] == [("cache", "2")]
+    (DIRECTORY / "HelmChart-cache.yaml.skip").touch()
+    until("the skip", lambda: "is not applied" in cluster.k("sync", "show", "manifests"), pause=0.3)
+    cluster.await_set("manifests", "Ready")
+    assert text(site, "cache") == "1.0.0 huge"
+    (DIRECTORY / "HelmChart-inline.yaml").unlink()
+    until("the uninstall", lambda: not cluster.get(path("ConfigMap", "default", "cache")), pause=0.3)
+    assert not json.loads(helm("list", "-n", "default", "-o", "json"))
+
+
+run_cases(cluster, [
+    the_helmchart_of_k3s_works_in_the_directory, values_lookup_and_capabilities_are_helms, hooks_run_as_in_helm, a_release_is_adopted_and_its_crds_are_shared,
+    a_chart_comes_from_a_repository_or_a_registry, dependencies_and_the_charts_of_kustomize_are_fetched])
