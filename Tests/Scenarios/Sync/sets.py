@@ -290,7 +290,7 @@ def moving_in_is_shown_saved_and_complete(site):
     later = workload("web")
     later["spec"]["strategy"] = {"type": "Recreate"}
     site.commit(later, SETTINGS)
-    says(r"~ deployment/web.*DEBUG.*= configmap/settings.*- secret/login", site.k("plan", "--set", site.name))
+    says(r"= configmap/settings.*~ deployment/web.*DEBUG.*- secret/login", site.k("plan", "--set", site.name))
     site.k("sync", "trigger", site.name)
     assert "env" not in site.get("Deployment", "web")["spec"]["template"]["spec"]["containers"][0]
 
