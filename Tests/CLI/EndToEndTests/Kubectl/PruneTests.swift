@@ -25,6 +25,8 @@ import Testing
             def do_GET(self):
                 if 'limit=' not in self.path:
                     return self.answer(404, {})
+                if 'persistentvolumeclaims' in self.path:
+                    return self.answer(200, {'metadata': {'resourceVersion': '1'}, 'items': []})
                 metadata = {'name': 'old', 'namespace': 'default', 'uid': 'first',
                             'managedFields': [{'manager': 'kubectl', 'operation': 'Apply'}]}
                 self.answer(200, {'metadata': {}, 'items': [{'metadata': metadata}]})
