@@ -133,11 +133,12 @@ package final class ClaimFiller: VolumeFiller {
         reserved.insert(claim)
     }
 
-    func fill(_ names: [ObjectName]) async -> [ObjectName: String] {
+    func fill(_ names: [ObjectName], holding held: Set<ObjectName>) async -> [ObjectName: String] {
         var due: [ClaimRestore.Request] = reserved.union(names).sorted { $0.key < $1.key }
             .compactMap { pending[$0] }
         pending = [:]
         guard !due.isEmpty else { return [:] }
+        for index in due.indices { due[index].heldWorkloads = held }
         InterruptFlag.catchSignals()
         defer { InterruptFlag.releaseSignals() }
         let leases: VolumeLeases = leases

@@ -23,6 +23,8 @@ final class ClaimRestore {
         var savedAt: ContinuousClock.Instant?
         /// Whether its files are a copy that its data source has just made.
         var isClone: Bool = false
+        /// Their present program must not run on the restored data. The write of their saved template starts them.
+        var heldWorkloads: Set<ObjectName> = []
     }
 
     private var request: Request
@@ -145,7 +147,8 @@ final class ClaimRestore {
             let held: [ObjectName: VolumeRun] = try leases.list(in: namespace, client).filter {
                 $1.kind == .restore && $1.phase != .releasing
             }
-            try workloads.resume(usersOf: name, unlessUsing: held.keys.map(\.name))
+            try workloads.resume(
+                usersOf: name, unlessUsing: held.keys.map(\.name), except: request.heldWorkloads)
         case .prepare, .lock, .capture, .commit: break
         }
     }

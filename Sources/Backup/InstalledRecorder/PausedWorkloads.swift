@@ -60,9 +60,12 @@ struct PausedWorkloads {
     }
 
     /// - Parameter held: the claims that restores are still filling.
-    func resume(usersOf claim: String, unlessUsing held: [String]) throws {
+    func resume(usersOf claim: String, unlessUsing held: [String], except: Set<ObjectName>) throws {
         for resource in ["statefulsets", "deployments", "replicasets"] {
-            for workload in try client.items(path(resource)) {
+            for workload in try client.items(path(resource))
+            where !except.contains(
+                ObjectName(kind: resource + ".apps", namespace: namespace, name: workload.name))
+            {
                 // With no claim held, this also finds a workload whose template has changed since.
                 guard
                     let count = workload.annotation(AssignedFields.pausedReplicas).flatMap({

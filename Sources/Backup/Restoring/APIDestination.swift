@@ -18,6 +18,8 @@ package final class APIDestination: RestoreDestination {
     package var filler: (any VolumeFiller)?
     /// Only what the plan has announced is replaced.
     var replaced: Set<ObjectName> = []
+    /// The workloads whose pod template the last plan changes.
+    package internal(set) var changedTemplates: Set<ObjectName> = []
     /// The server's responses to the writes.
     var written: [ObjectName: JSON] = [:]
     /// It is the same in each pass, so that a dependency is read back too.
@@ -28,7 +30,7 @@ package final class APIDestination: RestoreDestination {
     }
 
     package func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
-        if case .plan = pass { (outline, replaced) = (nil, []) }
+        if case .plan = pass { (outline, replaced, changedTemplates) = (nil, [], []) }
         try await APIRestoreRun(self, pass).run(report: report)
     }
 

@@ -33,6 +33,11 @@ extension APIRestoreRun {
         try await planData(of: &write, &step)
         guard write.record.writes else { return write }
         if step.action == .create { planner.created[name] = saved }
+        if case .plan = pass, name.group == "apps", let present,
+            StatefulSet(present).spec.template.json != StatefulSet(saved).spec.template.json
+        {
+            destination.changedTemplates.insert(name)
+        }
         if pass == .readBack, let present { write.record.note = cause(ofChangeTo: present, name) }
         guard let kind, pass == .write || isValidated(write, isRequired: isConverted || isReplacing)
         else { return write }

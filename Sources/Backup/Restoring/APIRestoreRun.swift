@@ -196,7 +196,8 @@ final class APIRestoreRun {
         }
         if pass == .write, first.name.kind == ObjectName.claims, let filler = destination.filler {
             let written: [ObjectName] = done.filter { $0.record.error == nil }.map(\.item.name)
-            let errors: [ObjectName: String] = await filler.fill(written)
+            let errors: [ObjectName: String] = await filler.fill(
+                written, holding: destination.changedTemplates)
             unfilled.subtract(written.filter { errors[$0] == nil })
             for index in done.indices {
                 done[index].record.error = done[index].record.error ?? errors[done[index].item.name]

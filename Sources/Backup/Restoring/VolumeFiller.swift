@@ -20,6 +20,7 @@ package protocol VolumeFiller: AnyObject {
         async throws -> [String: String]
 
     /// Called when these claims exist, and before any workload is written.
+    /// - Parameter held: workloads that stay stopped, because their present pod template is about to be replaced.
     /// - Returns: the errors.
-    func fill(_ claims: [ObjectName]) async -> [ObjectName: String]
+    func fill(_ claims: [ObjectName], holding held: Set<ObjectName>) async -> [ObjectName: String]
 }

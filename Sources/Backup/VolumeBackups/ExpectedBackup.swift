@@ -15,6 +15,8 @@ struct ExpectedBackup: Sendable {
     let seconds: Int64
     let locationMark: String
     let directory: String
+    /// Only a record has it.
+    private(set) var name: String?
 
     init?(_ volume: PersistentVolume) {
         let place = BytePath(volume.annotation(VolumeBackupState.place) ?? "")
@@ -37,6 +39,7 @@ struct ExpectedBackup: Sendable {
         (self.claim, seconds, locationMark, self.directory) = (
             claim, backup.seconds, place.head, directory
         )
+        name = backup.name
     }
 
     /// Retention keeps the last backup before each snapshot, which may have ended after the volume's annotation was read.
@@ -66,6 +69,14 @@ package struct BackupContents: Sendable {
     }
 
     private var title: String { "the backup " + (name ?? "of \(Timestamp.text(seconds: seconds))") }
+
+    /// A name is restored from the very backup that its record names, and a time from the last one before it.
+    private func has(_ volume: ExpectedBackup, among backups: [VolumeBackup]) -> Bool {
+        guard name != nil, let recorded = volume.name else {
+            return volume.isMet(by: backups, until: seconds)
+        }
+        return backups.contains { $0.name == recorded }
+    }
 
     /// - Parameter uploads: the digests in the location.
     func lostFiles(among uploads: Set<String>) -> [String] {
@@ -109,11 +120,7 @@ package struct BackupContents: Sendable {
         var (problems, warnings): (Set<String>, Set<String>) = ([], [])
         for contents in all {
             for volume in contents.volumes
-            where !volume.isMet(
-                by: backups(volume),
-                until: contents.name != nil && contents.files != nil
-                    ? volume.seconds : contents.seconds)
-            {
+            where !contents.has(volume, among: backups(volume)) {
                 guard
                     contents.locationMark.map({ $0 == volume.locationMark })
                         ?? marks.contains(volume.locationMark)

@@ -123,7 +123,7 @@ struct VolumeArchive {
         }
     }
 
-    /// Whether `restic init` has finished. What an interrupted one has left would stop the next, and
+    /// Whether the repository has been created. What an interrupted attempt has left would stop the next, and
     /// so would the files of a backup that began in another repository.
     func isInitialized(_ claim: ClaimIdentity) throws -> Bool {
         let root: String = claim.repository
@@ -177,9 +177,9 @@ struct VolumeArchive {
         let prunes: Bool =
             (mayPrune || isShort) && isRemoved && !expired.isEmpty && !inventory.needsIndex
             && kept.allSatisfy { $0.milliseconds >= inventory.wholeSinceMilliseconds }
-        let names: [String] = kept.map(\.name)
+        var names: [String] = kept.map(\.name)
         if isShort || inventory.backups?.allSatisfy(Set(all.map(\.name)).contains) != true {
-            try amendRecords(
+            names += try amendRecords(
                 of: claim, keeping: kept,
                 reason: isShort
                     ? "its backup was removed to stay within spec.volumes.maxLocalSize"
@@ -231,12 +231,14 @@ struct VolumeArchive {
 
     /// A scheduled backup whose data of a claim is gone for good is listed as partial from now on. A named one goes on
     /// failing `verify`, until its files are back or a person removes the name.
+    /// - Returns: the lost backups of those with a name. They stay in the inventory, so that each later backup looks again.
     private func amendRecords(
         of claim: ClaimIdentity, keeping backups: [VolumeBackup], reason: String
-    ) throws {
+    ) throws -> [String] {
         let store: any BackupStore = try openCatalog()
         let named: [SnapshotName] = try store.namedBackups().map(\.snapshot)
-        for snapshot in try store.recordedSnapshots() where !named.contains(snapshot) {
+        var awaited: [String] = []
+        for snapshot in try store.recordedSnapshots() {
             // One that cannot be read is another cluster's, or is for `verify` to report.
             guard var record = try? store.record(of: snapshot, keys: settings.keys),
                 let index = record.claims.firstIndex(where: {
@@ -245,11 +247,16 @@ struct VolumeArchive {
                 ExpectedBackup(record.claims[index])?.isMet(
                     by: backups, until: snapshot.milliseconds / 1_000) == false
             else { continue }
+            if named.contains(snapshot) {
+                awaited += record.claims[index].backup.map { [$0] } ?? []
+                continue
+            }
             record.claims[index].backup = nil
             record.claims[index].missing = reason
             // In a bucket that forbids it, `verify` goes on reporting the loss.
             try? store.save(record, of: snapshot, keys: settings.keys)
         }
+        return awaited
     }
 
     /// One backup more is kept than of snapshots, and the last one before each snapshot: manual

@@ -54,6 +54,24 @@ struct LostDataTests {
         #expect([losses.problems.count, losses.warnings.count] == counts)
     }
 
+    @Test(arguments: [(10_100, 0), (10_200, 1)] as [(Int64, Int)])
+    func `another backup of the same second does not stand in for a named one`(
+        found: Int64, problems: Int
+    ) throws {
+        func backup(_ milliseconds: Int64) -> VolumeBackup {
+            VolumeBackup(
+                milliseconds: milliseconds, snapshot: String(repeating: "a", count: 64), bytes: 0,
+                dataBytes: 0)
+        }
+        var entry = KeelsonV1.RecordedClaim(namespace: "shop", name: "data", uid: "1")
+        (entry.backup, entry.place) = (backup(10_100).name, "here/volumes")
+        let claim = try #require(ClaimIdentity(parsing: "shop/data/1"))
+        let losses = BackupContents.losses(
+            [BackupContents(BackupRecord(claims: [entry]), name: "friday")],
+            found: ["volumes/" + claim.repository: [backup(found)]], locationMark: "here")
+        #expect(losses.problems.count == problems)
+    }
+
     @Test(arguments: [("new", "Retain", true), ("old", "Retain", false), ("new", "Delete", false)])
     func `a recreated claim strands its data, unless scaling discards it`(
         uid: String, whenScaled: String, isStranded: Bool

@@ -75,6 +75,17 @@ struct ImageTests {
             #expect(
                 try image("import", file + ".docker.gz").text
                     == "imported docker.io/library/local:latest")
+            // The archive has this name itself, and containerd collects its garbage all the time.
+            let again = try Shell.attempt([
+                "sh", "-ec",
+                """
+                ctr="ctr -a $(readlink $1/node/runtime-endpoint) -n k8s.io leases"
+                while $ctr create --id busy && $ctr delete --sync busy; do :; done > /dev/null &
+                trap 'kill $!' EXIT
+                for i in 1 2 3; do $0 image import $2 --name local --data-dir $1; done
+                """, BuiltPrograms.keelson, cluster.data, file + ".docker.gz",
+            ])
+            #expect(again.code == 0 && !again.text.contains("imported"), "\(again)")
             #expect(try image("import", file + ".oci").text == "imported docker.io/team/other:2")
             #expect(
                 try image("import", file + ".bare").text.hasSuffix("give it a name with --name"))
@@ -86,7 +97,7 @@ struct ImageTests {
             #expect(try cluster.output(of: "local") == "/")
             #expect(try cluster.output(of: "bare") == "/")
             #expect(try image("remove", "bare:3", "team/other:2").code == 0)
-            try until("the names to go") { try !image("list").text.contains(#/bare|other/#) }
+            try until("the names to go") { try !image("list").text.contains(#/bare|other|import/#) }
             #expect(try image("remove", "local").text.hasSuffix("is in use by a container"))
             try cluster.kubectl("delete", "pod", "local", "bare")
             try until("the removal") { try image("remove", "local").code == 0 }

@@ -64,6 +64,8 @@ must says 'data-app-0 in shop: its last backup is missing' k status
 must k volume backup data-app-0 -n shop
 must fails_with 'the backup monday has lost the data of claim shop/data-app-0' k backup verify
 must k backup prune monday
+must fails_with 'have it listed as partial: keelson volume backup data-app-0' k backup verify
+must k volume backup data-app-0 -n shop
 must k backup verify
 
 step "a blank machine is no edit of the settings or the manifests"

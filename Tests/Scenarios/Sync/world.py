@@ -184,7 +184,7 @@ class StandInNode:
         self.cluster.call("PATCH", path("Lease", "kube-node-lease", "stand-in") + "?fieldManager=kubelet", lease, "apply-patch+yaml")
 
     def report(self):
-        for event in self.cluster.watch(path("Pod"), "fieldSelector=spec.nodeName=stand-in"):
+        for event in self.cluster.watch(path("Pod"), "fieldSelector=spec.nodeName=stand-in&resourceVersion=0"):
             pod = event["object"]
             if event["type"] != "DELETED" and "deletionTimestamp" in pod["metadata"]:
                 self.cluster.call("DELETE", path("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]) + "?gracePeriodSeconds=0", allowed=(404, 409))

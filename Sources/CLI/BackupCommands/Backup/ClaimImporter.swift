@@ -72,7 +72,7 @@ final class ClaimImporter: VolumeFiller {
             : [:]
     }
 
-    func fill(_ names: [ObjectName]) -> [ObjectName: String] {
+    func fill(_ names: [ObjectName], holding _: Set<ObjectName>) -> [ObjectName: String] {
         var errors: [ObjectName: String] = [:]
         for name in names where awaited[name]?.overwrites == true {
             do {

@@ -73,7 +73,10 @@ final class VolumeDestination: RestoreDestination {
                     namespace: name.namespace ?? "", name: name.name, id: accepted.request ?? "",
                     overwrites: overwrites))
         }
-        if pass == .write, let (name, error) = await filler?.fill(Array(moments.keys)).first {
+        let held: Set<ObjectName> = (objects as? APIDestination)?.changedTemplates ?? []
+        if pass == .write,
+            let (name, error) = await filler?.fill(Array(moments.keys), holding: held).first
+        {
             throw CommandFailure(PlainText.line("\(name): \(error)"))
         }
         func annotate(_ given: RestoreRecord) {

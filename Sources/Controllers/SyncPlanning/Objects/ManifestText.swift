@@ -34,8 +34,7 @@ package enum ManifestText {
         var isDefinition: Bool = false
         for line in text.split(separator: 0x0A, omittingEmptySubsequences: false) {
             if line.starts(with: "# Source: ".utf8) {
-                let path: String = String(decoding: line, as: UTF8.self)
-                let parts: [Substring] = path.split(separator: "/")
+                let parts: [String] = BytePath(String(decoding: line, as: UTF8.self)).components
                 // The path is the chart's name, then `charts/NAME` for each subchart, and then a directory.
                 isDefinition =
                     stride(from: 1, to: parts.count, by: 2).map { parts[$0] }.first {

@@ -12,6 +12,8 @@ package struct ImageImport: Sendable {
         var hasImages: Bool
     }
 
+    private static let indexPrefix: String = "localhost/keelson-import:"
+
     private let ctr: Ctr
 
     package init(socket: String) throws(RuntimeFailure) {
@@ -26,15 +28,26 @@ package struct ImageImport: Sendable {
         name: String? = nil, next: () throws(HostProgram.InputFailure) -> [UInt8]?
     ) throws(RuntimeFailure) -> Loaded {
         let before: [String: String] = try ctr.images()
-        var options: [String] = name.map { ["--index-name", $0] } ?? []
+        // If the archive had the same name, its image would replace the index, which containerd could
+        // then collect before ctr has unpacked it. So the index gets the name afterwards.
+        let index: String = "\(Self.indexPrefix)\(HostClock.now())"
+        var options: [String] = name == nil ? [] : ["--index-name", index]
+        // The import's own failure is the one to report.
+        defer { if name != nil { try? untag(index) } }
         // From 2.0 on ctr imports through the transfer service by default, which prints progress
         // bars in place of names. 1.6 does not know the flag.
         let help: String = try images(["import", "--help"])
         if help.contains("--local ") { options.append("--local") }
         let output: String = try images(["import"] + options + ["-"], input: next)
+        if let name, !output.contains("unpacking \(name) (") {
+            let known: [String: String] = try ctr.images()
+            if known[name] != known[index] { _ = try images(["tag", "--force", index, name]) }
+        }
         var changed: Set<String> = []
         for (given, digest) in try ctr.images()
-        where before[given] != digest && !given.hasPrefix("sha256:") {
+        where before[given] != digest && !given.hasPrefix("sha256:")
+            && !given.hasPrefix(Self.indexPrefix)
+        {
             // An OCI archive that has only a tag gets a name that nobody would look for.
             if given.hasPrefix("import-"), !given.contains("/") {
                 _ = try images(["remove", given])
