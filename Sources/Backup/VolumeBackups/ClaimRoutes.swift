@@ -243,6 +243,11 @@ struct ClaimRoutes {
                         : "volume backups are off: run keelson backup install --volumes"
             )
         }
+        if situation.request == nil, !situation.settlement.isEmpty, !situation.isMounted,
+            let error = situation.annotation(VolumeKeys.error), error.hasPrefix("restore")
+        {
+            throw VolumeError("\(VolumeKeys.noDirectory) on node \(situation.node)")
+        }
         var request: VolumeRequest = VolumeRequest(.backup)
         // The body is optional.
         request.isRestorePoint =

@@ -249,7 +249,13 @@ struct NodeRoutes {
         }
         guard let (owner, backup, location) = found else {
             // What fails now could only have had later ones.
-            guard let first = try? await locations.backups(of: claim).first else { return none }
+            guard let first = try? await locations.backups(of: claim).first else {
+                if situation.isNew || situation.isMounted { return none }
+                return KeelsonV1.Repository(
+                    advice: Self.advice(
+                        withoutBackup: situation,
+                        earlier: await locations.lastBackup(ofPredecessorOf: claim)) + empty)
+            }
             throw VolumeError(
                 "it has no backup at or before \(Timestamp.text(seconds: seconds ?? 0)); the oldest "
                     + "is of \(first.time), which keelson restore --to can name. " + empty)
@@ -268,6 +274,22 @@ struct NodeRoutes {
                 situation, [Self.sourceDirectory: location.directory, Self.sourceClaim: other])
         }
         return KeelsonV1.Repository(password: password, backup: backup.name)
+    }
+
+    /// - Parameter earlier: that of an earlier claim of the same name.
+    private static func advice(withoutBackup situation: VolumeBackupState, earlier: VolumeBackup?)
+        -> String
+    {
+        let claim: ClaimIdentity = situation.identity
+        if let time = situation.annotation(VolumeKeys.lastBackup), !situation.isLeftBehind {
+            return
+                "its directory is missing, and the location lacks its backup of \(time). Put the location's volumes/ back. "
+        }
+        return "its directory is missing, and it has no backup. "
+            + (earlier.map {
+                "An earlier claim of this name has one, which an administrator gets with: keelson restore pvc/\(claim.name) -n \(claim.namespace) "
+                    + "--to \(Timestamp.text(seconds: $0.seconds + 1)) --overwrite-volumes. "
+            } ?? "")
     }
 
     private func commit(_ situation: VolumeBackupState, _ body: KeelsonV1.CommitRequest)
@@ -366,7 +388,10 @@ struct NodeRoutes {
         guard let request = situation.request, request.id == report.request,
             request.action.rawValue == report.action
         else {
-            if report.action == "restore", situation.request == nil {
+            // A failure that nobody waits for must not hide the outcome of a request.
+            if report.action == "restore", situation.request == nil,
+                error == nil || situation.claimMark != nil
+            {
                 outcome.id = situation.claimMark
                 changes[VolumeKeys.outcome] = outcome.json.encodedText
             }

@@ -68,7 +68,8 @@ struct VolumeArchive {
 
     /// The earlier claims of the same name. Those of an earlier namespace of the same name are left
     /// out, since it may have been another tenant's.
-    func predecessors(of claim: ClaimIdentity, namespaceUID: String) throws -> [ClaimIdentity] {
+    /// - Parameter namespaceUID: nil includes those.
+    func predecessors(of claim: ClaimIdentity, namespaceUID: String?) throws -> [ClaimIdentity] {
         try storage.list("claims").filter { $0.name != claim.repository }.compactMap { file in
             let known: ClaimIdentity? = Self.identities.withLock { $0[file.name] }
             if let known, known.key != claim.key { return nil }
@@ -78,7 +79,8 @@ struct VolumeArchive {
             guard let other = ClaimIdentity(parsing: record.claim), other.repository == file.name
             else { return nil }
             Self.identities.withLock { if $0.count < 100_000 { $0[file.name] = other } }
-            return other.key == claim.key && record.namespaceUID == namespaceUID ? other : nil
+            return other.key == claim.key
+                && (namespaceUID == nil || record.namespaceUID == namespaceUID) ? other : nil
         }
     }
 

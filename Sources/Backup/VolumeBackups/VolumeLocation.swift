@@ -152,6 +152,18 @@ struct VolumeLocations: Sendable {
         return found.sorted { $0.backup.milliseconds < $1.backup.milliseconds }
     }
 
+    /// The last backup of any earlier claim of the same name, for advice. A location that fails has none.
+    func lastBackup(ofPredecessorOf claim: ClaimIdentity) async -> VolumeBackup? {
+        var found: [VolumeBackup] = []
+        for location in [own] + ancestors {
+            let claims: [ClaimIdentity]? = try? await VolumeArchive.with(location) {
+                try $0.predecessors(of: claim, namespaceUID: nil)
+            }
+            for earlier in claims ?? [] { found += (try? await Self.list(earlier, location)) ?? [] }
+        }
+        return found.max { $0.milliseconds < $1.milliseconds }
+    }
+
     private static func list(_ claim: ClaimIdentity, _ location: VolumeLocation) async throws
         -> [VolumeBackup]
     {

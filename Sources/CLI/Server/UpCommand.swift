@@ -114,7 +114,7 @@ struct UpCommand: ParsableCommand {
             print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
             print("kubeconfig: \(directory.path)/kubeconfig")
             print("log:        \(directory.log)")
-            if isNew,
+            if isNew, !RecoveredDirectory(directory.path).isRecovered,
                 !given.contains(where: { flag in
                     ["backup-", "store-endpoints", "restore-from", "join"].contains(
                         where: flag.hasPrefix)

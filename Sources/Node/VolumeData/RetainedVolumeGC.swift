@@ -45,9 +45,13 @@ actor RetainedVolumeGC {
         // The server may still list what was removed just before a restart.
         if HostFiles.isFolder(directory + "/volumes") { published = nil }
         var checks: Int = 0
+        var hasVolumes: Bool = false
         while await Ticks.next(every: .seconds(2)) {
             checks += 1
-            orphans = Set(HostFiles.names(in: directory + "/volumes")).subtracting(await volumes())
+            let own: Set<String> = await volumes()
+            // After a recovery on a blank disk, the server lists what the lost one kept.
+            if !own.isEmpty, !exchange(&hasVolumes, with: true) { published = nil }
+            orphans = Set(HostFiles.names(in: directory + "/volumes")).subtracting(own)
                 .filter(NameRule.dns1123Subdomain.allows).sorted()
             // Volumes may have a disk of their own, which eviction does not watch.
             while let space = VolumeFiles.space(at: directory + "/volumes"),

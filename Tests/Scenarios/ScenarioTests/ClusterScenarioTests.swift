@@ -70,7 +70,9 @@ struct FullClusterScenarioTests {
         try Scenario.run(name)
     }
 
-    @Test(arguments: ["Backup/restore", "Backup/defaults", "Backup/followed-data"])
+    @Test(arguments: [
+        "Backup/restore", "Backup/defaults", "Backup/followed-data", "Backup/recovery-names",
+    ])
     func `a cluster and its data are restored`(name: String) throws { try Scenario.run(name) }
 
     @Test func `a minute of faults loses nothing`() throws {

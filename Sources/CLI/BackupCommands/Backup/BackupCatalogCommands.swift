@@ -159,10 +159,15 @@ struct BackupVerifyCommand: LocationCommand {
                 "the backups are in \(place) on the server, which this user cannot read here: run the command on the server"
             )
         }
-        let flags: [String?] = [
-            (location.fromCluster ?? own?.items.first?.cluster).map { "--from-cluster=" + $0 },
-            encryptionKeyFile.map { "--encryption-key-file=" + $0 }, "--", place,
-        ]
+        let chosen: String? = location.fromCluster ?? own?.items.first?.cluster
+        let ancestors: Set<String> =
+            location.fromCluster == nil
+            ? Set(own?.items.map(\.cluster) ?? []).subtracting([chosen ?? ""]) : []
+        let flags: [String?] =
+            ancestors.map { "--ancestor=" + $0 } + [
+                chosen.map { "--from-cluster=" + $0 },
+                encryptionKeyFile.map { "--encryption-key-file=" + $0 }, "--", place,
+            ]
         if own != nil { session.attempt { try reportLostBackups(session) } }
         do {
             try SnapshotVerifyCommand.parse(flags.compactMap(\.self)).run()

@@ -118,6 +118,7 @@ struct RecoverCommand: ParsableCommand {
         let kubeconfig: String = directory.path + "/kubeconfig"
         var report = RecoveryReport(
             try ClusterOptions.parse(["--kubeconfig", kubeconfig]).session(), place)
+        report.moment = to
         if alone {
             try report.adoptLostNodes {
                 try Self.run(
@@ -133,10 +134,16 @@ struct RecoverCommand: ParsableCommand {
 
     private func read() throws -> RecoveryFile {
         let text: String = SettingsText.decode(try HostFiles.read(file, bytesMax: 64 << 20))
-        let recovery = RecoveryFile((try? JSON(parsing: text)) ?? .null)
+        let recovery: RecoveryFile
+        do {
+            recovery = RecoveryFile(try JSON(parsing: text))
+        } catch {
+            throw LifecycleError("\(file) is not a recovery file, which is JSON: \(error)")
+        }
         guard recovery.version >= 1, !recovery.location.isEmpty else {
             throw LifecycleError(
-                "\(file) is not a recovery file: keelson backup recovery-file writes one")
+                "\(file) is not a recovery file: it lacks a version, as a whole number, or a location. keelson backup recovery-file writes one"
+            )
         }
         guard recovery.version == RecoveryFile.currentVersion else {
             throw LifecycleError("\(file) needs a newer Keelson")

@@ -1,3 +1,4 @@
+internal import BackupArchive
 internal import ClusterConnection
 internal import ClusterHost
 internal import CommandSupport
@@ -16,7 +17,7 @@ struct RecoveryReport {
         var running: Int = 0
         /// The pods and workloads that do not run, each with the reason.
         var waiting: [String] = []
-        /// The part of them that waits for another machine.
+        /// The part of them that waits for another machine, or for a person.
         var strandedCount: Int = 0
         var claims: [KeelsonV1.ClaimStatus] = []
         var absentNodes: [String] = []
@@ -37,6 +38,8 @@ struct RecoveryReport {
 
     private let session: Session
     private let place: RecoveredDirectory
+    /// What `--to` has named.
+    var moment: String?
     /// The requests that bring volumes here from lost nodes.
     private var moves: Set<String> = []
 
@@ -119,7 +122,9 @@ struct RecoveryReport {
         }
         line.end()
         Standard.say(try lines(state, command: command).map { PlainText.line($0) })
-        return state.waiting.isEmpty && !state.claims.contains(where: Self.lacksData)
+        let isNamed: Bool = moment.map(NamedBackup.isValid) == true
+        return state.waiting.isEmpty && !(isNamed && state.claims.contains(where: hasOtherData))
+            && !state.claims.contains(where: Self.lacksData)
             && session.failureCount == 0
     }
 
@@ -136,11 +141,17 @@ struct RecoveryReport {
                 || pod.status.containerStatuses.contains {
                     $0.state.running?.startedAt?.seconds ?? 0 >= since
                 }
-            let home: String? = state.claims.first {
+            let claims: [KeelsonV1.ClaimStatus] = state.claims.filter {
                 $0.namespace == pod.namespace && pod.claimsByVolume.values.contains($0.name)
-            }?.node
-            if let node = pod.nodeName ?? home, state.absentNodes.contains(node) {
+            }
+            if let node = pod.nodeName ?? claims.first?.node, state.absentNodes.contains(node) {
                 state.waiting.append(label + "its node \(node) has not come back")
+                state.strandedCount += 1
+                stranded.insert(pod.namespace)
+            } else if let claim = claims.first(where: {
+                Self.lacksData($0) && $0.problem?.contains("its directory is missing") == true
+            }) {
+                state.waiting.append(label + "its claim \(claim.name) has no data")
                 state.strandedCount += 1
                 stranded.insert(pod.namespace)
             } else if pod.isReady, isNew {
@@ -172,6 +183,19 @@ struct RecoveryReport {
         claim.node != nil && claim.isRestoring
     }
 
+    /// The directory of a claim on this machine has outlived the store, and a recovery replaces no data.
+    private func hasOtherData(_ claim: KeelsonV1.ClaimStatus) -> Bool {
+        moment != nil && claim.node == (try? ownNode) && !claim.isRestoring
+            && claim.lastBackup != nil
+            && restoration(of: claim)?.hasPrefix("restored from") != true
+    }
+
+    /// Without a request, the ID is that of an earlier restore of the claim, or there is none.
+    private func restoration(of claim: KeelsonV1.ClaimStatus) -> String? {
+        claim.outcome.id.map { moves.contains($0) || $0.contains("@") } != false
+            ? claim.outcome.message : nil
+    }
+
     private func lines(_ state: State, command: String) throws -> [String] {
         var lines: [String] = [
             "", "Running: \(state.running) \(state.running == 1 ? "pod" : "pods").",
@@ -189,10 +213,11 @@ struct RecoveryReport {
                     ? "its node \(node) has not come back"
                     : claim.problem ?? claim.activity ?? "it is still being restored"
                 lost.append("The \(label) has no data: \(reason).")
-            } else if let message = claim.outcome.message,
-                claim.outcome.id.map({ moves.contains($0) || $0.contains("@") }) != false
-            {
-                // Without a request, the ID is that of an earlier restore of the claim, or there is none.
+            } else if hasOtherData(claim), let moment {
+                lost.append(
+                    "The \(label) keeps its newer data. For that of \(moment), run: keelson restore pvc/\(claim.name) -n \(claim.namespace) --to \(moment) --overwrite-volumes"
+                )
+            } else if let message = restoration(of: claim) {
                 lost.append(
                     message.hasPrefix("restored")
                         ? "The \(label) is \(message). Later writes to it are lost."

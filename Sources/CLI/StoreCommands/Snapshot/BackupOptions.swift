@@ -9,6 +9,7 @@ internal import Messages
 internal import NIOCore
 internal import Primitives
 internal import Storage
+internal import VolumeBackups
 
 struct KeyOptions: ParsableArguments, Sendable {
     @Option(help: ArgumentHelp("File with the encryption key.", valueName: "file"))
@@ -213,15 +214,20 @@ struct BackupOpener {
             let named: KeelsonV1.Snapshot = try BackupCatalog(store, cluster: cluster, keys: keys)
                 .named(name).only(name)
             for gap in named.gaps { complain("Warning: the backup \(name) lacks the \(gap)") }
-            // A volume without its directory would get an older backup.
-            guard
-                named.record?.claims.contains(where: { !$0.isExempt && $0.missing != nil }) != true
-                    || !isOnePass
-            else {
-                throw CommandFailure(
-                    message:
-                        "the backup \(name) is partial. For its objects, with the nearest data that there is, give --to r\(named.revision)"
-                )
+            if isOnePass, let record = named.record {
+                // A volume without its directory would get an older backup.
+                let isPartial: Bool = record.claims.contains { !$0.isExempt && $0.missing != nil }
+                let loss: String? =
+                    isPartial
+                    ? "the backup \(name) is partial"
+                    : try VolumeCheck(location: location, keys: keys)
+                        .losses(of: BackupContents(record, name: name)).first
+                if let cause = loss?.split(separator: ". ").first {
+                    throw CommandFailure(
+                        message:
+                            "\(cause). For its objects, with the nearest data that there is, give --to r\(named.revision)"
+                    )
+                }
             }
             var local: LocalSnapshot = try rebuild(
                 location, .revision(Revision(named.revision)), named.cluster)

@@ -17,6 +17,8 @@ package struct SnapshotVerifyCommand: ParsableCommand {
             keelson snapshot verify before.snapshot
             """)
     @Argument(help: "Snapshot files.") var files: [String]
+    /// For `backup verify`: the clusters that the chosen one was restored from.
+    @Option(help: .private) var ancestor: [String] = []
     @OptionGroup var location: LocationOptions
 
     package init() {}
@@ -26,7 +28,7 @@ package struct SnapshotVerifyCommand: ParsableCommand {
         try runOnBackups {
             var check: Check = Check(
                 opener: BackupOpener(keys: try command.location.key.keys()),
-                options: command.location)
+                options: command.location, ancestors: command.ancestor)
             for file in command.files { check.verify(file) }
             if check.hasFailed { throw CommandFailure(message: "") }
         }
@@ -36,7 +38,12 @@ package struct SnapshotVerifyCommand: ParsableCommand {
 private struct Check {
     let opener: BackupOpener
     let options: LocationOptions
+    let ancestors: [String]
     var hasFailed: Bool = false
+
+    private func wants(_ file: String) -> Bool {
+        options.wants(file) || SnapshotName(file).map { ancestors.contains($0.cluster) } == true
+    }
 
     mutating func verify(_ text: String) {
         do {
@@ -66,17 +73,19 @@ private struct Check {
 
     private mutating func verify(location: String) throws {
         let store: any BackupStore = try openLocation(location)
-        let timelines: [Timeline] = try options.timelines(in: store)
+        let timelines: [Timeline] =
+            try Timeline.all(in: store).filter { ancestors.contains($0.cluster) }
+            + options.timelines(in: store)
         // A record is written after its snapshot, and removed before it.
         let recorded: [SnapshotName] = try store.recordedSnapshots()
-        let names: [String] = try store.list("", after: nil).map(\.name).filter(options.wants)
+        let names: [String] = try store.list("", after: nil).map(\.name).filter(wants)
             .filter { name in
                 try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
             }
         guard !names.isEmpty else { return fail("no backups found in \(location)") }
         let kept: [NamedBackup] = try store.namedBackups().filter { $0.expirySeconds > nowSeconds }
         for named in kept
-        where options.wants(named.snapshot.text)
+        where wants(named.snapshot.text)
             && !names.contains(named.snapshot.text)
         {
             fail(
@@ -84,7 +93,7 @@ private struct Check {
             )
         }
         for snapshot in recorded
-        where options.wants(snapshot.text) && !names.contains(snapshot.text)
+        where wants(snapshot.text) && !names.contains(snapshot.text)
             && !kept.contains(where: { $0.snapshot == snapshot })
             && (try? store.size(of: BackupRecord.path(of: snapshot))) != nil
         {
@@ -123,7 +132,7 @@ private struct Check {
             for window in Timeline(snapshots: snapshots, segments: segments).windows {
                 print(window.line(of: timeline))
             }
-            guard !hasFailed else { continue }
+            guard !hasFailed, !ancestors.contains(timeline.cluster) else { continue }
             contents.append(
                 BackupContents(
                     try opener.image(location, cluster: timeline.cluster), name: nil, seconds: nil))
