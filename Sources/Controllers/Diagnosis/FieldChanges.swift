@@ -18,20 +18,24 @@ package enum FieldChanges {
     ]
 
     /// - Parameter pairsItems: compares unnamed objects in lists of equal length by their position.
-    package static func between(_ before: JSON, _ after: JSON, pairsItems: Bool = false) -> [Change] {
+    package static func between(_ before: JSON, _ after: JSON, pairsItems: Bool = false) -> [Change]
+    {
         var changes: [Change] = []
         compare(before, after, "", pairsItems, &changes)
         return changes
     }
 
     private static func compare(
-        _ before: JSON?, _ after: JSON?, _ path: String, _ pairsItems: Bool, _ changes: inout [Change]
+        _ before: JSON?, _ after: JSON?, _ path: String, _ pairsItems: Bool,
+        _ changes: inout [Change]
     ) {
         guard before != after, !ignored.contains(path) else { return }
         if case .object(let old)? = before, case .object(let new)? = after {
             let names = old.members.map(\.name) + new.members.map(\.name).filter { old[$0] == nil }
             for name in names {
-                compare(old[name], new[name], path.isEmpty ? name : path + "." + name, pairsItems, &changes)
+                compare(
+                    old[name], new[name], path.isEmpty ? name : path + "." + name, pairsItems,
+                    &changes)
             }
             return
         }
@@ -48,14 +52,18 @@ package enum FieldChanges {
             for name in oldNames + newNames.filter({ !oldNames.contains($0) }) {
                 compare(
                     old.first { $0["name"].stringValue == name },
-                    new.first { $0["name"].stringValue == name }, "\(path)[\(name)]", pairsItems, &changes)
+                    new.first { $0["name"].stringValue == name }, "\(path)[\(name)]", pairsItems,
+                    &changes)
             }
             return
         }
-        if pairsItems, let old = before.arrayValue, let new = after.arrayValue, old.count == new.count,
+        if pairsItems, let old = before.arrayValue, let new = after.arrayValue,
+            old.count == new.count,
             old.first.objectValue != nil
         {
-            for index in old.indices { compare(old[index], new[index], "\(path)[\(index)]", true, &changes) }
+            for index in old.indices {
+                compare(old[index], new[index], "\(path)[\(index)]", true, &changes)
+            }
             return
         }
         changes.append(Change(path: path, before: before, after: after))
@@ -78,10 +86,18 @@ extension FieldChanges.Change {
 
     /// Both values, each on one line and not too long; of long ones the part where they differ.
     package var shortValues: (before: String, after: String) {
-        let before: String = before?.encodedText ?? "nothing"
-        let after: String = after?.encodedText ?? "nothing"
+        // The encoder escapes the characters of HTML.
+        func readable(_ value: JSON?) -> String {
+            let text: String = value?.encodedText ?? "nothing"
+            guard text.utf8.contains(UInt8(ascii: "\\")) else { return text }
+            return text.replacing(#/\\\\|\\u00(3c|3e|26)/#) {
+                $0.1.map { $0 == "3c" ? "<" : $0 == "3e" ? ">" : "&" } ?? String($0.0)
+            }
+        }
+        let (before, after): (String, String) = (readable(before), readable(after))
         let sameCount: Int = zip(before, after).prefix { $0 == $1 }.count
-        let isCut: Bool = max(before.count, after.count) > Self.widthMax && sameCount > 2 * Self.contextWidth
+        let isCut: Bool =
+            max(before.count, after.count) > Self.widthMax && sameCount > 2 * Self.contextWidth
         func shortened(_ whole: String) -> String {
             let text: String = isCut ? "…" + whole.dropFirst(sameCount - Self.contextWidth) : whole
             return text.count > Self.widthMax ? text.prefix(Self.widthMax - 1) + "…" : text

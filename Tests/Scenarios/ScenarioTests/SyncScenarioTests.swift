@@ -20,6 +20,10 @@ struct SyncScenarioTests {
 struct FullSyncScenarioTests {
     @Test func `300 seeds pass`() throws { try Scenario.run("Sync/run", "oracle") }
 
+    @Test func `a commit waits for its backup, and goes back with its data`() throws {
+        try Scenario.run("Sync/data")
+    }
+
     @Test func `a model goes through its own rollout`() throws { try Scenario.run("Sync/models") }
 
     @Test func `a set survives the loss of the leader`() throws { try Scenario.run("Sync/servers") }

@@ -89,7 +89,7 @@ def hooks_run_as_in_helm(site):
     assert (text(site), site.get("Secret", "login")["data"], site.get("Job", "b-second")) == ("large", login, None)
     site.k("delete", "configmap/other", "--wait=false")
     until("the correction while the commit has failed", lambda: "Corrected" in site.k("sync", "show", site.name), pause=0.3)
-    assert [one["revision"] for one in json.loads(helm("list", "-n", site.name, "-o", "json"))] == ["2"]
+    assert [one["status"] for one in json.loads(helm("history", site.name, "-n", site.name, "-o", "json"))] == ["superseded", "deployed", "failed"]
 
 
 def a_release_is_adopted_and_its_crds_are_shared(site):
@@ -106,6 +106,11 @@ def a_release_is_adopted_and_its_crds_are_shared(site):
     says("adopts from helm.*configmap/older is of the Helm release shop.*has taken the backup before-commit-", site.add("--cluster-admin", "--release=shop"))
     assert site.get("Secret", "login")["data"] == login
     assert login["word"] in helm("get", "manifest", "shop", "-n", site.name)
+    site.k("patch", "secret/login", "-p", '{"stringData": {"word": "rotated"}}')
+    site.k("sync", "trigger", site.name)
+    site.k("delete", "secret/login", "--wait=false")
+    site.shows("Corrected")
+    assert base64.b64decode(site.get("Secret", "login")["data"]["word"]) == b"rotated"
     site.push(files=chart(*objects[1:]))
     assert cluster.get(path("CustomResourceDefinition", "", "boats.example.org")) and not site.get("Boat", "one")
 

@@ -295,6 +295,21 @@ def moving_in_is_shown_saved_and_complete(site):
     assert "env" not in site.get("Deployment", "web")["spec"]["template"]["spec"]["containers"][0]
 
 
+def the_marks_of_flux_protect_a_fix_and_a_dry_run_knows_the_rights(site):
+    flux = "kustomize.toolkit.fluxcd.io/"
+    once = thing("ConfigMap", "once", {"labels": {flux + "ssa": "IfNotPresent"}}, data={"word": "git"})
+    site.commit(SETTINGS, thing("Namespace", site.name))
+    says("could not write namespace/.*--cluster-admin", site.add("--dry-run", code=1))
+    site.k("create", "namespace", site.name)
+    cluster.create({**once, "data": {"word": "a > b"}}, site.name)
+    cluster.create(thing("ConfigMap", "settings", {"annotations": {flux + "reconcile": "disabled"}}, data={"colour": "a > b"}), site.name)
+    site.commit(SETTINGS, once, files={".sourceignore": "*.md"})
+    says(r"\.sourceignore is not honoured.*configmap/settings .*is left alone", site.add("--interval=2s"))
+    assert [list(site.get("ConfigMap", name)["data"].values()) for name in ("once", "settings")] == [["a > b"]] * 2
+    site.k("annotate", "configmap/settings", flux + "reconcile-")
+    site.shows('Corrected.*"a > b"')
+
+
 def an_immutable_field_needs_a_replacement(site):
     def frozen(colour, **annotations):
         return thing("ConfigMap", "frozen", {"annotations": annotations}, immutable=True, data={"colour": colour})
@@ -370,4 +385,5 @@ run_cases(cluster, [
     a_failed_job_is_remembered_after_its_ttl, a_commit_that_renders_the_same_does_nothing, an_older_problem_fails_no_commit,
     nothing_is_pruned_before_its_successor_runs, objects_move_between_sets, moving_in_is_shown_saved_and_complete, an_immutable_field_needs_a_replacement,
     hooks_and_waves_of_argo_cd_run_in_their_order, an_object_that_no_controller_answers_is_not_healthy,
+    the_marks_of_flux_protect_a_fix_and_a_dry_run_knows_the_rights,
     a_statefulset_gets_its_pod_back, a_job_that_has_expired_does_not_run_again, *[a_restore_suspends_the_set] * (not cluster.is_stock)])

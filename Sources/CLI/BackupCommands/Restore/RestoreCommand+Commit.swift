@@ -22,12 +22,15 @@ extension RestoreCommand {
         let set: ManifestSet = rollback.set
         let client = ObjectClient(
             ClusterTransport(session.client.endpoint), manager: Session.syncManager)
+        for id in rollback.additions where output == nil {
+            Standard.say(PlainText.line("stop   \(id), which the commit has added"))
+        }
         for (namespace, names) in rollback.objects.sorted(by: { $0.key < $1.key }) {
             var command: RestoreCommand = self
             (command.objects, command.overwriteVolumes, command.suspendSync) = (names, true, true)
             command.cluster.namespace = namespace
             let inner: Session = try command.cluster.session()
-            try command.run(inner) {
+            try command.run(inner, resumesSets: true) {
                 // With only the data to restore, nothing else has suspended the set.
                 _ = try await client.patch(
                     .init(ManifestSet.groupVersionKind, name: set.name), ["spec": ["suspend": true]]

@@ -94,9 +94,13 @@ package struct RestoreCommand: ClusterCommand {
         try run(session, beforeWriting: {})
     }
 
-    /// - Parameter beforeWriting: runs once the plan is confirmed.
-    func run(_ session: Session, beforeWriting: @escaping @Sendable () async throws -> Void) throws
-    {
+    /// - Parameters:
+    ///   - resumesSets: whether the caller resumes the sets that are suspended.
+    ///   - beforeWriting: runs once the plan is confirmed.
+    func run(
+        _ session: Session, resumesSets: Bool = false,
+        beforeWriting: @escaping @Sendable () async throws -> Void
+    ) throws {
         if let to, undo == nil, backup.from == nil, to.contains("before-"),
             let file = try RestorePoints(session).file(named: to)
         {
@@ -127,13 +131,15 @@ package struct RestoreCommand: ClusterCommand {
             let source: Source = try await source(
                 opened, at: moment, named: named, selection, session)
             (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
-            try await restore(source, selection, opened, waitTimeout, session, beforeWriting)
+            try await restore(
+                source, selection, opened, waitTimeout, session, resumesSets, beforeWriting)
         }
     }
 
     private func restore(
         _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
-        _ waitTimeout: Duration?, _ session: Session, _ beforeWriting: () async throws -> Void
+        _ waitTimeout: Duration?, _ session: Session, _ resumesSets: Bool,
+        _ beforeWriting: () async throws -> Void
     ) async throws {
         let destination: VolumeDestination = VolumeDestination(source.volumes, session)
         (destination.objects, destination.isExact, destination.isQuiet) = (
@@ -197,6 +203,7 @@ package struct RestoreCommand: ClusterCommand {
         if !yes { try await confirm(plan, &engine) }
         for name in suspendSync ? sets.names : [] {
             try session.suspendManifestSet(name)
+            guard !resumesSets else { continue }
             say(
                 "manifestset/\(name) suspended. Correct its source, and then run: keelson sync resume \(name)"
             )
@@ -211,10 +218,12 @@ package struct RestoreCommand: ClusterCommand {
             var point: RestorePoint = saved
             point.namespace = source.namespace
             point.revision = try history?.presentRevision()
-            let command: String = try await session.save(
-                point, beside: opened.flatMap(restorePointLocation),
-                keys: try opened?.keys ?? BackupKeys(file: nil), keyFile: backup.encryptionKeyFile,
-                cluster)
+            let command: String =
+                try await session.save(
+                    point, beside: opened.flatMap(restorePointLocation),
+                    keys: try opened?.keys ?? BackupKeys(file: nil),
+                    keyFile: backup.encryptionKeyFile,
+                    cluster) + (resumesSets ? " --suspend-sync" : "")
             document["undo"] = .string(command)
             interrupt = OverwriteInterrupt(
                 session,

@@ -12,6 +12,7 @@ internal import ProblemPlanning
 internal import ResourceModel
 internal import Runtimes
 internal import Sync
+internal import SyncPlanning
 
 /// `keelson doctor`.
 package struct DoctorCommand: ParsableCommand {
@@ -84,7 +85,9 @@ package struct DoctorCommand: ParsableCommand {
         let own: JSON? = LocalNode.find(among: nodes)
         let found: [MachineProblem] = checkMachine(own, session, report)
         if session != nil, isReachable {
-            report.add("cluster", clusterProblems(options, nodes, own: own, found: found))
+            report.add(
+                "cluster",
+                clusterProblems(options, nodes, own: own, found: found) + missingPrograms(session))
         }
         let check: String = "container and Service"
         if let session, let own {
@@ -163,6 +166,19 @@ package struct DoctorCommand: ParsableCommand {
     private static func obstacle() -> String? {
         ContainerdHost.obstacle() ?? NodePackage.containerd.obstacle
             ?? PodNetworkHost.missingProgram()
+    }
+
+    /// The controller of the ManifestSets may have another PATH, or run on another machine.
+    private func missingPrograms(_ session: Session?) -> [String] {
+        // A stock Kubernetes may have no such kind, and a tenant may not list it.
+        let sets: [JSON]? = try? session.map {
+            try $0.list($0.directory.kind(named: "manifestsets"), namespace: "").items
+        }
+        return (sets ?? []).map { ManifestSet($0) }.flatMap { set in
+            set.status.problems.filter { $0.message.contains(SyncPrograms.absence) }.map {
+                "manifestset/\(set.name): \($0.message)"
+            }
+        }
     }
 
     /// Those of `keelson status` that are not about workloads or backups.

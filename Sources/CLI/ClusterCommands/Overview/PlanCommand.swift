@@ -12,9 +12,15 @@ package struct PlanCommand: ClusterCommand {
         commandName: "plan",
         abstract: "Preview what `apply` or a ManifestSet would create, change and restart.",
         discussion: "keelson plan -f manifests/\nkeelson plan --set shop --checkout .")
-    @Option(help: ArgumentHelp("Preview what this ManifestSet would do with the newest commit of its source.", valueName: "name"))
+    @Option(
+        help: ArgumentHelp(
+            "Preview what this ManifestSet would do with the newest commit of its source.",
+            valueName: "name"))
     var set: String?
-    @Option(help: ArgumentHelp("With --set: read this copy of the source, from its root, instead.", valueName: "dir"), completion: .directory)
+    @Option(
+        help: ArgumentHelp(
+            "With --set: read this copy of the source, from its root, instead.", valueName: "dir"),
+        completion: .directory)
     var checkout: String?
     @OptionGroup var files: FileOptions
     @OptionGroup var prune: PruneOptions
@@ -25,10 +31,15 @@ package struct PlanCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         if let set {
-            guard files.isEmpty, !prune.prune, prune.applyset == nil, prune.selector == nil, !format.isJSON else {
-                throw CommandFailure("--set cannot be combined with files, selectors, --prune or -o. For local files, give --checkout")
+            guard files.isEmpty, !prune.prune, prune.applyset == nil, prune.selector == nil,
+                !format.isJSON
+            else {
+                throw CommandFailure(
+                    "--set cannot be combined with files, selectors, --prune or -o. For local files, give --checkout"
+                )
             }
-            return try session.printPreview(of: ManifestSet(session.get(session.manifestSet(set))), directory: checkout, impersonates: true)
+            return try session.printPreview(
+                of: ManifestSet(session.get(session.manifestSet(set))), directory: checkout)
         }
         guard checkout == nil else { throw CommandFailure("--checkout needs --set") }
         guard !files.isEmpty else { throw CommandFailure("must specify -f") }
@@ -55,18 +66,26 @@ package struct PlanCommand: ClusterCommand {
             say([Colour.red("- \(place.printed)")])
             servers.note(nil, at: place)
             let contents = try PrunePlan.contents(of: place, session)
-            let notes: [String] = contents.unreadable.map { "any \($0.printedResource), which you cannot list" }
-            say((contents.places.map { $0.printed + ($0.namespace.isEmpty ? "" : " in " + $0.namespace) } + notes).map { Colour.red("    - " + $0) })
+            let notes: [String] = contents.unreadable.map {
+                "any \($0.printedResource), which you cannot list"
+            }
+            say(
+                (contents.places.map {
+                    $0.printed + ($0.namespace.isEmpty ? "" : " in " + $0.namespace)
+                } + notes).map { Colour.red("    - " + $0) })
             deleted.formUnion(contents.places.map(\.member))
             entries.append([
-                "object": place.id.json, "action": "prune", "contents": .array(contents.places.map(\.id.json)),
+                "object": place.id.json, "action": "prune",
+                "contents": .array(contents.places.map(\.id.json)),
                 "notes": .array(notes.map(JSON.string)),
             ])
         }
         var notes: [String] = []
         session.attempt { notes = try servers.lines(session) }
         guard !format.isJSON else {
-            return try format.print(["objects": .array(entries), "notes": .array(notes.map(JSON.string))])
+            return try format.print([
+                "objects": .array(entries), "notes": .array(notes.map(JSON.string)),
+            ])
         }
         func count(_ action: JSON) -> Int { entries.count { $0["action"] == action } }
         Standard.say(notes.map { Colour.yellow($0) })
@@ -86,13 +105,26 @@ package struct PlanCommand: ClusterCommand {
         let changes: [FieldChanges.Change] = ObjectComparison.changes(from: before, to: after)
         let isTemplateNew: Bool = changes.contains { $0.path.hasPrefix("spec.template.") }
         let replacement: String? =
-            changes.isEmpty ? nil : PodReplacement.text(from: before, to: after, isTemplateNew: isTemplateNew)
-        var notes: [String] = try ObjectComparison.changes(from: after, to: comparison.withoutAdditions(after, object, before))
-            .map { "apply leaves what was set by hand, and a ManifestSet that corrects drift removes it: \($0.path): \($0.shortValues.before)" }
-        if changes.contains(where: { $0.path == IgnoredFields.replicas }), comparison.isAutoscaled(object, before) {
-            notes.append("apply resets the replicas that an autoscaler has chosen: leave spec.replicas out of the manifest")
+            changes.isEmpty
+            ? nil : PodReplacement.text(from: before, to: after, isTemplateNew: isTemplateNew)
+        var notes: [String] = try ObjectComparison.changes(
+            from: after, to: comparison.withoutAdditions(after, object, before)
+        )
+        .map {
+            "apply leaves what was set by hand, and a ManifestSet that corrects drift removes it: \($0.path): \($0.shortValues.before)"
         }
-        say([changes.isEmpty ? "= \(place.printed)" : Colour.yellow("~ \(place.printed)" + (replacement.map { "   " + $0 } ?? ""))])
+        if changes.contains(where: { $0.path == IgnoredFields.replicas }),
+            comparison.isAutoscaled(object, before)
+        {
+            notes.append(
+                "apply resets the replicas that an autoscaler has chosen: leave spec.replicas out of the manifest"
+            )
+        }
+        say([
+            changes.isEmpty
+                ? "= \(place.printed)"
+                : Colour.yellow("~ \(place.printed)" + (replacement.map { "   " + $0 } ?? ""))
+        ])
         say((changes.map(\.text) + notes.map { "Note: " + $0 }).map { PlainText.line("    " + $0) })
         return [
             "object": place.id.json, "action": changes.isEmpty ? "none" : "change",

@@ -78,6 +78,7 @@ struct SyncAddCommand: ClusterCommand {
 
     /// The account is in kube-system, so that no pod of the set's namespace can get its rights.
     private var accountName: String { "keelson-sync-" + name }
+    private var role: String { clusterAdmin ? "cluster-admin" : "admin" }
 
     func run(_ session: Session) throws {
         guard serviceAccount == nil || !clusterAdmin else {
@@ -101,7 +102,7 @@ struct SyncAddCommand: ClusterCommand {
             var planned: ManifestSet = before.map { ManifestSet($0) } ?? set
             planned.spec = set.spec
             return try session.printPreview(
-                of: planned, directory: nil, impersonates: serviceAccount != nil)
+                of: planned, directory: nil, newRole: serviceAccount == nil ? role : nil)
         }
         // The set owns its account, so it has to exist first, and waits for it.
         set.spec.suspend = true
@@ -195,7 +196,7 @@ struct SyncAddCommand: ClusterCommand {
         binding.roleRef = .with {
             $0.apiGroup = "rbac.authorization.k8s.io"
             $0.kind = "ClusterRole"
-            $0.name = clusterAdmin ? "cluster-admin" : "admin"
+            $0.name = role
         }
         binding.subjects = [
             .with {

@@ -19,11 +19,13 @@ extension Session {
     }
 
     /// Prints what a set would do with its source, or with a local checkout of it.
-    package func printPreview(of set: ManifestSet, directory: String?, impersonates: Bool) throws {
+    package func printPreview(of set: ManifestSet, directory: String?, newRole: String? = nil)
+        throws
+    {
         let preview: SetPreview
         do {
             preview = try withTransport {
-                try await SetPreview(set, directory: directory, impersonates: impersonates, $0)
+                try await SetPreview(set, directory: directory, newRole: newRole, $0)
             }
         } catch let failure as SyncFailure {
             throw CommandFailure(PlainText.line(failure.description))

@@ -95,6 +95,8 @@ package struct DataRollback: Sendable {
         }
     }
 
+    package var additions: [MemberID] { added.map(\.id) }
+
     /// Returns once their pods are gone.
     package func stopAdditions(_ client: ObjectClient) async throws {
         for object in added {

@@ -35,21 +35,29 @@ struct HelmStorage: Sendable {
                 (Base64.decode(text) ?? [])[...], bytesMax: SourceLimits.renderedBytes))) ?? [:]
     }
 
-    /// Adds a deployed revision, unless the newest one is this one.
-    func record(_ commit: RenderedCommit) async throws {
+    /// Adds a revision, unless the newest one is this one.
+    /// - Parameter failure: why an upgrade has ended before all was written. A failed install is not
+    ///   recorded, so that the next commit is an install again.
+    func record(_ commit: RenderedCommit, failure: String? = nil) async throws {
         guard !release.record.isEmpty else { return }
         var hash = Digest()
         hash.update(Bytes(release.record.utf8))
         var revisions: [CoreV1.Secret] = try await revisions()
+        if failure != nil {
+            guard let newest = revisions.first,
+                newest.annotation(Self.digestAnnotation) != hash.text
+            else { return }
+            hash.update(Bytes("failed".utf8))
+        }
         if revisions.first?.annotation(Self.digestAnnotation) != hash.text {
-            var secret: CoreV1.Secret = revision(commit, after: revisions.first)
+            var secret: CoreV1.Secret = revision(commit, after: revisions.first, failure: failure)
             secret.metadata.annotations[Self.digestAnnotation] = hash.text
             _ = try await client.call(
                 APIRequest(
                     "POST", secrets, contentType: "application/json", body: secret.json.encoded))
             revisions.insert(secret, at: 0)
         }
-        for (age, given) in revisions.enumerated().dropFirst() {
+        for (age, given) in revisions.enumerated().dropFirst() where failure == nil {
             var secret: CoreV1.Secret = given
             if age >= Self.historyMax {
                 try await client.delete(at: "\(secrets)/\(secret.name)")
@@ -88,12 +96,15 @@ struct HelmStorage: Sendable {
         }
     }
 
-    private func revision(_ commit: RenderedCommit, after previous: CoreV1.Secret?) -> CoreV1.Secret
-    {
+    private func revision(
+        _ commit: RenderedCommit, after previous: CoreV1.Secret?, failure: String?
+    ) -> CoreV1.Secret {
         var record: JSON = Self.unpacked(release.record)
         let number: Int = (previous.map(Self.number) ?? 0) + 1
         record[int: "version"] = number
-        record["info"]["description"] = number == 1 ? "Install complete" : "Upgrade complete"
+        record["info"]["description"] = .string(
+            failure.map { "Upgrade failed: \($0.prefix(300))" }
+                ?? (number == 1 ? "Install complete" : "Upgrade complete"))
         record["info"]["last_deployed"] = .string(WallTime(seconds: HostClock.unixSeconds).text)
         // Helm's server-side apply would find all fields taken by the set.
         record["apply_method"] = "csa"
@@ -108,7 +119,7 @@ struct HelmStorage: Sendable {
             $0.metadata.labels = ["name": release.name, "owner": "helm", "version": "\(number)"]
             $0.type = "helm.sh/release.v1"
         }
-        Self.store(record, as: "deployed", in: &secret)
+        Self.store(record, as: failure == nil ? "deployed" : "failed", in: &secret)
         return secret
     }
 

@@ -11,8 +11,9 @@ struct ObjectChecker: Sendable {
     struct Check: Sendable {
         var live: JSON?
         var differences: [Difference] = [Difference(nil)]
-        var isAutoscaled: Bool = false
-        /// What a person has added, and the server does not let anybody remove.
+        /// Whether something that no watch shows may make it differ.
+        var isPolled: Bool = false
+        /// Why a difference stays, as a warning.
         var refusal: String?
         /// Whether it has additions that this commit leaves, and that are drift afterwards.
         var hasSparedAdditions: Bool = false
@@ -109,6 +110,11 @@ struct ObjectChecker: Sendable {
         let declared: JSON = object.document.json
         let directives = Directives(declared)
         if directives.isCreateOnly { return Check(live: live, differences: []) }
+        if Directives(live).isDisabledForFlux {
+            return Check(
+                live: live, differences: [], isPolled: true,
+                refusal: "\(object.id) is left alone, as its Flux mark in the cluster asks")
+        }
         var autoscalers: [JSON] = []
         if object.kind.isNamespaced, IgnoredFields.dependsOnAutoscalers(declared, live: live) {
             autoscalers = try await controller.list(
@@ -124,7 +130,7 @@ struct ObjectChecker: Sendable {
         let comparison = ObjectComparison(declared, live: live, ignoring: ignored)
         var manifest = Resource(comparison.declared)
         manifest.metadata.resourceVersion = Resource(live).resourceVersion
-        var check = Check(live: live, isAutoscaled: !autoscalers.isEmpty, manifest: manifest.json)
+        var check = Check(live: live, isPolled: !autoscalers.isEmpty, manifest: manifest.json)
         var target: JSON
         var rejection: APIFailure?
         do throws(APIFailure) {

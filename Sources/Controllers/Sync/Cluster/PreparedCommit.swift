@@ -20,7 +20,9 @@ extension GeneratedValues {
                 found[object.id] = before.objects[object.id]?.document.json
             }
         }
-        return try commit(keeping: found)
+        var commit: RenderedCommit = try commit(keeping: found)
+        commit.noteJobs(runFor: before)
+        return commit
     }
 }
 

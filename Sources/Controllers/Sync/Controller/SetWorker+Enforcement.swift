@@ -85,9 +85,25 @@ extension SetWorker {
                 }
             }
         }
+        if enforced.running?.backupFailure != nil { try await enforceEarlier(later) }
+        if exchange(&enforced.hasRotatedValues, with: false) {
+            try await blobs.save(
+                enforced.commit.encoded, as: BlobStore.revision(set.status.current))
+        }
         try Task.checkCancellation()
         enforced.absent = []
         enforced.lookups = 0
+    }
+
+    /// While a commit waits for its backup, what it would change is kept as the last Ready commit has it.
+    private func enforceEarlier(_ ids: Set<MemberID>) async throws {
+        for object in try await rollbackRisk().target.stages(of: ids).joined()
+        where !object.id.isJob {
+            let digest: Bytes = observed[object.id]?.digest ?? []
+            guard enforced.held.updateValue(digest, forKey: object.id) != digest else { continue }
+            await reconcile(object, isDrift: true)
+            enforced.compared[object.id] = nil
+        }
     }
 
     private func reconcile(_ object: DeclaredObject, isDrift: Bool) async {
@@ -117,7 +133,7 @@ extension SetWorker {
         do {
             return try await checker.check(object, mode)
         } catch let failure as APIFailure
-            where !isDrift && !object.id.isIrreplaceable
+            where (!isDrift || object.hasRun) && !object.id.isIrreplaceable
             && DryRunRefusal.concernsImmutableField(failure)
         {
             // A rollback goes back over the replacement that the failed commit has asked for.
@@ -125,9 +141,10 @@ extension SetWorker {
                 set.status.isRolledBack
                 ? try await checker.account.find(object.kind.path(of: object.id)) : nil
             guard
-                [object.document.json, live].contains(where: {
-                    $0.map { Directives($0).allowsReplacement } == true
-                })
+                object.hasRun
+                    || [object.document.json, live].contains(where: {
+                        $0.map { Directives($0).allowsReplacement } == true
+                    })
             else { throw failure }
             // The Job of an earlier commit has run already.
             if object.id.isJob, let live { return ObjectChecker.Check(live: live, differences: []) }
@@ -152,6 +169,9 @@ extension SetWorker {
             return
         }
         if check.hasSparedAdditions { enforced.spared.insert(id) }
+        if let live = check.live, enforced.commit.takeRotatedValues(of: object, from: live) {
+            enforced.hasRotatedValues = true
+        }
         if let live = check.live, Resource(live).isTerminating {
             throw SyncFailure(
                 .writeFailed,
@@ -163,10 +183,10 @@ extension SetWorker {
         {
             check.differences = []
         }
-        if check.isAutoscaled {
-            enforced.autoscaled.insert(id)
+        if check.isPolled {
+            enforced.polled.insert(id)
         } else {
-            enforced.autoscaled.remove(id)
+            enforced.polled.remove(id)
         }
         enforced.refusals[id] = check.refusal
         enforced.contested[id] = nil
@@ -253,7 +273,7 @@ extension SetWorker {
                     try? await HelmStorage(release, checker).remove()
                 }
                 try await pruner.delete(isDryRun: false)
-                compareAgain(enforced.autoscaled)
+                compareAgain(enforced.polled)
             }
             try await record(
                 Inventory(of: enforced.commit.objects.keys + pruner.decision.kept.map(\.id)))

@@ -9,6 +9,11 @@ extension SetWorker {
     func fail(because cause: String, policy: String) async throws {
         try await inspectPods()
         let risk: RollbackRisk = try await rollbackRisk()
+        // A record that is missing costs only a line of `helm history`.
+        for release in enforced.commit.releases
+        where !set.status.applied && set.status.currentRevision?.state == .progressing {
+            try? await HelmStorage(release, checker).record(enforced.commit, failure: cause)
+        }
         func outcome(_ danger: String?, remark: String = "") -> SyncV1alpha1.ManifestSetStatus {
             var status: SyncV1alpha1.ManifestSetStatus = set.status
             status.fail(
@@ -24,6 +29,10 @@ extension SetWorker {
             set.status = outcome(danger)
             return
         }
+        var target: RenderedCommit = risk.target
+        if target.noteJobs(replacedBy: enforced.commit) {
+            try await blobs.save(target.encoded, as: BlobStore.revision(set.status.lastReady))
+        }
         let adopted: String = risk.adopted.map(\.description).joined(separator: ", ")
         set.status = outcome(
             nil,
@@ -31,7 +40,7 @@ extension SetWorker {
                 ? ""
                 : ". These existed before the commit, and stay as it left them: \(adopted.prefix(500))"
         )
-        try await begin(risk.target)
+        try await begin(target)
         enforced.trial.nextDiagnosis = nil
         wakeups.send()
     }

@@ -136,11 +136,16 @@ extension SetWorker {
             enforced.limiter = CorrectionLimiter()
             enforced.nextRetry = .now
             compareAgain(enforced.drift.keys)
+            if enforced.running?.backupFailure != nil {
+                // The backup is tried again at once.
+                stepTasks.continuation.yield(nil)
+                enforced.running = nil
+            }
         }
         if isTriggered || enforced.kept.contains(where: { $0.contains("manifestset/") }) {
             enforced.needsPrune = enforced.needsPrune || !enforced.kept.isEmpty
         }
-        compareAgain(enforced.autoscaled)
+        compareAgain(enforced.polled)
         enforced.trial.nextDiagnosis = .now
         set.status.observedTrigger = poll.trigger
         set.status.observedGeneration = Int(set.generation)

@@ -2,6 +2,7 @@ internal import APIClient
 internal import HostSystem
 internal import Logging
 internal import Objects
+internal import Primitives
 internal import ResourceModel
 internal import SyncPlanning
 
@@ -12,7 +13,9 @@ internal import SyncPlanning
 actor SetWorker {
     /// What is known about the objects of the enforced revision.
     struct Enforcement {
-        let commit: RenderedCommit
+        var commit: RenderedCommit
+        /// Whether the commit has taken values that its saved form lacks.
+        var hasRotatedValues: Bool = false
         let schedule: SyncSchedule
         /// The step that another task is working on.
         var running: RunningStep?
@@ -23,10 +26,12 @@ actor SetWorker {
         var absent: Set<MemberID> = []
         /// The revision before has applied the same manifests.
         var unchanged: Set<MemberID> = []
-        /// Compared at each interval, since no watch tells that an autoscaler is gone.
-        var autoscaled: Set<MemberID> = []
+        /// Compared at each interval, since no watch tells that an autoscaler or another tool's mark is gone.
+        var polled: Set<MemberID> = []
         /// Compared again once the commit is written, to report their drift.
         var spared: Set<MemberID> = []
+        /// The digest at which each object was last compared with the Ready commit, while the backup fails.
+        var held: [MemberID: Bytes] = [:]
         var drift: [MemberID: [Difference]] = [:]
         var refusals: [MemberID: String] = [:]
         var failures: [MemberID: SyncFailure] = [:]
@@ -187,7 +192,7 @@ actor SetWorker {
         next.unchanged = unchanged(in: commit)
         let settled: Set<MemberID> = next.unchanged.filter {
             enforced.drift[$0] == nil && enforced.refusals[$0] == nil
-                && !enforced.autoscaled.contains($0) && !$0.holdsData
+                && !enforced.polled.contains($0) && !$0.holdsData
         }
         next.compared = enforced.compared.filter { settled.contains($0.key) }
         stepTasks.continuation.yield(nil)

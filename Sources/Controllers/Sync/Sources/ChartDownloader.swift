@@ -9,6 +9,24 @@ struct ChartDownloader: Sendable {
     /// By host: `username`, `password` and `ca.crt`.
     var logins: [String: [String: String]] = [:]
 
+    /// Takes those of a Secret of the type `kubernetes.io/dockerconfigjson`.
+    /// - Parameter others: the Secret's keys, which may have `ca.crt`.
+    mutating func addLogins(ofDockerConfig text: String, beside others: [String: String]) {
+        let config: JSON? = try? JSON(parsing: Bytes(text.utf8))
+        for entry in config["auths"].objectValue?.members ?? [] {
+            let pair: [Substring] = String(
+                decoding: Base64.decode(entry.value[string: "auth"]) ?? [], as: UTF8.self
+            ).split(separator: ":", maxSplits: 1)
+            var login: [String: String] = others
+            login["username"] =
+                entry.value["username"].stringValue ?? pair.first.map(String.init)
+            login["password"] =
+                entry.value["password"].stringValue ?? pair.dropFirst().first.map(String.init)
+            let url: String = entry.name.contains("://") ? entry.name : "https://" + entry.name
+            if let host = AllowedHosts.authority(of: url) { logins[host] = login }
+        }
+    }
+
     /// - Parameter unpacks: whether the chart becomes a directory instead of an archive.
     /// - Returns: the absolute path of the chart, outside the tree.
     func pull(_ chart: RemoteChart, unpacks: Bool = false) throws -> String {

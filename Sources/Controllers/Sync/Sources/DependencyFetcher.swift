@@ -126,6 +126,11 @@ struct DependencyFetcher: Sendable {
         case .repository(let url, let inner, let reference):
             let place: String = bases[[url, reference]] ?? ".remote-bases/\(downloads)"
             if bases.updateValue(place, forKey: [url, reference]) == nil {
+                if reference.firstMatch(of: #/^[0-9a-f]{40,64}$|\d\.\d/#) == nil {
+                    warnings.append(
+                        "\(origin) does not lock \(RedactedURL(url)) to a commit or a version, so any commit may bring a newer one"
+                    )
+                }
                 try clone(
                     url, at: reference.isEmpty ? "HEAD" : reference, to: place, origin: origin)
             }

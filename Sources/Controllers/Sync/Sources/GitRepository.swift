@@ -186,7 +186,7 @@ struct GitRepository: Sendable {
 
     private func sshCommand() throws -> String {
         guard Spawn.find("ssh") != nil else {
-            throw SyncFailure(.sourceUnavailable, "ssh is not installed where the controller runs")
+            throw SyncFailure(.sourceUnavailable, "ssh \(SyncPrograms.absence)")
         }
         guard let identity = try file("identity"), let hosts = try file("known_hosts") else {
             throw SyncFailure(

@@ -44,6 +44,7 @@ struct Renderer: Sendable {
             DocumentCollector(), DocumentCollector()
         )
         var result = SourceOutput()
+        result.warnings = try unhonouredFiles()
         let markers: Set<String> =
             set.spec.manifestsDirectory ? Set(units.filter { $0.hasSuffix(".skip") }) : []
         for path in units {
@@ -75,6 +76,13 @@ struct Renderer: Sendable {
             try error.text.contains(BytePath($0).name) && lfsPointer(at: $0) != nil
         }
         .map(Self.refusal(ofPointer:)) ?? error
+    }
+
+    /// The files with which Flux leaves manifests out, and Argo CD overrides them.
+    private func unhonouredFiles() throws -> [String] {
+        try Set(["", set.spec.path]).compactMap {
+            try tree.first(of: [".sourceignore", ".argocd-source.yaml"], in: $0)
+        }.sorted().map { $0 + " is not honoured" }
     }
 
     private func ownFiles() throws -> [String] {

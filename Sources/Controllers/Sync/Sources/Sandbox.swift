@@ -96,7 +96,7 @@ final class Sandbox: Sendable {
         let name: String = words[0]
         let reason: SyncFailure.Reason = network == .any ? .sourceUnavailable : .invalid
         guard let program = Spawn.find(name) else {
-            throw SyncFailure(reason, "\(name) is not installed where the controller runs")
+            throw SyncFailure(reason, "\(name) \(SyncPrograms.absence)")
         }
         guard ["git", "ssh-keygen"].contains(name) || keelson_landlock_version() > 0 else {
             throw SyncFailure(

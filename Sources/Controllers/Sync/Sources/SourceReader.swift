@@ -33,7 +33,9 @@ struct SourceReader: Sendable {
         gitCredentials = try await secret(spec.git.secretName)
         let login: [String: String] = try await secret(spec.helm.secretName)
         let chart = RemoteChart(spec.helm)
-        if let host = login["host"]?.filter({ !$0.isWhitespace })
+        if let config = login[".dockerconfigjson"] {
+            downloader.addLogins(ofDockerConfig: config, beside: login)
+        } else if let host = login["host"]?.filter({ !$0.isWhitespace })
             ?? chart.flatMap({ AllowedHosts.authority(of: $0.url) })
         {
             downloader.logins[host] = login
@@ -53,6 +55,7 @@ struct SourceReader: Sendable {
             ])
         }
         if let directory {
+            try Self.requireSubmodules(of: directory, around: spec.path)
             checkOut = {
                 try await runBlocking { try ManifestsDirectory.copy(directory, to: sandbox.tree) }
                 return GitRepository.Checkout(commit: "")
@@ -79,6 +82,20 @@ struct SourceReader: Sendable {
                     try git.checkOut(head: head)
                 }
             }
+        }
+    }
+
+    /// The objects of a submodule that is not checked out would seem to be pruned.
+    private static func requireSubmodules(of directory: String, around path: String) throws {
+        let wanted: [String] = BytePath(path).components.filter { $0 != "." }
+        let text: String = HostFiles.text(directory + "/.gitmodules") ?? ""
+        for match in text.matches(of: #/(?m)^\s*path\s*=\s*(.*\S)/#)
+        where zip(BytePath(match.1).components, wanted).allSatisfy({ $0 == $1 })
+            && HostFiles.names(in: "\(directory)/\(match.1)").isEmpty
+        {
+            throw SyncFailure.invalid(
+                "the submodule \(match.1) is not checked out. Run: git submodule update --init --recursive"
+            )
         }
     }
 

@@ -10,6 +10,9 @@ package enum SyncPrograms {
         ("sops", [], [], "encrypted files"), ("ssh", [], [], "git over SSH"),
     ]
 
+    /// Follows a program's name in a set's problem.
+    package static let absence: String = "is not installed where the controller runs"
+
     /// For `keelson doctor`.
     package static func shortcomings() -> [String] { all.compactMap { shortcoming(of: $0.name) } }
 

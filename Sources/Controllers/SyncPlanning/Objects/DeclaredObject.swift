@@ -28,6 +28,8 @@ package struct DeclaredObject: Sendable {
     package let wave: Int
     /// The values of a Secret that its chart has generated.
     var generatedPaths: [String] = []
+    /// A Job that has run for a Ready commit, and that a failed commit has replaced since.
+    package internal(set) var hasRun: Bool = false
 
     init(_ json: JSON, kind: MemberKind, origin: String, generatedPaths: [String] = []) {
         id = MemberID(json)
@@ -40,8 +42,10 @@ package struct DeclaredObject: Sendable {
             ? Self.firstWave : Directives(json).wave ?? 0
     }
 
-    /// Whether the cluster deletes it once it has run, so that its absence is no drift.
-    package var expires: Bool { id.isJob && Job(document.json).spec.ttlSecondsAfterFinished != nil }
+    /// Whether it may be gone once it has run, so that its absence is no drift.
+    package var expires: Bool {
+        id.isJob && (hasRun || Job(document.json).spec.ttlSecondsAfterFinished != nil)
+    }
 
     /// That of a built-in workload.
     package var podSpec: PodSpec? {

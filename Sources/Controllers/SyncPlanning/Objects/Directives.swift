@@ -10,7 +10,8 @@ package struct Directives: Sendable {
     private static let flux: String = "kustomize.toolkit.fluxcd.io/"
     private static let families: [String] = [
         argo, "argocd-image-updater.argoproj.io/", "notifications.argoproj.io/", flux,
-        "helm.toolkit.fluxcd.io/", "config.kubernetes.io/depends-on",
+        "helm.toolkit.fluxcd.io/", "config.kubernetes.io/depends-on", "fluxcd.io/",
+        "flux.weave.works/",
     ]
     /// The values, in lower case, that a set honours or that ask for what it does anyway. None stands for all.
     private static let honoured: [String: [String]] = [
@@ -33,8 +34,12 @@ package struct Directives: Sendable {
     /// Why the object is neither applied nor pruned, as the end of a warning.
     var reasonToSkip: String? {
         if has(Self.argoHook, "skip") { return "is not applied, as its Argo CD annotation asks" }
-        return has(Self.flux + "ssa", "ignore") || has(Self.flux + "reconcile", "disabled")
-            ? "is not applied, as its Flux annotation asks" : nil
+        return isDisabledForFlux ? "is not applied, as its Flux annotation asks" : nil
+    }
+
+    /// Flux reads this from the live object too.
+    package var isDisabledForFlux: Bool {
+        has(Self.flux + "ssa", "ignore") || has(Self.flux + "reconcile", "disabled")
     }
 
     package var isCreateOnly: Bool { has(Self.flux + "ssa", "ifnotpresent") }
@@ -100,7 +105,10 @@ package struct Directives: Sendable {
     }
 
     private func has(_ key: String, _ word: String) -> Bool {
-        Self.items(of: object.annotation(key) ?? "").contains { $0.lowercased() == word }
+        let label: String? = key.hasPrefix(Self.flux) ? object.metadata.labels[key] : nil
+        return Self.items(of: object.annotation(key) ?? label ?? "").contains {
+            $0.lowercased() == word
+        }
     }
 
     private func number(_ key: String) -> Int? {

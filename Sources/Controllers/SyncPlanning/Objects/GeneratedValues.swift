@@ -165,6 +165,24 @@ package struct GeneratedValues: Sendable {
     }
 }
 
+extension RenderedCommit {
+    /// Takes over the passwords that were rotated in the cluster, so that a deleted Secret comes back with those.
+    /// - Returns: whether there were any.
+    package mutating func takeRotatedValues(of object: DeclaredObject, from live: JSON) -> Bool {
+        guard !object.generatedPaths.isEmpty,
+            objects[object.id]?.document.bytes == object.document.bytes
+        else { return false }
+        var rotated = IgnoredFields(for: .null)
+        rotated.paths = Set(object.rotatedPaths(in: live))
+        let json: JSON = rotated.pinned(object.document.json, to: live)
+        guard json != object.document.json else { return false }
+        objects[object.id] = DeclaredObject(
+            json, kind: object.kind, origin: object.document.origin,
+            generatedPaths: object.generatedPaths)
+        return true
+    }
+}
+
 extension DeclaredObject {
     /// The generated values that another client has set, as after the rotation of a password. They are no drift.
     package func rotatedPaths(in live: JSON) -> [String] {

@@ -5,6 +5,8 @@ internal import ResourceModel
 package struct PrunePolicy: Sendable {
     static let keepMarks: [(key: String, value: String)] = [
         ("helm.sh/resource-policy", "keep"), ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
+        ("kustomize.toolkit.fluxcd.io/reconcile", "disabled"),
+        ("kustomize.toolkit.fluxcd.io/ssa", "Ignore"),
         ("argocd.argoproj.io/sync-options", "Prune=false"),
         ("argocd.argoproj.io/sync-options", "Prune=confirm"),
     ]

@@ -8,6 +8,7 @@ extension RenderedCommit {
         let lists: [(String, Set<MemberID>)] = [
             ("adopted", adopted), ("skipped", skipped), ("unproven", unproven ?? []),
             ("unhealthy", baseline.unhealthy),
+            ("hasRun", Set(objects.values.lazy.filter(\.hasRun).map(\.id))),
         ]
         let listed: [JSON] = lists.flatMap { list, ids in
             ids.map { JSON.array([list, $0.groupKind, $0.namespace, $0.name].map(JSON.string)) }
@@ -53,7 +54,8 @@ extension RenderedCommit {
         releases = rest[items: "releases"].map(Self.release)
         for line in lines.dropFirst() {
             let row = try JSON(parsing: Bytes(line))
-            let object: DeclaredObject = Self.object(row)
+            var object: DeclaredObject = Self.object(row)
+            object.hasRun = lists["hasRun"]?.contains(object.id) == true
             let directives = Directives(row[2] ?? .null)
             // Release 0.4.0 saved all hooks of Argo CD as ordinary objects.
             if directives.reasonToSkip != nil

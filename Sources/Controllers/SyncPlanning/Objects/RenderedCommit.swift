@@ -42,6 +42,24 @@ package struct RenderedCommit: Sendable {
                 .map(\.id))
     }
 
+    /// Keeps a return to this commit from running the Jobs again that a later one has replaced.
+    /// - Returns: whether there are any.
+    package mutating func noteJobs(replacedBy later: RenderedCommit) -> Bool {
+        let replaced: [MemberID] = later.changes(since: self).filter {
+            $0.isJob && objects[$0] != nil
+        }
+        for id in replaced { objects[id]?.hasRun = true }
+        return !replaced.isEmpty
+    }
+
+    /// Takes over which of its unchanged Jobs have run.
+    package mutating func noteJobs(runFor earlier: RenderedCommit) {
+        for job in earlier.objects.values
+        where job.hasRun && objects[job.id]?.document.bytes == job.document.bytes {
+            objects[job.id]?.hasRun = true
+        }
+    }
+
     /// Equal for two commits that render the same.
     package var digest: String {
         var digest = Digest()

@@ -30,7 +30,8 @@ package struct CommitPlan: Sendable {
                 : .adopt(
                     differences,
                     from: owner.map { "manifestset/" + $0 } ?? managers.first(
-                        where: ManualFields.formerTools.contains) ?? managers.first)
+                        where: ManualFields.formerTools.contains)
+                        ?? managers.first(where: ManualFields.isPerson))
         }
     }
 
