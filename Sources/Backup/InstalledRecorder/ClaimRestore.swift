@@ -39,6 +39,7 @@ final class ClaimRestore {
     private var owner: KeelsonV1.FileOwner?
     private var step: VolumeRunPlanner.Step?
     private var isQuiesced: Bool = false
+    private var isInstalled: Bool = false
 
     private var name: String { request.name.name }
     private var namespace: String { request.name.namespace ?? "" }
@@ -136,7 +137,9 @@ final class ClaimRestore {
         case .clear:
             try open().perform("clear", KeelsonV1.WorkerMessage(backup: request.backup?.name))
         case .fetch: try fetch()
-        case .install: try start(.restore).perform("install")
+        case .install:
+            try start(.restore).perform("install")
+            isInstalled = true
         case .verify: try verify()
         case .resume:
             removeWorker()
@@ -148,7 +151,8 @@ final class ClaimRestore {
                 $1.kind == .restore && $1.phase != .releasing
             }
             try workloads.resume(
-                usersOf: name, unlessUsing: held.keys.map(\.name), except: request.heldWorkloads)
+                usersOf: name, unlessUsing: held.keys.map(\.name),
+                except: isInstalled ? request.heldWorkloads : [])
         case .prepare, .lock, .capture, .commit: break
         }
     }

@@ -169,6 +169,10 @@ struct NodeRoutes {
         }
         if hasData, order.action != .restore {
             var changes: [String: String?] = situation.settlement
+            // The volume has kept its data, so an outcome is that of an earlier restore.
+            if !changes.isEmpty, situation.request == nil, !situation.isRestorePending {
+                changes[VolumeKeys.outcome] = .some(nil)
+            }
             // What is not attempted does not fail, and a hold does not outlive its request.
             if situation.exemption != nil, order.action == .idle,
                 situation.annotation(VolumeKeys.error) != nil

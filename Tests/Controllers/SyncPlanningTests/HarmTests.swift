@@ -121,6 +121,27 @@ struct HarmTests {
     }
 
     @Test(arguments: [
+        ("db:1", "db:2", false), ("db:2", "db:2", true), ("mirror/db:1", "db:2", true),
+        ("db:1", "db:1", true),
+    ])
+    func `a pod of the earlier template is not one that the commit has changed`(
+        running: String, declared: String, isChanged: Bool
+    ) throws {
+        func version(_ image: String, replicas: Int) throws -> RenderedCommit {
+            try commit(
+                object(
+                    "StatefulSet", "db",
+                    "spec: {replicas: \(replicas), template: {spec: {containers: [{name: c, image: '\(image)'}]}}}"
+                ))
+        }
+        let risk = try RollbackRisk(
+            from: version(declared, replicas: 2), to: version("db:1", replicas: 1), sinceSeconds: 0)
+        let pod = Pod(
+            try object("Pod", "db-0", "spec: {containers: [{name: c, image: '\(running)'}]}"))
+        #expect(risk.isChanged(pod, owners: Array(risk.changed)) == isChanged)
+    }
+
+    @Test(arguments: [
         ("StatefulSet", "Delete", "data-db-1", true), ("StatefulSet", "Delete", "data-db-0", false),
         ("StatefulSet", "Retain", "data-db-1", false),
         ("StatefulSet", "Delete", "data-db-x-1", false), ("Database", "Retain", "any", true),

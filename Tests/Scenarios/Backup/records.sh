@@ -94,7 +94,11 @@ step "restore points have names too"
 must k create configmap note -n shop --from-literal day=tuesday
 must k restore -n shop --to large --prune --yes
 must says '^before-restore-' k backup list
-must k restore --to "$(grep -om1 '^before-restore-[0-9a-f]*' "$T/heard")" --yes
+point=$(grep -om1 '^before-restore-[0-9a-f]*' "$T/heard")
+earlier=$(grep -o '^before-restore-[0-9a-f]*' "$T/heard" | sed -n 2p)
+must says 'configmaps shop/note' k backup list "$point"
+must says '^claim shop/data-app-0 +the backup of' k backup list "$earlier"
+must k restore --to "$point" --yes
 must k get configmap note -n shop
 
 step "what a set has pruned comes back with its data"
@@ -113,6 +117,9 @@ eventually fails_with NotFound k get namespace bank
 must says '^manifests-before-prune-1 ' k backup list
 must k restore --to manifests-before-prune-1 --suspend-sync --yes
 eventually says '^savings$' inside bank 'cat rows'
+must says 'statefulsets.apps bank/app' k backup list manifests-before-prune-1
+must k delete secret -n kube-system -l keelson.dev/sync-blob=restore-point-1
+must fails_with 'restore point manifests-before-prune-1 are missing' k backup verify
 
 step "the whole store goes back to a name"
 must k down --purge

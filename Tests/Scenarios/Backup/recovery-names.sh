@@ -32,6 +32,10 @@ cp "$T/whole" "$snapshot"
 
 step "a volume that the machine still has is named"
 write spoiled
+must k backup now
+sleep 2
+must k down
+must says 'shop/data-app-0 keeps its newer data.* --to 20..-' k recover "$T/recovery" --to 1s --replace
 must k down
 must fails_with 'shop/data-app-0 keeps its newer data' k recover "$T/recovery" --to monday --replace
 obey "$T/heard"

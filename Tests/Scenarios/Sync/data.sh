@@ -59,4 +59,17 @@ step "the undo works as printed"
 read -ra words <<< "$undo"
 must k "${words[@]}" --yes
 eventually says '^seed user half$' rows
+
+step "a fix that waits for its backup does not bring back the program from before a failed commit"
+must k sync resume shop
+must mount --bind "$DATA-backups" "$DATA-backups"
+must mount -o remount,ro,bind "$DATA-backups"
+commit 'sleep 4d' 'exit 1'
+must fails_with 'because the backup before it fails' k sync trigger shop
+must fails_with 'It stays applied' k sync trigger shop --without-backup
+commit 'sleep 5d' true
+must fails_with 'because the backup before it fails' k sync trigger shop
+sleep 2
+must says 'sleep 4d' k get deployment db -n shop -o json
+must umount "$DATA-backups"
 passed

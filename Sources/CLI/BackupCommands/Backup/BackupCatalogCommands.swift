@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import BackupPolicies
 internal import BackupService
+internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import EtcdServer
@@ -41,6 +42,11 @@ struct BackupListCommand: LocationCommand {
         let catalog: BackupCatalog? = try location.catalog(
             keyFile: encryptionKeyFile ?? BackupEnvironment.keyFile)
         if let name {
+            if catalog == nil, name.contains("before-"),
+                let (record, objects) = try RestorePoints(session).contents(of: name)
+            {
+                return try show(record, objects, name)
+            }
             return try show(try catalog?.named(name) ?? session.backups(named: name), name)
         }
         let list: KeelsonV1.SnapshotList = try catalog?.list() ?? session.backups()
@@ -75,11 +81,28 @@ struct BackupListCommand: LocationCommand {
             Standard.say(
                 [""]
                     + PrintedTable(
-                        names: ["RESTORE POINT", "TIME", "OBJECTS"],
-                        rows: points.map { [$0.name, $0.time, "\($0.objectCount)"] }
+                        names: ["RESTORE POINT", "TIME", "OBJECTS", "STATE"],
+                        rows: points.map {
+                            [
+                                $0.name, $0.record.time, "\($0.objectCount)",
+                                $0.record.state.rawValue,
+                            ]
+                        }
                     ).lines)
         }
         Standard.say([""] + remarks.compactMap { $0.map { PlainText.line($0) } })
+    }
+
+    /// A restore point.
+    private func show(_ record: BackupRecord, _ objects: [ObjectName], _ name: String) throws {
+        var backup = KeelsonV1.Snapshot(time: record.time, name: name)
+        (backup.state, backup.purpose, backup.record) = (
+            record.state.rawValue, record.purpose, record
+        )
+        guard output == nil else {
+            return Standard.write(try ObjectOutput("json").checkedText(of: backup.json, nil))
+        }
+        Standard.say(backup.contents(only: objects).map { PlainText.line($0) })
     }
 
     private func show(_ list: KeelsonV1.SnapshotList, _ name: String) throws {
@@ -91,15 +114,17 @@ struct BackupListCommand: LocationCommand {
         guard output == nil else {
             return Standard.write(try ObjectOutput("json").checkedText(of: backup.json, nil))
         }
-        Standard.say(backup.contents.map { PlainText.line($0) })
+        Standard.say(backup.contents().map { PlainText.line($0) })
     }
 }
 
 extension KeelsonV1.Snapshot {
     /// What it holds, for a person.
-    var contents: [String] {
+    /// - Parameter objects: nil for all of the cluster.
+    func contents(only objects: [ObjectName]? = nil) -> [String] {
         let head: String =
-            "Backup \(name ?? "of " + time): \(state ?? "unknown"), with all objects as of r\(revision) (\(time))"
+            "Backup \(name ?? "of " + time): \(state ?? "unknown"), with "
+            + (objects == nil ? "all objects as of r\(revision) (\(time))" : "these as of \(time)")
         guard let record else {
             return [
                 head,
@@ -117,6 +142,7 @@ extension KeelsonV1.Snapshot {
                 "claim \(claim.namespace)/\(claim.name)", text ?? "no data: \(claim.missing ?? "")",
             ]
         }
+        rows += (objects ?? []).map { ["\($0)", "its state before the change"] }
         rows += record.files.map { [$0.name, $0.missing.map { "no data: " + $0 } ?? "its files"] }
         rows += record.sets.map {
             [
@@ -168,11 +194,28 @@ struct BackupVerifyCommand: LocationCommand {
                 chosen.map { "--from-cluster=" + $0 },
                 encryptionKeyFile.map { "--encryption-key-file=" + $0 }, "--", place,
             ]
-        if own != nil { session.attempt { try reportLostBackups(session) } }
+        if own != nil {
+            session.attempt { try reportLostBackups(session) }
+            verifyRestorePoints(session)
+        }
         do {
             try SnapshotVerifyCommand.parse(flags.compactMap(\.self)).run()
         } catch is ExitCode {
             throw CommandFailure.told
+        }
+    }
+
+    /// Retention does not keep their volume backups, so one that is gone is a warning.
+    private func verifyRestorePoints(_ session: Session) {
+        let points = RestorePoints(session)
+        for point in points.all() {
+            session.attempt {
+                for gap in try points.contents(of: point.name)?.record.gaps ?? [] {
+                    Standard.complain(
+                        PlainText.line(
+                            "Warning: the restore point \(point.name) is partial: \(gap)"))
+                }
+            }
         }
     }
 

@@ -38,7 +38,7 @@ enum RecordingReport {
             ]
             Standard.write(try ObjectOutput("json").checkedText(of: document, nil))
         } else {
-            Standard.say(newest.contents.map { PlainText.line($0) })
+            Standard.say(newest.contents().map { PlainText.line($0) })
         }
         if !newest.gaps.isEmpty { throw CommandFailure.told }
     }

@@ -30,7 +30,7 @@ extension RestoreCommand {
             (command.objects, command.overwriteVolumes, command.suspendSync) = (names, true, true)
             command.cluster.namespace = namespace
             let inner: Session = try command.cluster.session()
-            try command.run(inner, resumesSets: true) {
+            try command.run(inner, resuming: set.name) {
                 // With only the data to restore, nothing else has suspended the set.
                 _ = try await client.patch(
                     .init(ManifestSet.groupVersionKind, name: set.name), ["spec": ["suspend": true]]

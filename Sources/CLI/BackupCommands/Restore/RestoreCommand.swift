@@ -95,10 +95,10 @@ package struct RestoreCommand: ClusterCommand {
     }
 
     /// - Parameters:
-    ///   - resumesSets: whether the caller resumes the sets that are suspended.
+    ///   - resumed: the set that the caller resumes afterwards.
     ///   - beforeWriting: runs once the plan is confirmed.
     func run(
-        _ session: Session, resumesSets: Bool = false,
+        _ session: Session, resuming resumed: String? = nil,
         beforeWriting: @escaping @Sendable () async throws -> Void
     ) throws {
         if let to, undo == nil, backup.from == nil, to.contains("before-"),
@@ -132,13 +132,13 @@ package struct RestoreCommand: ClusterCommand {
                 opened, at: moment, named: named, selection, session)
             (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
             try await restore(
-                source, selection, opened, waitTimeout, session, resumesSets, beforeWriting)
+                source, selection, opened, waitTimeout, session, resumed, beforeWriting)
         }
     }
 
     private func restore(
         _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
-        _ waitTimeout: Duration?, _ session: Session, _ resumesSets: Bool,
+        _ waitTimeout: Duration?, _ session: Session, _ resumed: String?,
         _ beforeWriting: () async throws -> Void
     ) async throws {
         let destination: VolumeDestination = VolumeDestination(source.volumes, session)
@@ -203,7 +203,7 @@ package struct RestoreCommand: ClusterCommand {
         if !yes { try await confirm(plan, &engine) }
         for name in suspendSync ? sets.names : [] {
             try session.suspendManifestSet(name)
-            guard !resumesSets else { continue }
+            guard name != resumed else { continue }
             say(
                 "manifestset/\(name) suspended. Correct its source, and then run: keelson sync resume \(name)"
             )
@@ -223,7 +223,7 @@ package struct RestoreCommand: ClusterCommand {
                     point, beside: opened.flatMap(restorePointLocation),
                     keys: try opened?.keys ?? BackupKeys(file: nil),
                     keyFile: backup.encryptionKeyFile,
-                    cluster) + (resumesSets ? " --suspend-sync" : "")
+                    cluster) + (resumed == nil ? "" : " --suspend-sync")
             document["undo"] = .string(command)
             interrupt = OverwriteInterrupt(
                 session,

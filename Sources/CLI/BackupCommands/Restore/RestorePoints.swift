@@ -3,6 +3,7 @@ internal import BackupSource
 internal import Backups
 internal import CommandSupport
 internal import Encryption
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -10,13 +11,15 @@ internal import Restoring
 internal import StoreCommands
 internal import Sync
 internal import SyncPlanning
+internal import VolumeBackups
+internal import VolumeProtocol
 
 /// The backups that hold only what a restore or a ManifestSet was about to change. They are listed and named like the others.
 struct RestorePoints {
     struct Entry {
         let name: String
-        let time: String
         let objectCount: Int
+        let record: BackupRecord
     }
 
     /// Each has to be opened to tell its cluster.
@@ -41,31 +44,69 @@ struct RestorePoints {
     func all() -> [Entry] {
         let local: [Entry] = RestorePoint.localFiles().prefix(Self.listedMax).compactMap { path in
             // One that is encrypted or damaged cannot be told to be this cluster's.
-            guard
-                let opened = try? OpenedBackup(
-                    path, at: nil, cluster: nil, keys: BackupKeys(), providers: ProviderKeys()),
-                let point = try? RestorePoint(opened.objects, path: path),
-                point.server == session.client.endpoint.place
+            guard let point = try? Self.open(path), point.server == session.client.endpoint.place
             else { return nil }
             return Entry(
-                name: RestorePoint.name(ofFile: path), time: ArchiveTime.text(point.milliseconds),
-                objectCount: point.changed.count + point.created.count)
+                name: RestorePoint.name(ofFile: path),
+                objectCount: point.changed.count + point.created.count,
+                record: record(of: point, .beforeRestore))
         }
         let pruned: [Entry] = sets.flatMap { set in
             set.status.restorePoints.map {
-                Entry(name: Self.name(of: $0, in: set), time: $0.time, objectCount: $0.objects)
+                var record = BackupRecord(purpose: BackupRecord.Purpose.beforePrune.rawValue)
+                record.time = $0.time
+                return Entry(
+                    name: Self.name(of: $0, in: set), objectCount: $0.objects, record: record)
             }
         }
-        return (local + pruned).sorted { $0.time > $1.time }
+        return (local + pruned).sorted { $0.record.time > $1.record.time }
+    }
+
+    /// What a restore point holds, read in full; nil if none has the name.
+    func contents(of name: String) throws -> (record: BackupRecord, objects: [ObjectName])? {
+        if let point = try localFile(named: name).map(Self.open) {
+            return (record(of: point, .beforeRestore), point.changed + point.created)
+        }
+        return try pruned(named: name).map { (record(of: $0, .beforePrune), $0.changed) }
     }
 
     /// The file that `--undo` takes; nil if no restore point has the name. That of a set is written first.
     func file(named name: String) throws -> String? {
-        if let path = RestorePoint.localFiles().first(where: {
-            RestorePoint.name(ofFile: $0) == name
-        }) {
-            return path
+        try localFile(named: name) ?? pruned(named: name)?.save(beside: nil, keys: BackupKeys())
+    }
+
+    private func localFile(named name: String) -> String? {
+        RestorePoint.localFiles().first { RestorePoint.name(ofFile: $0) == name }
+    }
+
+    private static func open(_ path: String) throws -> RestorePoint {
+        let opened = try OpenedBackup(
+            path, at: nil, cluster: nil, keys: BackupKeys(), providers: ProviderKeys())
+        return try RestorePoint(opened.objects, path: path)
+    }
+
+    /// A point stores only the times of its volume backups, so its record is completed from the location.
+    private func record(of point: RestorePoint, _ purpose: BackupRecord.Purpose) -> BackupRecord {
+        var record = BackupRecord(purpose: purpose.rawValue)
+        record.time = ArchiveTime.text(point.milliseconds)
+        record.claims = point.volumes.sorted { $0.key.key < $1.key.key }.map { name, time in
+            var claim = KeelsonV1.RecordedClaim(namespace: name.namespace ?? "", name: name.name)
+            do {
+                let list: KeelsonV1.BackupList = try ClaimVolume(session, name).backups()
+                let seconds: Int64 = SafetyMark.undoSeconds(
+                    ofPoint: Timestamp.seconds(time) ?? 0,
+                    list.safetyMarks.compactMap(SafetyMark.init(name:)))
+                claim.backup = list.items.last { VolumeBackup(name: $0)?.seconds == seconds }
+                if claim.backup == nil { claim.missing = "its backup is no longer in the location" }
+            } catch {
+                claim.missing = session.describe(error)
+            }
+            return claim
         }
+        return record
+    }
+
+    private func pruned(named name: String) throws -> RestorePoint? {
         for set in name.contains("-before-prune-") ? sets : [] {
             guard
                 let saved = set.status.restorePoints.first(where: {
@@ -89,7 +130,7 @@ struct RestorePoints {
                 point.revision = version.flatMap { Int64($0) }.map(Revision.init)
             }
             point.server = session.client.endpoint.place
-            return try point.save(beside: nil, keys: BackupKeys())
+            return point
         }
         return nil
     }

@@ -100,9 +100,14 @@ struct SyncAddCommand: ClusterCommand {
         let before: JSON? = try session.find(place)
         guard dryRun == .none else {
             var planned: ManifestSet = before.map { ManifestSet($0) } ?? set
+            // An account that stays as it is may have been granted more.
+            let isKept: Bool =
+                before != nil && !clusterAdmin
+                && planned.spec.defaultNamespace == set.spec.defaultNamespace
+                && planned.spec.serviceAccount.json == set.spec.serviceAccount.json
             planned.spec = set.spec
             return try session.printPreview(
-                of: planned, directory: nil, newRole: serviceAccount == nil ? role : nil)
+                of: planned, directory: nil, newRole: serviceAccount == nil && !isKept ? role : nil)
         }
         // The set owns its account, so it has to exist first, and waits for it.
         set.spec.suspend = true

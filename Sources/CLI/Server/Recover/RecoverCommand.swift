@@ -73,6 +73,10 @@ struct RecoverCommand: ParsableCommand {
     private func recover() throws {
         let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let recovery: RecoveryFile = try read()
+        // An age would mean a later moment in a command that the report prints.
+        let age: Duration? = to.flatMap { try? ShortDuration.parse($0, flag: "to") }
+        let moment: String? =
+            age.map { Timestamp.text(seconds: HostClock.unixSeconds - $0.components.seconds) } ?? to
         let usesUnit: Bool =
             dataDirectory == nil && geteuid() == 0 && HostFiles.isFolder("/run/systemd/system")
             && (try? Self.run("systemctl", ["cat", Self.unit], isQuiet: true)) == 0
@@ -118,7 +122,7 @@ struct RecoverCommand: ParsableCommand {
         let kubeconfig: String = directory.path + "/kubeconfig"
         var report = RecoveryReport(
             try ClusterOptions.parse(["--kubeconfig", kubeconfig]).session(), place)
-        report.moment = to
+        report.moment = moment
         if alone {
             try report.adoptLostNodes {
                 try Self.run(

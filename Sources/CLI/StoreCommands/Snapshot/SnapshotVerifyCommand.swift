@@ -93,7 +93,7 @@ private struct Check {
             )
         }
         for snapshot in recorded
-        where wants(snapshot.text) && !names.contains(snapshot.text)
+        where options.wants(snapshot.text) && !names.contains(snapshot.text)
             && !kept.contains(where: { $0.snapshot == snapshot })
             && (try? store.size(of: BackupRecord.path(of: snapshot))) != nil
         {
@@ -109,7 +109,10 @@ private struct Check {
                 // Retention keeps no volume backups for a snapshot that was saved by hand.
                 guard let snapshot = SnapshotName(name) else { continue }
                 let title: String? = kept.first { $0.snapshot == snapshot }?.name
-                guard let record = try store.record(of: snapshot, keys: opener.keys) else {
+                // Nothing amends the records of an ancestor, so a later backup makes up for a loss there.
+                guard let record = try store.record(of: snapshot, keys: opener.keys),
+                    title != nil || !ancestors.contains(snapshot.cluster)
+                else {
                     contents.append(
                         BackupContents(image, name: title, seconds: snapshot.milliseconds / 1_000))
                     continue

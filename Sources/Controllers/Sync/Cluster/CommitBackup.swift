@@ -17,7 +17,7 @@ package struct CommitBackup: Sendable {
     /// How many of them a set keeps.
     private static let keptMax: Int = 3
 
-    let route: Route
+    let send: Route
     let set: ManifestSet
 
     /// - Parameter isForObjects: whether it is needed even without the data of a claim.
@@ -101,6 +101,18 @@ package struct CommitBackup: Sendable {
                             ? "its node is not ready" : "another request has replaced the backup"))
             }
         }
+    }
+
+    /// The server takes only a few backups at once, so the sets that commit together wait for their turn.
+    private func route(_ request: APIRequest) async throws -> JSON {
+        for _ in 0..<600 {
+            do {
+                return try await send(request)
+            } catch let failure as APIFailure where failure.code == 429 {
+                try await Task.sleep(for: .milliseconds(Int.random(in: 500...1_500)))
+            }
+        }
+        return try await send(request)
     }
 
     @discardableResult

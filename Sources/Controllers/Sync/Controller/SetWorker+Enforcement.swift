@@ -21,6 +21,7 @@ extension SetWorker {
     func enforce() async throws {
         if .now >= enforced.nextRetry {
             compareAgain(enforced.failures.keys)
+            for id in enforced.failures.keys { enforced.held[id] = nil }
             let hasFailed: Bool = exchange(&enforced.pruneFailure, with: nil) != nil
             if hasFailed { enforced.needsPrune = true }
             enforced.retries =
@@ -85,7 +86,10 @@ extension SetWorker {
                 }
             }
         }
-        if enforced.running?.backupFailure != nil { try await enforceEarlier(later) }
+        // After a commit in between, a return to the Ready one would be a rollback.
+        if enforced.running?.backupFailure != nil, set.status.revisionsOnTrial.count == 1 {
+            try await enforceEarlier(later)
+        }
         if exchange(&enforced.hasRotatedValues, with: false) {
             try await blobs.save(
                 enforced.commit.encoded, as: BlobStore.revision(set.status.current))

@@ -168,7 +168,7 @@ extension SetWorker {
         let earlier: String = set.status.currentRevision?.backup ?? ""
         let taken: (name: String?, warnings: [String])
         do {
-            taken = try await CommitBackup(route: controller.backups, set: set)
+            taken = try await CommitBackup(send: controller.backups, set: set)
                 .take(claims.map(\.id), isForObjects: !commit.adopted.isEmpty || !isForData)
         } catch  where !earlier.isEmpty {
             // The commit may be the repair of a database that cannot be backed up as it is.

@@ -23,7 +23,9 @@ struct ChartDownloader: Sendable {
             login["password"] =
                 entry.value["password"].stringValue ?? pair.dropFirst().first.map(String.init)
             let url: String = entry.name.contains("://") ? entry.name : "https://" + entry.name
-            if let host = AllowedHosts.authority(of: url) { logins[host] = login }
+            guard let host = AllowedHosts.authority(of: url) else { continue }
+            let hub: [String] = ["index.docker.io", "registry-1.docker.io", "docker.io"]
+            for name in hub.contains(host) ? hub : [host] { logins[name] = login }
         }
     }
 

@@ -79,11 +79,15 @@ extension SyncV1alpha1.ManifestSetStatus {
         enforce(history[0])
     }
 
+    /// The revisions that were accepted since the cluster was last at the Ready one, the newest first.
+    package var revisionsOnTrial: [Revision] {
+        history.prefix { $0.number > lastReady && $0.state != .rolledBack }
+            .filter { $0.state != .invalid }
+    }
+
     /// When the cluster last left the Ready revision, since 1970.
     package var trialStartSeconds: Int64 {
-        let tried: [Revision] = history.prefix { $0.number > lastReady && $0.state != .rolledBack }
-            .filter { $0.state != .invalid }
-        return tried.last.flatMap { Timestamp.seconds($0.time) } ?? 0
+        revisionsOnTrial.last.flatMap { Timestamp.seconds($0.time) } ?? 0
     }
 
     package mutating func markReady() {

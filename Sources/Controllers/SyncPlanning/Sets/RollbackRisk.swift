@@ -44,8 +44,20 @@ package struct RollbackRisk: Sendable {
 
     /// Whether the commit has changed the pod, one of its owners, or its configuration.
     package func isChanged(_ pod: Pod, owners: [MemberID]) -> Bool {
-        !changed.isDisjoint(with: owners + [MemberID("Pod", pod.namespace, pod.name)])
-            || usesChangedConfiguration(pod.spec, in: pod.namespace)
+        changed.intersection(owners + [MemberID("Pod", pod.namespace, pod.name)]).contains {
+            // A pod of the earlier template may start just after the commit.
+            !(Self.runs(pod, target.objects[$0]) && !Self.runs(pod, current.objects[$0]))
+        } || usesChangedConfiguration(pod.spec, in: pod.namespace)
+    }
+
+    /// Whether a pod has the programs of a workload's template, and no others.
+    private static func runs(_ pod: Pod, _ workload: DeclaredObject?) -> Bool {
+        func programs(_ spec: PodSpec) -> [[String]] {
+            (spec.initContainers + spec.containers).map {
+                [$0.image] + $0.command + $0.args + $0.env.map { "\($0.name)=\($0.value)" }
+            }
+        }
+        return workload?.podSpec.map(programs) == programs(pod.spec)
     }
 
     /// Whether the set's workloads keep data in a claim.
