@@ -29,13 +29,14 @@ step "a pod that starts while the backup waits for its worker gets its hooks"
 must k annotate pvc data-app-0 -n slow backup.keelson.dev/snapshot=false
 must k scale statefulset app -n slow --replicas 0
 eventually not says app-0 k get pods -n slow
-must k taint nodes "$(field nodes '.items[0].metadata.name')" closed:NoSchedule
+# The worker tolerates taints, so it is the scheduler that holds it back.
+must pkill -STOP --exact kube-scheduler
 k volume backup data-app-0 -n slow > "$T/backup.log" 2>&1 &
 eventually says keelson-backup k get pods -n slow
-must k patch statefulset app -n slow -p '{"spec": {"replicas": 1, "template": {"spec": {"tolerations": [{"key": "closed"}]},
+must k patch statefulset app -n slow -p '{"spec": {"replicas": 1, "template": {"spec": {"nodeName": "'"$(field nodes '.items[0].metadata.name')"'"},
     "metadata": {"annotations": {"backup.keelson.dev/pre-command": "touch /data/flushed"}}}}}'
 running slow
-must k taint nodes "$(field nodes '.items[0].metadata.name')" closed-
+must pkill -CONT --exact kube-scheduler
 must wait $!
 must says 'between hooks$' cat "$T/backup.log"
 must k exec app-0 -n slow -- test -e /data/flushed
