@@ -200,6 +200,7 @@ struct ContainerTests {
         }
     }
 
+    /// A pod gets a burst of 25 warnings, which faster probes would use up on a busy machine.
     @Test func `probes decide who is started, ready and alive`() throws {
         let manifest = """
             apiVersion: v1
@@ -213,11 +214,11 @@ struct ContainerTests {
                 command: [sh, -c, 'rm -f SCRATCH/sick; exec sleep 1000']
                 startupProbe:
                   exec: {command: [sh, -c, 'test -e SCRATCH/started && ! test -e SCRATCH/sick']}
-                  periodSeconds: 1
+                  periodSeconds: 4
                   timeoutSeconds: 60
                   failureThreshold: 1000
                 readinessProbe:
-                  {exec: {command: [test, -e, SCRATCH/ready]}, periodSeconds: 1, timeoutSeconds: 9}
+                  {exec: {command: [test, -e, SCRATCH/ready]}, periodSeconds: 4, timeoutSeconds: 9}
                 livenessProbe:
                   exec: {command: [sh, -c, '! test -e SCRATCH/sick']}
                   periodSeconds: 1
