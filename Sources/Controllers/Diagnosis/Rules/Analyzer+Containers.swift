@@ -46,9 +46,14 @@ extension Analyzer {
             return termination(end, status, of: pod, workload)
         }
         guard reason.contains("Image") else {
+            // A node reports these two between the back-offs of one and the same failure.
+            let isStartError: Bool = ["CreateContainerError", "RunContainerError"].contains(reason)
+            let subject: String = Self.subject(status, of: pod) + " cannot start"
             var finding = Finding(
-                workload.id, Finding.ReportedReason(rawValue: reason),
-                "container \(status.name) cannot start: " + reason
+                workload.id,
+                Finding.ReportedReason(
+                    rawValue: isStartError ? Finding.Reason.startError.rawValue : reason),
+                isStartError ? subject : "\(subject): \(reason)"
             ).quoting(waiting.message, of: pod)
             finding.suspects = [Suspect(workload.id, ["template"])]
             finding.explainedBy = pod.spec.references(in: pod.namespace).map(\.object)
@@ -72,13 +77,17 @@ extension Analyzer {
         return finding
     }
 
+    private static func subject(_ status: ContainerStatus, of pod: Pod) -> String {
+        let isInit: Bool = pod.spec.initContainers.contains { $0.name == status.name }
+        return (isInit ? "init container " : "container ") + status.name
+    }
+
     func termination(
         _ end: CoreV1.ContainerStateTerminated, _ status: ContainerStatus, of pod: Pod,
         _ workload: Workload
     ) -> Finding {
         let container: Container = pod.spec.container(status.name)
-        let isInit: Bool = pod.spec.initContainers.contains { $0.name == status.name }
-        let subject: String = (isInit ? "init container " : "container ") + status.name
+        let subject: String = Self.subject(status, of: pod)
         if end.reason == "OOMKilled" {
             let limit: String =
                 container.resources.limits["memory"].map { "at its memory limit of \($0)" }
