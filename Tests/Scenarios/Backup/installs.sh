@@ -24,7 +24,8 @@ for manifest in "${@:3}"; do
     scope=$(sed -n 's#^namespace/\([^ ]*\).*#--namespace=\1#p' "$T/said" | head -1)
     good=$(moment)
     content "$manifest" "$T/before"
-    must kubectl delete -f "$manifest"
+    # A namespace may take its objects with it before kubectl gets to them.
+    must kubectl delete --ignore-not-found -f "$manifest"
     must k restore "${scope:---all}" "${from[@]}" --to "$good" --yes --no-wait
     grep -v '^create' "$T/said"
     content "$manifest" "$T/after"

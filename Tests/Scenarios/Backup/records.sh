@@ -98,6 +98,9 @@ point=$(grep -om1 '^before-restore-[0-9a-f]*' "$T/heard")
 earlier=$(grep -o '^before-restore-[0-9a-f]*' "$T/heard" | sed -n 2p)
 must says 'configmaps shop/note' k backup list "$point"
 must says '^claim shop/data-app-0 +the backup of' k backup list "$earlier"
+echo damaged > "$HOME/.keelson/restore-points/9999.snapshot"
+must fails_with 'restore point .*9999.snapshot cannot be read' k backup verify
+rm "$HOME/.keelson/restore-points/9999.snapshot"
 must k restore --to "$point" --yes
 must k get configmap note -n shop
 

@@ -36,7 +36,7 @@ must guide 'delete namespace'
 eventually test ! -e "$DISKS/$volume"
 must says 'data-app-0' guide history
 must guide 'restore -n shop --to'
-grep 'from the backup of .* before the objects' "$T/said" || fail "the plan has no time for the volume"
+grep 'from the backup of .*, [0-9a-z]* old' "$T/said" || fail "the plan has no time for the volume"
 has_rows
 eventually is_clean
 must guide 'backup uninstall'

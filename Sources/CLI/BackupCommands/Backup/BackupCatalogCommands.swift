@@ -208,6 +208,18 @@ struct BackupVerifyCommand: LocationCommand {
     /// Retention does not keep their volume backups, so one that is gone is a warning.
     private func verifyRestorePoints(_ session: Session) {
         let points = RestorePoints(session)
+        session.attempt {
+            for (path, error) in try points.unreadable(keyFile: encryptionKeyFile) {
+                let text: String = PlainText.line(
+                    "the restore point \(path) cannot be read: \(session.describe(error))")
+                if [.missingKey(path: path), .wrongKey(path: path)].contains(error as? ArchiveError)
+                {
+                    Standard.complain("Warning: " + text)
+                } else {
+                    session.tell("error: " + text)
+                }
+            }
+        }
         for point in points.all() {
             session.attempt {
                 for gap in try points.contents(of: point.name)?.record.gaps ?? [] {

@@ -62,6 +62,20 @@ struct RestorePoints {
         return (local + pruned).sorted { $0.record.time > $1.record.time }
     }
 
+    /// The files that `all` leaves out because it cannot open them, whichever cluster they are of.
+    func unreadable(keyFile: String?) throws -> [(name: String, error: any Error)] {
+        let keys = try BackupKeys(file: keyFile)
+        return RestorePoint.localFiles().prefix(Self.listedMax).compactMap { path in
+            do {
+                _ = try OpenedBackup(
+                    path, at: nil, cluster: nil, keys: keys, providers: ProviderKeys())
+                return nil
+            } catch {
+                return (path, error)
+            }
+        }
+    }
+
     /// What a restore point holds, read in full; nil if none has the name.
     func contents(of name: String) throws -> (record: BackupRecord, objects: [ObjectName])? {
         if let point = try localFile(named: name).map(Self.open) {
