@@ -62,6 +62,15 @@ struct EtcdEntry {
             }
     }
 
+    /// A request of the v2 API has a method and a path, and users' keys lie below `/1`.
+    var writesVersion2Key: Bool {
+        guard case .request(let bytes) = content,
+            let request = try? WireFields(decoding: ProtobufReader(bytes))
+        else { return false }
+        return ["PUT", "POST"].contains(String(decoding: request[2], as: UTF8.self))
+            && request[3].starts(with: "/1/".utf8)
+    }
+
     /// - Parameter auth: the users and roles at this entry.
     func translation(under auth: AuthState) -> Translation {
         switch content {

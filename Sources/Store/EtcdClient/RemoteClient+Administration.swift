@@ -18,7 +18,9 @@ extension RemoteClient {
     package func members() async throws(GRPCStatus) -> Answered<[WireMember]> {
         try await administer("Cluster/MemberList", isRepeatable: true) {
             $0.write(1, true)
-        } decode: { try WireMember.list($0) }
+        } decode: {
+            try WireMember.list($0)
+        }
     }
 
     /// Adds a member; answers with its identifier and all members.
@@ -55,21 +57,37 @@ extension RemoteClient {
     /// What the member at the endpoint knows of itself.
     package func status() async throws(GRPCStatus) -> Answered<WireStatus> {
         try await administer("Maintenance/Status", isRepeatable: true) { _ in
-        } decode: { try WireStatus(decoding: $0) }
+        } decode: {
+            try WireStatus(decoding: $0)
+        }
     }
 
     /// The hash of the history of the member at the endpoint, up to `revision`; zero for all.
     package func hash(upTo revision: Revision) async throws(GRPCStatus) -> Answered<WireHash> {
         try await administer("Maintenance/HashKV", isRepeatable: true) {
             $0.write(1, revision.rawValue)
-        } decode: { try WireHash(decoding: $0) }
+        } decode: {
+            try WireHash(decoding: $0)
+        }
     }
 
     /// The alarms that are raised.
     package func alarms() async throws(GRPCStatus) -> [Alarm] {
         try await administer("Maintenance/Alarm", isRepeatable: true) {
             WireAlarmRequest().encode(into: &$0)
-        } decode: { try Alarm.list($0) }.body
+        } decode: {
+            try Alarm.list($0)
+        }.body
+    }
+
+    /// Raises an alarm.
+    package func raise(_ alarm: Alarm) async throws(GRPCStatus) {
+        _ = try await administer("Maintenance/Alarm", isRepeatable: true) { writer in
+            writer.write(1, WireAlarmRequest.Action.activate.rawValue)
+            writer.write(2, alarm.member.rawValue)
+            writer.write(3, UInt64(alarm.kind.rawValue))
+        } decode: { _ in
+        }
     }
 
     /// Clears all alarms; answers with those that were raised.
@@ -81,14 +99,18 @@ extension RemoteClient {
                 writer.write(1, UInt64(2))
                 writer.write(2, alarm.member.rawValue)
                 writer.write(3, UInt64(alarm.kind.rawValue))
-            } decode: { try Alarm.list($0) }.body
+            } decode: {
+                try Alarm.list($0)
+            }.body
         }
         return cleared
     }
 
     /// Returns the space that is free to the file system, at the member at the endpoint.
     package func defragment() async throws(GRPCStatus) {
-        _ = try await administer("Maintenance/Defragment") { _ in } decode: { _ in }
+        _ = try await administer("Maintenance/Defragment") { _ in
+        } decode: { _ in
+        }
     }
 
     /// The text of a page that the first endpoint shows, such as `/metrics`.
@@ -109,7 +131,9 @@ extension RemoteClient {
     ) async throws(GRPCStatus) -> Answered<[WireMember]> {
         try await administer("Cluster/\(method)") {
             request.encode(into: &$0)
-        } decode: { try WireMember.list($0) }
+        } decode: {
+            try WireMember.list($0)
+        }
     }
 
     private func administer<Body: Sendable>(

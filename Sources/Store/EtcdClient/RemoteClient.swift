@@ -70,8 +70,15 @@ package final class RemoteClient: KeyValueClient {
 
     /// Grants a lease.
     package func grantLease(ttlSeconds: Int64) async throws(KeyValueFailure) -> LeaseID {
+        try await grantLease(.zero, ttlSeconds: ttlSeconds)
+    }
+
+    /// Grants the lease of an ID; zero lets the store choose.
+    package func grantLease(_ id: LeaseID, ttlSeconds: Int64) async throws(KeyValueFailure)
+        -> LeaseID
+    {
         var writer = GRPCCall.messageWriter()
-        WireLeaseGrant(ttlSeconds: ttlSeconds).encodeRequest(into: &writer)
+        WireLeaseGrant(ttlSeconds: ttlSeconds, id: id).encodeRequest(into: &writer)
         let answer = try await ask("Lease/LeaseGrant", writer, .change) {
             try WireLeaseGrant(answer: $0).id
         }

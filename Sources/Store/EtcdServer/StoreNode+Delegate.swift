@@ -30,7 +30,10 @@ extension StoreNode: MemberServiceDelegate {
             switch event {
             case .becameLeader(let term): log.info("became leader", metadata: ["term": "\(term)"])
             case .leaderChanged(let leader, let term):
-                if leader != .zero { leaderSince = HostClock.instant }
+                if leader != .zero {
+                    leaderSince = HostClock.instant
+                    if origin == .etcd { noteElection() }
+                }
                 log.info(
                     leader == .zero ? "lost the leader" : "leader changed",
                     metadata: [
@@ -84,7 +87,8 @@ extension StoreNode: MemberServiceDelegate {
                     let nanoseconds = HostClock.instant.nanoseconds(since: began)
                     self.metrics.backendCommits.observe(nanoseconds: nanoseconds)
                 case .success(.snapshotInstalled(.success)):
-                    self.metrics.snapshotInstalls.observe(nanoseconds: HostClock.instant.nanoseconds(since: began))
+                    self.metrics.snapshotInstalls.observe(
+                        nanoseconds: HostClock.instant.nanoseconds(since: began))
                 default: break
                 }
                 completion.value(result)
@@ -130,7 +134,7 @@ extension StoreNode: PeerLinksOwner {
             id: member.id, clusterID: member.clusterID, appliedIndex: member.appliedIndex,
             isMember: appliedMembers.contains(member.id),
             peerURLs: settings.advertisePeerURLs.sortedTexts, members: members,
-            appliedMembers: appliedMembers)
+            appliedMembers: appliedMembers, origin: origin)
     }
 
     func received(_ message: PeerMessage) {

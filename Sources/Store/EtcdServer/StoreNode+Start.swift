@@ -20,20 +20,21 @@ extension StoreNode {
         do {
             try settings.check()
             reserve.releaseForStart()
-            if let database = try MigrationDirectory(folder.root, disk: disk).claim(walDirectory: settings.walDirectory) {
+            if let database = try MigrationDirectory(folder.root, disk: disk).claim(
+                walDirectory: settings.walDirectory)
+            {
                 log.warning(
                     "cannot check that etcd has not run since the migration: keep its service disabled",
                     metadata: ["database": "\(database)"])
             }
             try folder.prepare()
             guard !folder.isRemoved else { throw StartError.removed }
-            if disk.exists(folder.divergedPath), !settings.forcesNewCluster {
-                throw StartError.diverged(folder.memberPath)
-            }
+            if !settings.forcesNewCluster { try folder.refuseDiverged() }
             record = try folder.readRecord()
             credentials = try Credentials(settings.auth)
             peerFiles = try peerTLSFiles()
             if record == nil { record = try makeRecord() }
+            origin = settings.forcesNewCluster && folder.origin == .empty ? nil : folder.origin
             try claimDirectory()
             try loop.submit { try self.open() }.wait()
             try bind()
@@ -69,7 +70,8 @@ extension StoreNode {
         let ignored: [String] = settings.ignoredFlags + [settings.discoveryFlag].compactMap(\.self)
         guard !ignored.isEmpty else { return }
         log.warning(
-            "flags have no effect in Keelson", metadata: ["flags": "\(ignored.joined(separator: ","))"])
+            "flags have no effect in Keelson",
+            metadata: ["flags": "\(ignored.joined(separator: ","))"])
     }
 
     /// Who this member is, at its first start.
@@ -78,6 +80,11 @@ extension StoreNode {
             throw SettingsError.unsupported(
                 flag: flag, reason: "list the members in --initial-cluster")
         }
+        try folder.refuseEtcdLog(
+            in: settings.walDirectory,
+            remedy:
+                ", and this store would start empty: run `keelson migrate`, or name another --wal-dir"
+        )
         let settings = settings
         let mine = settings.advertisePeerURLs.sortedTexts
         let record: MemberRecord
@@ -97,6 +104,7 @@ extension StoreNode {
                 answer.members.contains { $0.id == record.memberID && $0.hasServed }
             }
             guard !hasServed else { throw StartError.hasServed(record.memberID) }
+            if record.members.count > 1 { try folder.replace(folder.foundedPath, with: "") }
         }
         try folder.write(record)
         return record
@@ -145,7 +153,8 @@ extension StoreNode {
                 timeout: .seconds(2), loop: loop, unixPath: url.socketPath)
         }
         // A peer that does not answer this either is down.
-        for (url, page) in zip(urls, pages.map { try? $0.wait() }) where page?.contains("\"etcdserver\"") == true {
+        for (url, page) in zip(urls, pages.map { try? $0.wait() })
+        where page?.contains("\"etcdserver\"") == true {
             throw StartError.peerIsEtcd(url)
         }
     }
@@ -195,8 +204,11 @@ extension StoreNode {
             let own = record.memberID
             record.members.removeAll { $0.0 != own }
             try Member.makeAlone(
-                configuration: configuration, disk: disk, backends: backends, now: HostClock.instant)
-            if disk.exists(folder.divergedPath) { try disk.remove(folder.divergedPath) }
+                configuration: configuration, disk: disk, backends: backends, now: HostClock.instant
+            )
+            for path in [folder.divergedPath, folder.foundedPath] where disk.exists(path) {
+                try disk.remove(path)
+            }
             try folder.write(record)
         }
         let opened = try Member.open(
@@ -239,7 +251,8 @@ extension StoreNode {
         configuration.initialMembers = record.hasJoined ? [] : record.members
         configuration.tickNanoseconds = Int64(settings.heartbeatMilliseconds) * 1_000_000
         configuration.commitTicks = max(1, 5_000 / settings.heartbeatMilliseconds)
-        configuration.quietCommitTicks = settings.quietCommitMilliseconds / settings.heartbeatMilliseconds
+        configuration.quietCommitTicks =
+            settings.quietCommitMilliseconds / settings.heartbeatMilliseconds
         configuration.raft.electionTicks = electionTicks
         configuration.raft.termBlock = RaftConfiguration.standardTermBlock
         configuration.raft.snapshotPauseTicksMax = 60_000 / settings.heartbeatMilliseconds
@@ -260,14 +273,18 @@ extension StoreNode {
     /// Binds all ports, the peers' first.
     private func bind() throws {
         for url in settings.listenPeerURLs {
-            peerPorts.append(try bound(url, "peers") { [links] in
-                if let path = url.socketPath {
-                    return links!.port.bind(unixPath: path, usesTLS: url.isSecure).map { 0 }
-                }
-                return links!.port.bind(host: url.bindHost, port: url.port, usesTLS: url.isSecure)
-            })
+            peerPorts.append(
+                try bound(url, "peers") { [links] in
+                    if let path = url.socketPath {
+                        return links!.port.bind(unixPath: path, usesTLS: url.isSecure).map { 0 }
+                    }
+                    return links!.port.bind(
+                        host: url.bindHost, port: url.port, usesTLS: url.isSecure)
+                })
         }
-        if settings.checksCorruptionAtStart { try loop.flatSubmit { self.checkCorruptionAtStart() }.wait() }
+        if settings.checksCorruptionAtStart {
+            try loop.flatSubmit { self.checkCorruptionAtStart() }.wait()
+        }
         let tls: TLSFiles? = try clientTLSFiles()
         clientPorts = try bindClients(settings.listenClientURLs, "clients", tls) {
             $0.servesHTTP = settings.listenClientHTTPURLs.isEmpty
@@ -288,7 +305,9 @@ extension StoreNode {
     ) throws -> [Int] {
         var ports: [Int] = []
         for (place, url) in urls.enumerated() {
-            let same: [Int] = urls.indices.filter { $0 == place || urls[$0].sharesAddress(with: url) }
+            let same: [Int] = urls.indices.filter {
+                $0 == place || urls[$0].sharesAddress(with: url)
+            }
             guard same[0] == place else {
                 ports.append(ports[same[0]])
                 continue
@@ -307,7 +326,9 @@ extension StoreNode {
         return ports
     }
 
-    private func clientRouter(_ url: ServerURL, _ adjust: (ClientRouter) -> Void) -> any StreamRouter {
+    private func clientRouter(_ url: ServerURL, _ adjust: (ClientRouter) -> Void)
+        -> any StreamRouter
+    {
         let limited: ClientRouter = ClientRouter(router, pages)
         if !url.isSecure, url.socketPath == nil, !settings.allowedHosts.contains("*") {
             limited.allowedHosts = settings.allowedHosts
@@ -373,7 +394,9 @@ extension ServerURL {
 
     /// Port zero is another port each time.
     fileprivate func sharesAddress(with other: ServerURL) -> Bool {
-        guard socketPath == nil, other.socketPath == nil else { return socketPath == other.socketPath }
+        guard socketPath == nil, other.socketPath == nil else {
+            return socketPath == other.socketPath
+        }
         return port != 0 && port == other.port && bindHost == other.bindHost
     }
 }

@@ -36,10 +36,11 @@ extension StoreNode {
         guard !hasEnded else { return }
         scheduleTick()
         let now = HostClock.instant
-        member.tick(now)
+        if !awaitsFounders() { member.tick(now) }
         guard !hasEnded else { return }
         router.expire(NIODeadline.now())
-        let isAlone: Bool = member.membership.voters == [member.id] && member.membership.learners.isEmpty
+        let isAlone: Bool =
+            member.membership.voters == [member.id] && member.membership.learners.isEmpty
         if !isAlone || !links.links.isEmpty { links.tick(now) }
         expireRanges(now)
         credentials.tick(now, member)
@@ -53,6 +54,16 @@ extension StoreNode {
         measureTick(now)
         finishTurn()
         turn.schedule()
+    }
+
+    /// A member that is founded empty gives the others five seconds to say that they have etcd's data.
+    private func awaitsFounders() -> Bool {
+        guard origin == .empty, member.term <= Term(1),
+            foundingTicks * settings.heartbeatMilliseconds < 5_000,
+            links.connected.count + 1 < record.members.count
+        else { return false }
+        foundingTicks += 1
+        return true
     }
 
     /// Ends the streams of clients that asked to be told when there is no leader.

@@ -92,6 +92,8 @@ package final class StoreNode: @unchecked Sendable {
     var isLearner = false
     var publication = Publication.due
     var isReady = false
+    var origin: MemberOrigin?
+    var foundingTicks: Int = 0
     var isStopping = false
     var isLeaving = false
     var hasEnded = false

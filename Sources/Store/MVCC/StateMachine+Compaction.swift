@@ -24,7 +24,12 @@ extension StateMachine {
             budget -= 1
             sweepCursor = rest ?? next
         }
-        if sweepCursor == nil { meta.sweptRevision = compactRevision }
+        if sweepCursor == nil {
+            if meta.sweptRevision != compactRevision {
+                keepsCompactedDeletion = hasCompactedDeletion
+            }
+            meta.sweptRevision = compactRevision
+        }
         return isCompacting
     }
 

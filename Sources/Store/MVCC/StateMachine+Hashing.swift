@@ -30,6 +30,22 @@ extension StateMachine {
     /// member has removed another part of the compacted records.
     package var settledHistoryHash: UInt64? { sweepCursor == nil ? historyHash : nil }
 
+    /// That hash, unless a member with the same data may have another one.
+    package var comparableHistoryHash: UInt64? { keepsCompactedDeletion ? nil : settledHistoryHash }
+
+    /// Whether the history has a deletion of the compact revision. A member that comes from etcd
+    /// before 3.4.34 or 3.5.16 lacks it, and so has another hash for the same data.
+    package var hasCompactedDeletion: Bool {
+        guard compactRevision > .zero else { return false }
+        var isFound: Bool = false
+        visitHistory(from: compactRevision) { record, _ in
+            guard record.modRevision == compactRevision else { return false }
+            isFound = record.version == 0
+            return !isFound
+        }
+        return isFound
+    }
+
     /// The hash of history up to a revision, zero for the newest: of all records from the compact
     /// revision on, and of the versions in force before it that still were at it. Members agree on
     /// it at equal revision and compact revision (etcd's HashKV). Reads all of history.

@@ -18,6 +18,7 @@ extension StateMachine {
         try loadRecords()
         try attachKeys()
         if meta.sweptRevision < meta.compactRevision { sweepCursor = [] }
+        if sweepCursor == nil { keepsCompactedDeletion = hasCompactedDeletion }
         if limits.mutation.isActive(.revisionFromLastKeptRecord) {
             meta.revision = max(Revision(1), newestLiveRevision())
         }

@@ -45,6 +45,8 @@ package struct StateMachine {
     var sweepCursor: Bytes?
     /// The sum of the contributions of all records in the index.
     var historyHash: UInt64 = 0
+    /// `hasCompactedDeletion` as of the end of the last compaction.
+    var keepsCompactedDeletion: Bool = false
 
     /// The newest revision; counts commands that changed keys, from 1 for a new store.
     package var revision: Revision { meta.revision }

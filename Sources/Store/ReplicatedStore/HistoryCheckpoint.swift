@@ -6,7 +6,7 @@ package import Raft
 package struct HistoryCheckpoint: Sendable, Equatable {
     package var entry: EntryID
     package var revision: Revision
-    /// Zero if a compaction was running.
+    /// Zero if it cannot be compared, as during a compaction.
     package var hash: UInt64
 
     package init(entry: EntryID, revision: Revision, hash: UInt64) {
@@ -72,7 +72,8 @@ extension Member {
     /// The checkpoint of the last applied entry. It is `mutating` so that the store is not copied.
     mutating func checkpoint() -> HistoryCheckpoint {
         HistoryCheckpoint(
-            entry: store.appliedEntry, revision: store.revision, hash: store.settledHistoryHash ?? 0
+            entry: store.appliedEntry, revision: store.revision,
+            hash: store.comparableHistoryHash ?? 0
         )
     }
 }
@@ -80,6 +81,9 @@ extension Member {
 extension MemberService {
     /// The checkpoint of the last applied entry.
     package var checkpoint: HistoryCheckpoint { member.checkpoint() }
+
+    /// See `StateMachine.hasCompactedDeletion`.
+    package var hasCompactedDeletion: Bool { member.store.hasCompactedDeletion }
 
     /// Looks for a peer's checkpoint in this member's history.
     package func compare(_ other: HistoryCheckpoint) -> HistoryComparison {

@@ -17,7 +17,7 @@ extension Membership {
     }
 
     /// Reads what `encoded` wrote.
-    init(decoding bytes: Bytes) throws(DecodingError) {
+    package init(decoding bytes: Bytes) throws(DecodingError) {
         var reader = ByteReader(bytes)
         guard try reader.read(UInt8.self) == 1 else {
             throw .invalid(field: "membership version", offset: 0)

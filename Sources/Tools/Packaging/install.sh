@@ -70,7 +70,7 @@ remove() {
     for directory in /var/lib /var/lib/private; do
         rm -rf "$directory/keelson" "$directory/keelson-store" "$directory/keelson-store-backups"
     done
-    rm -rf /etc/keelson /etc/default/keelson-server /etc/default/keelson-agent /etc/default/keelson-store
+    rm -rf /etc/keelson /etc/keelson-store.yaml /etc/default/keelson-server /etc/default/keelson-agent /etc/default/keelson-store
     echo "uninstalled, and deleted the data"
 }
 

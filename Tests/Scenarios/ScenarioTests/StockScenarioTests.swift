@@ -59,6 +59,15 @@ struct FullStockScenarioTests {
         try Scenario.run("Store/move")
     }
 
+    @Test func `seeded histories of etcd move by hand, with steps out of order`() throws {
+        for first in ["1", "26", "51", "76"] { try Scenario.run("Store/histories", first, "25") }
+    }
+
+    @Test(arguments: ["Store/cut-over", "Store/static-pod"])
+    func `the command replaces etcd, and brings it back`(name: String) throws {
+        try Scenario.run(name)
+    }
+
     @Test(arguments: ["history", "recording"])
     func `a deleted installation comes back with one command`(source: String) throws {
         try Scenario.run(

@@ -96,6 +96,33 @@ import Testing
         }
     }
 
+    @Test(
+        arguments: [
+            (.empty, "origin:etcd", 7, "http://other", true),
+            (.etcd, "origin:empty", 7, "http://other", true),
+            (.empty, "origin:etcd", 8, "http://m1", true),
+            (.empty, "origin:etcd", 8, "http://other", false),
+            (.empty, "origin:empty", 7, "http://m1", false),
+            (.etcd, "feature:x", 7, "http://m1", false),
+            (nil, "origin:etcd", 7, "http://m1", false),
+        ] as [(MemberOrigin?, String, UInt64, String, Bool)])
+    func `an empty founder and a migrated member do not form one cluster`(
+        own: MemberOrigin?, other: String, cluster: UInt64, url: String, conflicts: Bool
+    ) {
+        let facts = PeerFacts(
+            id: PeerID(2), clusterID: 7, appliedIndex: .zero, isMember: true, peerURLs: [],
+            members: [
+                MemberDescription(
+                    id: PeerID(1), attributes: MemberAttributes(peerURLs: ["http://m1"]),
+                    isLearner: false)
+            ],
+            appliedMembers: [], origin: own)
+        let greeting = PeerGreeting(
+            purpose: .messages, clusterID: cluster, from: PeerID(1), to: PeerID(2),
+            appliedIndex: .zero, peerURLs: [url, other])
+        #expect(MemberOrigin.conflicts(greeting, facts) == conflicts)
+    }
+
     @Test func `only members of the cluster are let in`() {
         #expect(refusal() == nil)
         #expect(refusal(cluster: 8) == .otherCluster)

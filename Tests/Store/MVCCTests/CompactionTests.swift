@@ -72,7 +72,10 @@ import Testing
         // (#18089), though a watch may start there (#19179).
         try store.succeed(.compact(Revision(8)))
         try store.compactAll()
+        // A member from an older etcd lacks that deletion, so the hashes are not compared.
+        #expect(store.machine.comparableHistoryHash == nil)
         try store.kill()
+        #expect(store.machine.comparableHistoryHash == nil)
         let slice = store.machine.events(
             from: Revision(8), wantsPrevious: true, recordsMax: 100, bytesMax: 10_000,
             isWanted: { _ in true })
@@ -85,6 +88,7 @@ import Testing
         try store.succeed(.compact(Revision(9)))
         try store.compactAll()
         #expect(store.machine.keyCount == 2)
+        #expect((store.machine.comparableHistoryHash == nil) == store.machine.hasCompactedDeletion)
     }
 
     @Test mutating func `a key may come and go within the compact revision`() throws {

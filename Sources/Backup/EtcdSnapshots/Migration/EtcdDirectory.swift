@@ -22,6 +22,8 @@ final class EtcdDirectory {
         self.logPath = logPath ?? path + "/member/wal"
         self.disk = disk
         _ = try disk.list(path)
+        // An interrupted rollback may be between the old member directory and the new one.
+        guard !disk.exists(path + "/.keelson-roll-back/revision") else { return }
         guard disk.exists(databasePath) else {
             throw EtcdFileError("\(path) is not a data directory of etcd: it has no member/snap/db")
         }
@@ -128,6 +130,21 @@ final class EtcdDirectory {
             throw EtcdFileError("neither a snapshot nor the log has entry \(applied.next)")
         }
         return membership.members
+    }
+
+    /// Whether keys of the v2 API are in the newest snapshot, or were written since.
+    var hasVersion2Data: Bool {
+        // The copy reports files that cannot be read.
+        let snapshot: (index: LogIndex, store: JSON)? = try? raftSnapshot(through: LogIndex(.max))
+        let root: JSON? = snapshot?.store["Root"]
+        if root["Children"]["1"]["Children"].objectValue?.members.isEmpty == false { return true }
+        guard var log = try? log(from: snapshot?.index ?? .zero) else { return false }
+        while let hasMore = try? log.read(isStopped: false) {
+            if log.entries.contains(where: \.writesVersion2Key) { return true }
+            guard hasMore else { break }
+            log.entries = ArraySlice(Array(log.entries.suffix(1_000)))
+        }
+        return false
     }
 
     /// The newest of the files `TERM-INDEX.snap` that has no later entry than this one.

@@ -16,30 +16,34 @@ package final class EtcdMigration {
     private static let attemptsMax: Int = 4
     private static let pollInterval: Duration = .milliseconds(20)
     /// How long a store that has begun to start may take to answer.
-    private static let startTime: Duration = .seconds(120)
-    /// How long etcd may take from opening its port to locking its directory.
-    private static let lockTime: Duration = .seconds(10)
-    private static let probe = RangeRequest(KeyRange(key: [0]), isCountOnly: true)
+    static let startTime: Duration = .seconds(120)
+    static let probe = RangeRequest(KeyRange(key: [0]), isCountOnly: true)
 
     /// Is told each step, as a sentence.
     package var report: (String) -> Void = { _ in }
     /// Is called with a directory that has the complete member, before a store can see it.
     package var prepareFiles: (String) throws -> Void = { _ in }
+    /// Stops etcd and starts the store; nil if the operator does that.
+    package var service: (any EtcdService)?
+    package var dropsVersion2Data: Bool = false
 
-    private let disk = PosixDisk()
-    private let source: EtcdDirectory
-    private let target: MigrationDirectory
-    private let targetPath: String
-    private let client: RemoteClient
-    private let endpoint: EtcdEndpoint
-    private let onFault: @Sendable (BackendError) -> Never
+    let disk = PosixDisk()
+    let source: EtcdDirectory
+    let target: MigrationDirectory
+    let targetPath: String
+    let client: RemoteClient
+    /// Those of `client`.
+    let settings: RemoteSettings
+    var endpoint: EtcdEndpoint { settings.endpoints[0] }
+    let onFault: @Sendable (BackendError) -> Never
     /// The copies that have failed since the last one was ready.
     private var failures: Int = 0
+    private var hasStoppedEtcd: Bool = false
 
     /// - Parameter client: reaches this member, first under etcd and then under Keelson.
     package init(
         from directory: String, logDirectory: String?, to dataDirectory: String,
-        client: RemoteClient, endpoint: EtcdEndpoint,
+        client: RemoteClient, settings: RemoteSettings,
         onFault: @escaping @Sendable (BackendError) -> Never
     ) throws {
         source = try EtcdDirectory(directory, logPath: logDirectory, disk: disk)
@@ -47,11 +51,23 @@ package final class EtcdMigration {
         target = MigrationDirectory(dataDirectory, disk: disk)
         targetPath = dataDirectory
         self.client = client
-        self.endpoint = endpoint
+        self.settings = settings
         self.onFault = onFault
     }
 
+    /// If it fails after it has stopped etcd, it starts etcd again, unless the store may have taken writes.
     package func run() async throws {
+        do {
+            try await migrate()
+        } catch {
+            guard hasStoppedEtcd, let service, !target.hasKnownLeader else { throw error }
+            report("The move has failed, so etcd is started again.")
+            try await returnToUnchangedEtcd(service)
+            throw error
+        }
+    }
+
+    private func migrate() async throws {
         if target.isInUse {
             guard try source.holdIfStopped(), let record = try target.record(),
                 try record.fingerprint
@@ -64,13 +80,18 @@ package final class EtcdMigration {
             source.release()
             report(
                 "The member has moved already. Waiting for the store on \(targetPath) to answer.")
+            if service?.isPrepared == true { try await service?.startStore() }
             return try await awaitStore(record, from: Revision(record.comparedRevision))
         }
-        if try !source.holdIfStopped(), try target.record() == nil {
+        // With a service, etcd's settings are saved before its endpoint is asked. So a member that has lost
+        // its cluster can be stopped, and moved from its directory.
+        if service == nil, try !source.holdIfStopped(), try target.record() == nil {
             report("Connecting to etcd.")
             _ = try await checkEndpoint()
         }
+        try checkVersion2Data()
         try target.open()
+        try await service?.prepare()
         while true {
             try await refuseOtherDirectory()
             let wasStopped: Bool = try source.holdIfStopped()
@@ -97,21 +118,6 @@ package final class EtcdMigration {
         }
     }
 
-    /// An old copy of etcd's directory looks like that of a stopped member, but the member still listens.
-    private func refuseOtherDirectory() async throws {
-        let deadline: ContinuousClock.Instant = .now + Self.lockTime
-        while try source.holdIfStopped(), await endpoint.acceptsConnections() {
-            source.release()
-            guard ContinuousClock.now < deadline else {
-                throw EtcdFileError(
-                    "a server listens at \(endpoint), but none runs on \(source.path), which may be an old copy: "
-                        + "give the --data-dir of the running etcd, or this member's own URL with --endpoints"
-                )
-            }
-            try await Task.sleep(for: .milliseconds(200))
-        }
-    }
-
     private func move(resuming isResumed: Bool) async throws -> (MigrationRecord, Revision) {
         let replica: EtcdReplica
         if isResumed, let record = try target.record() {
@@ -122,12 +128,24 @@ package final class EtcdMigration {
             try replica.commit()
             try target.write(replica.record)
         }
+        try checkSpace()
+        if try !source.holdIfStopped() { try replica.follow() }
+        try await checkOtherMembers(of: replica)
         if try !source.holdIfStopped() {
             try replica.follow()
             failures = 0
             report(
-                "Ready at revision \(replica.store.revision). When all members are, stop etcd and start the store."
-            )
+                "Ready at revision \(replica.store.revision)."
+                    + (service == nil
+                        ? " When all members are, stop etcd and start the store." : ""))
+            if service != nil { try await awaitOtherCommands(following: replica) }
+        }
+        if let service {
+            report("Stopping etcd.")
+            hasStoppedEtcd = true
+            try await service.stopEtcd()
+        }
+        if try !source.holdIfStopped() {
             repeat {
                 try replica.follow()
                 try await Task.sleep(for: Self.pollInterval)
@@ -155,29 +173,10 @@ package final class EtcdMigration {
         return (record, revision)
     }
 
-    /// What the endpoint says of itself, if it is the member that the directory belongs to.
-    private func checkEndpoint() async throws -> Answered<WireStatus> {
-        let status: Answered<WireStatus> = try await client.status()
-        var log: EtcdLog = try source.log(from: LogIndex(.max))
-        _ = try log.read(isStopped: false)
-        guard status.header.clusterID == log.clusterID,
-            status.header.memberID == log.memberID.rawValue
-        else {
-            throw EtcdFileError(
-                "the endpoint is member \(MemberRecord.hex(status.header.memberID)), but \(source.path) belongs to "
-                    + "\(MemberRecord.hex(log.memberID.rawValue)): give that member's own URL with --endpoints"
-            )
-        }
-        guard !status.body.isLearner else {
-            throw EtcdFileError(
-                "this member is a learner, which serves no snapshot: promote it, or run this command once etcd has stopped"
-            )
-        }
-        return status
-    }
-
     private func copyRunning() async throws -> EtcdReplica {
         try target.discard()
+        // An alarm refuses leases, and the copy names it.
+        if try await checkEndpoint().body.errors.isEmpty { try await checkLogFollowsEndpoint() }
         // A linearizable read waits until etcd has applied the entry that made the last copy stale.
         _ = try await client.range(Self.probe, isSerializable: false)
         let status: WireStatus = try await checkEndpoint().body
@@ -259,8 +258,13 @@ package final class EtcdMigration {
         // etcd may only have crashed, and the cluster may need it back.
         source.release()
         report("Waiting for a store to start on \(targetPath).")
-        var probed: ContinuousClock.Instant = .now
+        try await service?.startStore()
+        let began: ContinuousClock.Instant = .now
+        var probed: ContinuousClock.Instant = began
         while !target.isInUse {
+            if let service, began.duration(to: .now) > service.startTime {
+                throw EtcdFileError("the store has not started. See its log")
+            }
             let isCurrent: Bool = try target.answerStore {
                 try MigrationRecord.fingerprint(of: source.databasePath, disk: disk)
                     == record.fingerprint
@@ -326,7 +330,18 @@ package final class EtcdMigration {
                 }
                 hasReported = true
             } catch let status as GRPCStatus {
-                guard answered.duration(to: .now) < Self.startTime else {
+                let listens: Bool = await endpoint.acceptsConnections()
+                // A login needs a majority.
+                if listens, settings.login != nil, !target.hasKnownLeader {
+                    answered = .now
+                    if !exchange(&hasReported, with: true) {
+                        report("The store is running, and waits for a majority of the members.")
+                    }
+                }
+                // A store that keeps exiting under its service will not answer later either.
+                let patience: Duration =
+                    listens ? Self.startTime : service?.startTime ?? Self.startTime
+                guard answered.duration(to: .now) < patience else {
                     throw EtcdFileError(
                         "the store has started, but does not answer: \(status.message). See its log"
                     )
@@ -338,7 +353,7 @@ package final class EtcdMigration {
 }
 
 /// A file that the client's thread writes.
-private final class Download: Sendable {
+final class Download: Sendable {
     private let state: Mutex<(file: any DiskFile, size: Int)>
 
     init(_ path: String) throws {

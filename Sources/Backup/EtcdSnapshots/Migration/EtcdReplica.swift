@@ -48,6 +48,13 @@ final class EtcdReplica {
 
     deinit { close() }
 
+    var members: [WireMember] {
+        let learners: [PeerID] = (try? Membership(decoding: store.membershipRecord))?.learners ?? []
+        return store.roster.map {
+            WireMember(id: $0.0.rawValue, attributes: $0.1, isLearner: learners.contains($0.0))
+        }
+    }
+
     func close() {
         if !exchange(&isClosed, with: true) { backend.close() }
     }

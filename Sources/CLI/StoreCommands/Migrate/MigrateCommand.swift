@@ -2,9 +2,11 @@ package import ArgumentParser
 internal import EtcdClient
 internal import EtcdSnapshots
 internal import FoundationEssentials
+internal import HostNetwork
 internal import HostSystem
 internal import NIOCore
 internal import Primitives
+internal import Storage
 
 /// `keelson migrate`: moves one member of an etcd cluster to `keelson store`.
 package struct MigrateCommand: ParsableCommand {
@@ -13,12 +15,12 @@ package struct MigrateCommand: ParsableCommand {
         abstract: "Move a member of etcd to keelson store, with a short outage.",
         discussion: """
             Run it on each member while etcd serves. It copies the member, compares all keys with \
-            etcd's, and follows etcd's log. When all members are ready, stop etcd and start keelson \
-            store with etcd's flags and the new --data-dir. The command ends when the store serves. \
-            It only reads etcd's directory, and can be interrupted and repeated. If etcd has \
-            authentication, it needs a user or certificate with the role root.
+            etcd's, and follows etcd's log. With --unit or --static-pod it waits until all members \
+            are ready, stops etcd and starts the store; otherwise you do that. The command ends when \
+            the store serves, and can be interrupted and repeated. If etcd has authentication, it \
+            needs a user or certificate with the role root.
 
-            keelson migrate /var/lib/etcd --data-dir /var/lib/keelson-store
+            keelson migrate /var/lib/etcd --data-dir /var/lib/keelson-store --unit etcd
             """)
     @Argument(
         help: ArgumentHelp(
@@ -26,6 +28,15 @@ package struct MigrateCommand: ParsableCommand {
     var source: String
     @Option(help: "The data directory to create for the store.") var dataDir: String
     @Option(help: "etcd's --wal-dir, if it has one.") var etcdWalDir: String?
+    @Option(help: "etcd's systemd unit, which keelson-store.service replaces.") var unit: String?
+    @Option(
+        help: ArgumentHelp("The manifest of etcd's static pod; needs --image.", valueName: "file"))
+    var staticPod: String?
+    @Option(help: "Keelson's image for kubeadm, which the node has or can pull.") var image: String?
+    @Flag(help: "Return to etcd, with all writes to the store; needs --unit or --static-pod.")
+    var rollBack: Bool = false
+    @Flag(name: .customLong("drop-v2-data"), help: "Move although etcd has keys of its v2 API.")
+    var dropsVersion2Data: Bool = false
     @OptionGroup var connection: ConnectionOptions
 
     package init() {}
@@ -51,16 +62,60 @@ package struct MigrateCommand: ParsableCommand {
         if connection.commandTimeout == nil {
             settings.callTimeout = max(settings.callTimeout, .seconds(15))
         }
-        let endpoint: EtcdEndpoint = settings.endpoints[0]
+        let (etcd, store): (String, String) = (
+            URL(filePath: source).path, URL(filePath: dataDir).path
+        )
+        let service: (any EtcdService)? = try service(from: etcd, to: store)
         try await withClient(settings) { client in
             let migration = try EtcdMigration(
-                from: URL(filePath: source).path, logDirectory: etcdWalDir, to: dataDir,
-                client: client, endpoint: endpoint,
+                from: etcd, logDirectory: etcdWalDir, to: dataDir, client: client,
+                settings: settings,
                 onFault: endOnFault())
             // Unbuffered, for a script that waits for the line that begins with "Ready".
             migration.report = { StandardStream.output.offer($0 + "\n") }
             migration.prepareFiles = { try RestoredOwner.adopt($0, in: dataDir) }
-            try await migration.run()
+            (migration.service, migration.dropsVersion2Data) = (service, dropsVersion2Data)
+            try await rollBack
+                ? migration.rollBack(through: Self.restorer(for: etcd)) : migration.run()
         }
+    }
+
+    private func service(from etcd: String, to store: String) throws -> (any EtcdService)? {
+        guard unit == nil || staticPod == nil else {
+            throw CommandFailure.badArguments("give --unit or --static-pod, but not both")
+        }
+        guard staticPod == nil ? image == nil : image?.isEmpty == false || rollBack else {
+            throw CommandFailure.badArguments("--static-pod and --image go together")
+        }
+        if let unit { return try EtcdUnit(unit, etcdDirectory: etcd, dataDirectory: store) }
+        if let staticPod {
+            return EtcdStaticPod(
+                URL(filePath: staticPod).path, image: image, etcdDirectory: etcd,
+                dataDirectory: store)
+        }
+        guard !rollBack else {
+            throw CommandFailure.badArguments("--roll-back needs --unit or --static-pod")
+        }
+        return nil
+    }
+
+    private static func restorer(for etcd: String) -> EtcdRestorer {
+        let program: String? = Spawn.find("etcdutl") ?? Spawn.find("etcdctl")
+        return EtcdRestorer(
+            export: { snapshot, output in
+                try EtcdSnapshot.export(
+                    SnapshotBackend(
+                        path: snapshot, disk: PosixDisk(), ending: .any, onFault: endOnFault()),
+                    to: output, disk: PosixDisk()
+                ).revision.rawValue
+            },
+            // Variables of etcdctl in this command's environment may conflict with the flags.
+            restore: program.map { path in
+                {
+                    try HostCommand.run(
+                        [path, "snapshot", "restore"] + $0, environment: ["ETCDCTL_API=3"])
+                }
+            },
+            adopt: { try RestoredOwner.adopt($0, in: etcd) })
     }
 }

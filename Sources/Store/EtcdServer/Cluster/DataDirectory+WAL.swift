@@ -13,6 +13,13 @@ extension DataDirectory {
         walDirectory.isEmpty ? logPath : walDirectory + "/log"
     }
 
+    func refuseEtcdLog(in walDirectory: String, remedy: String) throws {
+        guard !walDirectory.isEmpty, disk.exists(walDirectory),
+            try disk.list(walDirectory).contains(where: { $0.hasSuffix(".wal") })
+        else { return }
+        throw FolderError.damaged("\(walDirectory) holds etcd's log" + remedy)
+    }
+
     /// Makes sure that the log is where `walDirectory` says; moves it there from `member/log`.
     func placeLog(walDirectory: String) throws {
         let isInside: Bool = disk.exists(logPath + "/.")

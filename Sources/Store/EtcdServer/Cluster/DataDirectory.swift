@@ -100,6 +100,25 @@ struct DataDirectory {
     /// This file exists once the member has found that its history differs from the majority's.
     var divergedPath: String { memberPath + "/diverged" }
 
+    /// This file exists if the member has founded a cluster of several members without any data.
+    var foundedPath: String { memberPath + "/founded" }
+    /// This file exists once a migrated member has known a leader.
+    var electedPath: String { memberPath + "/elected" }
+
+    var origin: MemberOrigin? {
+        disk.exists(memberPath + "/migration.json")
+            ? .etcd : disk.exists(foundedPath) ? .empty : nil
+    }
+
+    /// Throws if the member has stopped for good.
+    func refuseDiverged() throws {
+        guard disk.exists(divergedPath) else { return }
+        let file: any DiskFile = try disk.open(divergedPath, .reading)
+        defer { file.close() }
+        let reason = String(decoding: try file.read(at: 0, count: 4_096), as: UTF8.self)
+        throw reason.isEmpty ? StartError.diverged(memberPath) : .other(reason)
+    }
+
     /// Whether the member was removed from its cluster.
     var isRemoved: Bool { disk.exists(memberPath + "/removed") }
 

@@ -12,7 +12,10 @@ internal import Transport
 struct HistoryDigest: Hashable, Sendable {
     var hash: UInt32
     var revision: Revision
+    /// Negative if the history has a deletion of that revision, which a migrated member may lack.
     var compactRevision: Revision
+
+    var compaction: Revision { Revision(abs(compactRevision.rawValue)) }
 }
 
 /// The state of `StoreNode.checkCorruptionIfDue`, and its verdict.
@@ -106,7 +109,7 @@ extension StoreNode {
             [self] results in
             var peers: [PeerID: HistoryDigest] = [:]
             for case (let link, .success(.hash(let digest))) in zip(asked, results)
-            where digest.revision == revision && digest.compactRevision == member.compactRevision {
+            where digest.revision == revision && digest.compaction == member.compactRevision {
                 peers[link.peer] = digest
             }
             func judge(_ own: HistoryDigest?) {
@@ -158,13 +161,14 @@ extension StoreNode {
         _ done: @escaping (HistoryDigest?) -> Void
     ) {
         do {
-            try hash(through: revision, isOver: isOver) { result in
+            try hash(through: revision, isOver: isOver) { [unowned self] result in
+                let sign: Int64 = !hasEnded && member.hasCompactedDeletion ? -1 : 1
                 // The next check takes a newer revision.
                 done(
                     (try? result.get()).map {
                         HistoryDigest(
                             hash: $0.hash, revision: $0.hashRevision,
-                            compactRevision: $0.compactRevision)
+                            compactRevision: Revision(sign * $0.compactRevision.rawValue))
                     })
             }
         } catch {
@@ -205,7 +209,7 @@ extension StoreNode {
         let suspects: [PeerID] = CorruptionCheck.suspects(digests, memberCount: memberCount)
         guard !suspects.isEmpty else {
             if digests.count == memberCount {
-                corruptionCheck.agreedCompaction = own.compactRevision
+                corruptionCheck.agreedCompaction = own.compaction
             }
             return log.info(
                 "finished corruption check",

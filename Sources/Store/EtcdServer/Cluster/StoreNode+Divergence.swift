@@ -47,13 +47,38 @@ extension StoreNode {
         guard HistoryAgreement.isInMinority(agreements, voters: member.membership.voters) else {
             return
         }
+        stopForGood(because: nil)
+    }
+
+    func metMigratedMember(at url: String) {
+        guard !hasEnded else { return }
+        stopForGood(
+            because:
+                "this member has started empty, but its peer at \(url) has the data of etcd. Move "
+                + "\(folder.memberPath) away, and run `keelson migrate` here too. That directory has what was "
+                + "written to this member. To keep it instead, stop that peer and delete \(folder.divergedPath)"
+        )
+    }
+
+    /// From the first leader on, a migrated member may have writes that etcd lacks.
+    func noteElection() {
+        guard !disk.exists(folder.electedPath) else { return }
         do {
-            try folder.replace(folder.divergedPath, with: "")
+            try folder.replace(folder.electedPath, with: "")
+        } catch {
+            log.error("cannot note the first election", metadata: ["error": "\(error)"])
+        }
+    }
+
+    /// - Parameter reason: nil for a history that differs from the majority's.
+    private func stopForGood(because reason: String?) {
+        do {
+            try folder.replace(folder.divergedPath, with: reason ?? "")
         } catch {
             // The next start compares again, and stops again.
             log.error("cannot mark the data directory as diverged", metadata: ["error": "\(error)"])
         }
-        failed(.refused(reason: StartError.diverged(folder.memberPath).description))
+        failed(.refused(reason: reason ?? StartError.diverged(folder.memberPath).description))
     }
 
     /// The errors that the Status RPC lists, and `keelson status` with it.

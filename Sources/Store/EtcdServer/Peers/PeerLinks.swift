@@ -18,6 +18,8 @@ protocol PeerLinksOwner: AnyObject {
     func unreachable(_ peer: PeerID)
     /// Another member says that this one was removed.
     func wasRemoved(saidBy peer: PeerID)
+    /// This member was founded empty, and the one at this URL has etcd's data.
+    func metMigratedMember(at url: String)
     /// The leader asks for a hash of history, which goes to the connection.
     func sendHash(for greeting: PeerGreeting, to connection: FrameConnection)
     var member: MemberService! { get }
@@ -39,6 +41,7 @@ struct PeerFacts {
     var members: [MemberDescription]
     /// Who takes part as of its applied state.
     var appliedMembers: [PeerID]
+    var origin: MemberOrigin?
 }
 
 /// All connections with other members: one outgoing to each, for what this member says, and those
@@ -154,7 +157,8 @@ final class PeerLinks {
         return PeerGreeting(
             purpose: .messages, clusterID: facts.clusterID, from: facts.id, to: peer,
             appliedIndex: facts.isMember ? facts.appliedIndex : .zero,
-            peerURLs: facts.peerURLs + [HistoryProbe.feature])
+            peerURLs: facts.peerURLs + [HistoryProbe.feature]
+                + [facts.origin?.rawValue].compactMap(\.self))
     }
 
     /// A member's identifier as etcd's tools print it.
@@ -243,12 +247,20 @@ extension PeerLinks {
                 connection.close("member list sent")
             case .hash:
                 try Self.check(greeting, facts)
-                connection.received = { [weak connection] _ in connection?.close("unexpected frame") }
+                connection.received = { [weak connection] _ in connection?.close("unexpected frame")
+                }
                 owner.sendHash(for: greeting, to: connection)
             case .messages:
+                guard !MemberOrigin.conflicts(greeting, facts) else {
+                    if facts.origin == .empty { owner.metMigratedMember(at: greeting.peerURLs[0]) }
+                    throw PeerRefusal(
+                        .otherCluster,
+                        "one member has moved from etcd, and the other has started empty")
+                }
                 try Self.check(greeting, facts)
                 if let objection = claims.objection(
-                    to: connection.remoteIP, as: greeting.from, heldBy: speaking[greeting.from]?.holder, at: now)
+                    to: connection.remoteIP, as: greeting.from,
+                    heldBy: speaking[greeting.from]?.holder, at: now)
                 {
                     throw PeerRefusal(.otherMember, objection)
                 }

@@ -47,6 +47,7 @@ package struct MigrationRecord: Codable, Sendable, Equatable {
 /// until the store's first start, so a repeated command knows that it may take the member back.
 package final class MigrationDirectory {
     static let name: String = ".migrating"
+    private static let asidePrefix: String = "rolled-back-"
     /// How many times, 10 ms apart, a store looks for the answer to its request.
     private static let checkPollsMax: Int = 1_000
 
@@ -71,6 +72,18 @@ package final class MigrationDirectory {
     /// Whether the directory has a member that a migration may not touch any more.
     package var isInUse: Bool { disk.exists(published.memberPath) && !disk.exists(workPath) }
     package var hasDiverged: Bool { disk.exists(published.divergedPath) }
+    /// Whether the member may have acknowledged writes that etcd lacks.
+    package var hasKnownLeader: Bool {
+        disk.exists(published.electedPath) || isInUse && published.origin != .etcd
+    }
+    /// Whether a store has the member open.
+    package var isServed: Bool {
+        guard let file = try? disk.open(published.memberPath + "/lock", .reading) else {
+            return false
+        }
+        defer { file.close() }
+        return (try? file.lock()) == nil
+    }
 
     /// Nil until a copy has been compared with etcd.
     package func record() throws -> MigrationRecord? {
@@ -116,7 +129,10 @@ package final class MigrationDirectory {
     /// Takes the directory, and takes back a member that no store has started on.
     package func open() throws {
         let others: [String] = try disk.exists(root) ? disk.list(root) : []
-        guard others.contains(Self.name) || others.allSatisfy({ $0 == "lost+found" }) else {
+        guard
+            others.contains(Self.name)
+                || others.allSatisfy({ $0 == "lost+found" || $0.hasPrefix(Self.asidePrefix) })
+        else {
             throw FolderError.damaged(
                 "\(root) is not empty: the member needs a new or empty data directory")
         }
@@ -150,6 +166,35 @@ package final class MigrationDirectory {
         -> any BackendProvider
     {
         LMDBBackendProvider(directory: draft.backendPath, disk: disk, onFault: onFault)
+    }
+
+    /// The backend of a member that a store has run on, and that has stopped.
+    package func servedBackend(onFault: @escaping @Sendable (BackendError) -> Never) throws
+        -> any Backend
+    {
+        try LMDBBackendProvider(directory: published.backendPath, disk: disk, onFault: onFault)
+            .open()
+    }
+
+    /// Empties the directory for another migration. A member that may have taken writes is kept.
+    /// - Returns: where it is kept.
+    package func setAside() throws -> String? {
+        guard disk.exists(root) else { return nil }
+        guard !disk.exists(workPath) || lock != nil || (try? takeLock()) == true else {
+            throw FolderError.damaged("another migration to \(root) is in progress")
+        }
+        defer { releaseLock() }
+        var number: Int = 1
+        while disk.exists("\(root)/\(Self.asidePrefix)\(number)") { number += 1 }
+        let aside: String = "\(root)/\(Self.asidePrefix)\(number)"
+        let isKept: Bool = hasKnownLeader
+        if disk.exists(published.memberPath) { try disk.rename(published.memberPath, to: aside) }
+        for path in (isKept ? [] : [aside]) + [workPath, root + "/fixtures"] where disk.exists(path)
+        {
+            try disk.removeDirectory(path)
+        }
+        try disk.syncDirectory(root)
+        return isKept ? aside : nil
     }
 
     /// Gives the draft, whose backend is complete, its log and identity, and lets a store start on it.
@@ -229,13 +274,9 @@ package final class MigrationDirectory {
         guard try takeLock(), disk.exists(published.memberPath) else {
             throw FolderError.unfinishedMigration(path: root)
         }
-        if !walDirectory.isEmpty, disk.exists(walDirectory),
-            try disk.list(walDirectory).contains(where: { $0.hasSuffix(".wal") })
-        {
-            throw FolderError.damaged(
-                "\(walDirectory) holds etcd's log, which stays for the way back: name another --wal-dir, or none"
-            )
-        }
+        try published.refuseEtcdLog(
+            in: walDirectory,
+            remedy: ", which stays for the way back: name another --wal-dir, or none")
         try disk.removeDirectory(workPath)
         try disk.syncDirectory(root)
         return nil

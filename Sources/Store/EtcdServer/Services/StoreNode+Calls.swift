@@ -28,20 +28,32 @@ extension StoreNode {
         _ service: String, _ name: String, _ access: Access = .root, servesLearner: Bool = false,
         _ handle: @escaping (StoreNode, GRPCCall, ProtobufReader) throws -> Void
     ) {
+        let serve: (GRPCCall, ProtobufReader) -> Void = { [unowned self] call, message in
+            if let refusal = self.objection(to: call, servesLearner: servesLearner) {
+                call.finish(refusal)
+                return
+            }
+            guard access == .byRequest || !self.member.usesAuth else {
+                return self.require(access, of: call) { try handle($0, call, message) }
+            }
+            do {
+                try handle(self, call, message)
+            } catch {
+                call.finish(Self.status(of: error))
+            }
+        }
+        guard name == "Authenticate" else { return router.register(service, name, .unary(serve)) }
+        // Clients give a watch up after any failed login. etcd accepts none before its first leader.
         router.register(
             service, name,
             .unary { [unowned self] call, message in
-                if let refusal = self.objection(to: call, servesLearner: servesLearner) {
-                    call.finish(refusal)
-                    return
-                }
-                guard access == .byRequest || !self.member.usesAuth else {
-                    return self.require(access, of: call) { try handle($0, call, message) }
-                }
-                do {
-                    try handle(self, call, message)
-                } catch {
-                    call.finish(Self.status(of: error))
+                self.wait { [unowned self] in
+                    guard call.isOver || isReady || isStopping || member.leader != .zero else {
+                        return false
+                    }
+                    if !call.isOver { serve(call, message) }
+                    turn.schedule()
+                    return true
                 }
             })
     }
@@ -56,7 +68,9 @@ extension StoreNode {
             .streaming { [unowned self] call in
                 if let refusal = self.objection(to: call, servesLearner: servesLearner) {
                     // Clients give a watch up after "no leader", and repeat it after other errors.
-                    call.finish(refusal == EtcdError.noLeader && !self.isReady ? EtcdError.starting : refusal)
+                    call.finish(
+                        refusal == EtcdError.noLeader && !self.isReady
+                            ? EtcdError.starting : refusal)
                     return NoMessages()
                 }
                 return open(self, call)
@@ -102,7 +116,8 @@ extension StoreNode {
 
     /// The same for a request of the KV service. Unless it may be refused, it needs no closure.
     func relayKeyValue(_ call: GRPCCall, _ request: ClientRequest) {
-        guard let id = member.usesAuth ? submitAsUser(request, of: call) : member.submit(request) else {
+        guard let id = member.usesAuth ? submitAsUser(request, of: call) : member.submit(request)
+        else {
             return relay(call, request, Self.encodeKeyValue)
         }
         let ticket: UInt64 = id.rawValue
@@ -113,10 +128,14 @@ extension StoreNode {
     /// Answers a call of `relayKeyValue`, unless its client has left.
     func respond(to id: RequestID, with result: Result<ClientResponse, RequestError>) {
         guard let call = relayedCalls.removeValue(forKey: CounterKey(id.rawValue)) else { return }
-        guard !authorizedReads.isEmpty, let read = authorizedReads.removeValue(forKey: CounterKey(id.rawValue)) else {
+        guard !authorizedReads.isEmpty,
+            let read = authorizedReads.removeValue(forKey: CounterKey(id.rawValue))
+        else {
             return finish(call, result, isUncheckedRead: call.isReadOnly, Self.encodeKeyValue)
         }
-        finish(call, rechecked(result, of: read.request, by: read.caller), isUncheckedRead: false, Self.encodeKeyValue)
+        finish(
+            call, rechecked(result, of: read.request, by: read.caller), isUncheckedRead: false,
+            Self.encodeKeyValue)
     }
 
     @inline(__always)

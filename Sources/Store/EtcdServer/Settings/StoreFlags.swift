@@ -54,6 +54,29 @@ package enum StoreFlags {
         _ arguments: [String], environment: [String: String] = [:]
     ) throws(SettingsError) -> Outcome {
         var given: [(name: String, value: String, variable: String?)] = []
+        if let outcome = try read(arguments, environment, into: &given) { return outcome }
+        return .run(try settings(from: given))
+    }
+
+    /// The settings that are in effect for an etcd with this command line, as keys of a configuration file.
+    package static func effective(
+        _ arguments: [String], environment: [String: String], workingDirectory: String
+    ) throws(SettingsError) -> [String: String] {
+        var given: [(name: String, value: String, variable: String?)] = []
+        _ = try read(arguments, environment, into: &given)
+        let file: String = given.last { $0.name == "config-file" }?.value ?? ""
+        guard file.isEmpty else {
+            let path: String = file.hasPrefix("/") ? file : workingDirectory + "/" + file
+            return Dictionary(try ConfigFile.read(path).map { ($0.name, $0.value) }) { $1 }
+        }
+        return Dictionary(given.filter { isKnown($0.name) }.map { ($0.name, $0.value) }) { $1 }
+    }
+
+    /// - Returns: nil unless the command line asks for the help or the version.
+    private static func read(
+        _ arguments: [String], _ environment: [String: String],
+        into given: inout [(name: String, value: String, variable: String?)]
+    ) throws(SettingsError) -> Outcome? {
         for (variable, value) in environment.sorted(by: { $0.key < $1.key })
         where variable.hasPrefix("ETCD_") && !value.isEmpty {
             let name = variable.dropFirst(5).lowercased().map { $0 == "_" ? "-" : String($0) }
@@ -80,7 +103,7 @@ package enum StoreFlags {
                 given.append((String(text), value, nil))
             }
         }
-        return .run(try settings(from: given))
+        return nil
     }
 
     private static func settings(
