@@ -133,6 +133,7 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 	    $(if $(UPGRADES),--previous '$(PREVIOUS)') $(if $(SEED),--seed $(SEED))
 
 test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
+	bash Tests/Scenarios/Upgrades/there-and-back.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
 

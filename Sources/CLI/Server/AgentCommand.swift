@@ -19,14 +19,21 @@ struct AgentCommand: ParsableCommand {
         guard Set(arguments).isDisjoint(with: ["-h", "--help", "-help"]) else {
             return print(ServerHelp.agent)
         }
+        var flags: [String] = arguments
+        let isCheck: Bool = OwnFlags.takeSwitch("check", from: &flags)
         let options: AgentSettings
         let config: MachineConfig
         do {
-            config = try MachineConfig(arguments, for: .agent)
+            config = try MachineConfig(flags, for: .agent)
             options = try config.parsed { try AgentSettings($0) }
         } catch {
             StandardStream.error.offer("error: \(error)\n")
             Glibc.exit(2)
+        }
+        if isCheck {
+            CheckOnly.finish(warnings: config.warnings + options.machine.fileProblems) {
+                try StartCheck.run(options)
+            }
         }
         let log: Logger = LineLog.logger(level: options.logLevel)
         for warning in config.warnings { log.warning("\(warning)") }

@@ -23,9 +23,18 @@ struct ServerCommand: ParsableCommand {
     func run() throws {
         // Before any other thread is there: threads take over from this one what they block.
         let host = LinuxHost(commit: BuildInfo.commit)
-        let options = parsed()
+        var flags: [String] = arguments
+        let isCheck: Bool = OwnFlags.takeSwitch("check", from: &flags)
+        let options = parsed(flags)
+        if isCheck {
+            CheckOnly.finish(warnings: options.warnings + options.machine.fileProblems) {
+                try StartCheck.run(options, LineLog.logger(level: "error"))
+            }
+        }
         try runToEnd {
-            let log = LineLog.logger(outputs: options.store.logOutputs, writesJSON: options.store.logsJSON, level: options.store.logLevel)
+            let log = LineLog.logger(
+                outputs: options.store.logOutputs, writesJSON: options.store.logsJSON,
+                level: options.store.logLevel)
             do {
                 try await ClusterServer.run(options, in: host, log)
             } catch {
@@ -37,7 +46,7 @@ struct ServerCommand: ParsableCommand {
     }
 
     /// Wrong flags end the process as they do in etcd: a line, and exit code 2.
-    private func parsed() -> ServerSettings {
+    private func parsed(_ arguments: [String]) -> ServerSettings {
         do {
             let config = try MachineConfig(arguments, for: .server)
             let parse: ([String]) throws -> ServerSettings? = { given in

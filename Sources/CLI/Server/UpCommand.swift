@@ -49,6 +49,9 @@ struct UpCommand: ParsableCommand {
                 "keelson up takes flags only; to use a configuration file, run: keelson server --config FILE"
             )
         }
+        guard !rest.contains("--check") else {
+            throw LifecycleError("--check is a flag of keelson server")
+        }
         let directory: DataDirectory = DataDirectory(values["data-dir"])
         if let running = try ServerLock.holder(of: directory) {
             let words: [String] = (HostFiles.text("/proc/\(running.process)/cmdline") ?? "").split(

@@ -7,7 +7,7 @@ import Testing
     private func read(_ text: String, flags: [String] = [], _ role: MachineConfig.Role = .server)
         throws -> MachineConfig
     {
-        try MachineConfig(Array(text.utf8), at: "c.yaml", flags: flags, for: role)
+        try MachineConfig([("c.yaml", Array(text.utf8))], flags: flags, for: role)
     }
 
     @Test(
@@ -31,7 +31,21 @@ import Testing
         #expect(try read(text).arguments == flags)
     }
 
+    @Test func `a later file replaces a key, or adds to it`() throws {
+        let files = [
+            "max-pods: 5\nnode-label: [a=b]\ntls-san: x",
+            "max-pods: 6\nnode-label+: [c=d]\ntls-san: z",
+        ]
+        let config = try MachineConfig(
+            files.map { ("c.yaml", Array($0.utf8)) }, flags: [], for: .server)
+        #expect(
+            config.arguments == [
+                "--node-label=a=b", "--max-pods=6", "--node-label=c=d", "--tls-san=z",
+            ])
+    }
+
     @Test(arguments: [
+        ("max-pods+: 5", "cannot be repeated"), ("check: true", "unknown key"),
         ("name: a\n\nnode-nmae: b", "c.yaml:3: unknown key \"node-nmae\""),
         ("node-label: {a: b}", "c.yaml:1: node-label must be a text or a list"),
         ("config: other", "c.yaml:1: unknown key"),

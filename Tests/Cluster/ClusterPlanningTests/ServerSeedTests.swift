@@ -50,6 +50,58 @@ import Testing
         #expect(settings.podRouting(annotated: annotated) == result)
     }
 
+    /// The same steps for mirrors, with entries such as `a1` for the registry `a` and the URL `1`.
+    @Test(arguments: [
+        ("edit=a1 s1=b2", "a1 b2", ""), ("s1=a1 s2=b2", "a1 b2", ""), ("s1=a1 s2=b2 s1=", "b2", ""),
+        ("s1=a1,b2 s2=b2 s1=", "b2", ""), ("s1=a1 edit=a1,b2 s1=", "b2", ""),
+        ("s1=a1 edit=a2 s1=", "a2", ""),
+        ("s1=a1 s2=a2", "a2", "s1"), ("s1=a1 s2=a2 s2=", "a1", ""),
+        ("s1=a1 edit=b2 s1=a1,c3", "b2 c3", "s1"),
+        ("removed=a1 s1=a1,b2 s1=b2 s1=a1,b2", "a1 b2", ""),
+    ])
+    func `a flag changes only its own entries, and a disagreement is a problem`(
+        steps: String, mirrors: String, disagreeing: String
+    ) {
+        var settings = ClusterSettings(.emptyObject)
+        var seeds: [String: ServerSeed] = [:]
+        for step in steps.split(separator: " ") {
+            let words = step.split { $0 == "=" || $0 == "," }.map(String.init)
+            var seed = ServerSeed(server: words[0])
+            seed.flags.registryMirrors = RegistryMirrors.json(
+                Dictionary(
+                    uniqueKeysWithValues: words.dropFirst().map {
+                        (String($0.prefix(1)), [String($0.suffix(1))])
+                    }))
+            if words[0] == "edit" {
+                settings.spec.registryMirrors = seed.flags.registryMirrors
+            } else {
+                settings = seed.applied(to: settings, servers: ["s1", "s2"])
+                seeds[words[0]] = seed
+            }
+        }
+        let found = RegistryMirrors.read(settings.spec.registryMirrors).map { $0.key + $0.value[0] }
+        #expect(found.sorted().joined(separator: " ") == mirrors)
+        #expect(
+            seeds.filter { !$0.value.unmet(settings.spec).isEmpty }.keys.joined() == disagreeing)
+    }
+
+    @Test
+    func `a flag for one issuer keeps the other providers and the rule for anonymous requests`() {
+        let edited: JSON = ["issuer": ["url": "https://a"]]
+        let flagged: JSON = ["issuer": ["url": "https://b"]]
+        let before: JSON = ["jwt": [edited], "anonymous": ["enabled": false]]
+        var seed = ServerSeed(server: "s1")
+        seed.flags.authentication = ["jwt": [flagged]]
+        var settings = seed.applied(
+            to: ClusterSettings(["spec": ["authentication": before]]), servers: ["s1"])
+        #expect(
+            settings.spec.authentication == [
+                "jwt": [edited, flagged], "anonymous": ["enabled": false],
+            ])
+        settings = ServerSeed(server: "s1").applied(to: settings, servers: ["s1"])
+        #expect(settings.spec.authentication == before)
+    }
+
     @Test func `other ranges are named with the flags that bring them`() {
         var seed = ServerSeed(server: "s1")
         seed.flags.network = .init([

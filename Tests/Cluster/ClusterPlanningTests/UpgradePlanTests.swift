@@ -5,6 +5,9 @@ import Objects
 import ResourceModel
 import Testing
 
+private let old = String(repeating: "1", count: 64)
+private let new = String(repeating: "2", count: 64)
+
 /// Machines that do at once what they are asked.
 private struct Fleet {
     var upgrade = ClusterUpgrade([
@@ -21,11 +24,17 @@ private struct Fleet {
     var machines = ["s1", "s2", "s3", "a1", "a2", "a3"].map {
         KeelsonV1.Machine(
             name: $0, isServer: $0.hasPrefix("s"), isUp: true,
-            release: .init(version: "1", architecture: "amd64", format: "Archive"))
+            release: .init(
+                version: "1", architecture: "amd64", format: "Archive", digest: old,
+                programFiles: ["/k=/k"]))
     }
     var health = ClusterHealth(
         storeProblems: [], problems: [crash("web-1", "has restarted 3 times")])
     var broken: Set<String> = []
+    /// Why a test pod fails under the new release, and under the old one.
+    var podFailure = (new: "", old: "")
+    var tested: [String] = []
+    var seconds: Int64 = 0
     /// The machines that have restarted together.
     var restarts: [[String]] = []
 
@@ -36,11 +45,25 @@ private struct Fleet {
 
     mutating func run(rounds: Int = 30) {
         for _ in 0..<rounds {
-            var plan = UpgradePlan(upgrade, machines: machines, leader: "s2", health: health)
+            var facts = UpgradePlan.Facts()
+            facts.health = health
+            seconds += 1
+            func planned() -> UpgradePlan {
+                UpgradePlan(
+                    upgrade, machines: machines, leader: "s2", facts: facts,
+                    at: WallTime(seconds: seconds))
+            }
+            var plan = planned()
+            if case .testPod(let name) = plan.need {
+                tested.append(name)
+                facts.testPodFailure =
+                    self[name].release?.digest == new ? podFailure.new : podFailure.old
+                plan = planned()
+            }
             if plan.need == .backup {
                 #expect(restarts.isEmpty)
                 upgrade.status.backup = "taken"
-                plan = UpgradePlan(upgrade, machines: machines, leader: "s2", health: health)
+                plan = planned()
             }
             upgrade.status = plan.status
             let restarted = plan.status.machines.filter { obey($0) }.map(\.name)
@@ -56,11 +79,15 @@ private struct Fleet {
         release.run = order.run
         release.attempt = order.attempt
         let results: [UpgradeAction: MachineState] = [
-            .stage: .staged, .install: broken.contains(status.name) ? .failed : .installed,
-            .adopt: .installed, .revert: .reverted,
+            .stage: release.digest == new ? .installed : .staged,
+            .install: broken.contains(status.name) ? .failed : .installed,
+            .revert: .reverted,
             .discard: upgrade.spec.rollBack ? .unchanged : .confirmed,
         ]
         release.state = results[step]!.rawValue
+        (release.digest, release.previousDigest) =
+            release.state == "Installed"
+            ? (new, old) : (release.state == "Confirmed" ? new : old, "")
         self[status.name].release = release
         return step == .install || step == .revert
     }
@@ -178,12 +205,14 @@ private struct Fleet {
     }
 
     @Test(arguments: [("", "a1 a2 a3 s1 s3 s2"), ("s3", "s1")])
-    func `an upgrade is rolled back after its object is gone`(broken: String, reverted: String) {
+    func `an upgrade is rolled back after its object is gone`(broken: String, reverted: String)
+        throws
+    {
         var fleet = Fleet()
         fleet.broken = [broken]
         fleet.run()
         fleet.restarts = []
-        fleet.upgrade = .rollingBack(fleet.machines)
+        fleet.upgrade = try #require(ClusterUpgrade.rollingBack(fleet.machines))
         #expect(KindDefinition.clusterUpgrade.strategy.validate(fleet.upgrade.json, nil).isEmpty)
         fleet.upgrade.metadata.uid = "next"
         fleet.run()
@@ -196,14 +225,98 @@ private struct Fleet {
         fleet.run()
         fleet.restarts = []
         let spec = fleet.upgrade.spec
-        fleet.upgrade.metadata.annotations[UnconfirmedRelease.annotation] = "Keep"
+        fleet.upgrade.status = .absent
+        fleet.upgrade.metadata.uid = "refused"
         fleet.upgrade.spec.rollBack = true
         fleet.run()
         #expect(fleet.upgrade.phase == .rolledBack)
-        fleet.upgrade = .adopting(spec)
+        (fleet.upgrade.spec, fleet.upgrade.status) = (spec, .absent)
         fleet.upgrade.metadata.uid = "next"
         fleet.run()
         #expect(fleet.upgrade.phase == .upgraded && fleet.restarts.isEmpty)
+    }
+
+    @Test(arguments: [
+        ("", "", "Upgraded", 2), ("fails", "", "RolledBack", 2), ("fails", "fails", "Upgraded", 1),
+    ])
+    func `the first node runs a test pod, which counts if it has passed before`(
+        after: String, before: String, phase: String, tests: Int
+    ) {
+        var fleet = Fleet()
+        fleet.podFailure = (after, before)
+        fleet.run()
+        #expect(fleet.upgrade.status.phase == phase)
+        #expect(fleet.tested == Array(repeating: "s1", count: tests))
+        guard phase == "RolledBack" else { return }
+        #expect(fleet.restarts == [["s1"], ["s1"]])
+        #expect(
+            fleet.upgrade.problem?.hasPrefix(
+                "the upgrade was rolled back, because a test pod on s1 fails") == true)
+        (fleet.upgrade.spec.rollBack, fleet.upgrade.spec.attempt) = (true, 1)
+        fleet.run()
+        #expect(fleet.upgrade.problem == nil && fleet.upgrade.phase == .rolledBack)
+    }
+
+    @Test func `where servers run no pods, one agent goes first`() {
+        var fleet = Fleet()
+        for name in ["s1", "s2", "s3"] { fleet[name].release?.programFiles = [] }
+        fleet.run()
+        #expect(
+            fleet.restarts.dropFirst(3) == [["a1"], ["a2", "a3"]] && fleet.tested == ["a1", "a1"])
+    }
+
+    @Test(arguments: [(false, 60), (true, 240)])
+    func `a new problem that lasts rolls the upgrade back`(isLatent: Bool, seconds: Int) {
+        var fleet = Fleet()
+        fleet.run(rounds: 2)
+        var problem = crash("web-2", "keeps exiting")
+        problem.isLatent = isLatent
+        fleet.health = ClusterHealth(storeProblems: [], problems: [problem])
+        fleet.run(rounds: seconds)
+        #expect(fleet.restarts == [["s1"]] && fleet.upgrade.problem == nil)
+        fleet.run(rounds: 5)
+        #expect(fleet.restarts == [["s1"], ["s1"]] && fleet.upgrade.phase == .rolledBack)
+    }
+
+    @Test func `a store that cannot spare a server holds the upgrade, and restarts nothing`() {
+        var fleet = Fleet()
+        fleet.run(rounds: 2)
+        fleet.health = ClusterHealth(
+            storeProblems: ["server s3: unreachable"], problems: [crash("web-2", "exits")])
+        fleet.run(rounds: 300)
+        #expect(fleet.restarts == [["s1"]])
+        #expect(
+            fleet.upgrade.problem?.hasPrefix(
+                "the upgrade is held, waiting for keelson status: server s3") == true)
+        fleet.health = ClusterHealth(storeProblems: [], problems: [])
+        fleet.run()
+        #expect(fleet.upgrade.phase == .upgraded && fleet.upgrade.problem == nil)
+    }
+
+    @Test func `only a machine that restarts keeps its pods in their Services`() {
+        var fleet = Fleet()
+        fleet.run(rounds: 2)
+        #expect(fleet.upgrade.endpointDelays == ["s1": 480])
+    }
+
+    @Test(
+        arguments: [
+            ("B", "B", "A", MachineState.failed, MachineState.installed),
+            ("A", "B", "A", .installed, .failed),
+            ("A", "B", "A", .staged, .staged), ("B", "B", "A", .staged, .installed),
+            ("C", "B", "A", .staged, .staging),
+            ("B", "B", "", .failed, .current), ("B", "B", "", .newer, .confirmed),
+            ("A", "B", "", .newer, .newer),
+            ("B", "B", "A", .trial, .trial), ("B", "C", "A B", .reverted, .reverted),
+            ("B", "", "A", .unchanged, .unchanged),
+        ] as [(String, String, String, MachineState, MachineState)])
+    func `a machine's state follows from the digest that it runs`(
+        running: String, wanted: String, history: String, stored: MachineState, state: MachineState
+    ) {
+        let releases = MachineReleases(
+            running: running, wanted: wanted,
+            history: history.split(separator: " ").map(String.init))
+        #expect(releases.state(stored: stored) == state)
     }
 
     @Test func `a stopped upgrade delays no eviction`() {
@@ -220,7 +333,7 @@ private struct Fleet {
         #expect(FormatVersion.next(after: 1, machines: fleet.machines, upgrade: nil) == 1)
         fleet["s3"].release?.formatVersion = 2
         var byHand = fleet
-        for name in ["s1", "s2", "s3"] { byHand[name].release?.state = "" }
+        for name in ["s1", "s2", "s3"] { byHand[name].release?.previousDigest = "" }
         #expect(FormatVersion.next(after: 1, machines: byHand.machines, upgrade: nil) == 2)
         byHand["s3"].release?.formatVersion = 1
         #expect(FormatVersion.next(after: 1, machines: byHand.machines, upgrade: nil) == 1)

@@ -32,6 +32,15 @@ import Testing
         #expect(hosts["quay.io"] == [#"[host."https://own"]"#])
     }
 
+    @Test func `the mirror of all registries comes before each, also before one with a CA`() {
+        var registries = RegistrySettings()
+        registries.clusterMirrors = ["*": ["https://all"]]
+        registries.authorities = ["own.example": "/ca.pem"]
+        #expect(Set(registries.hostFiles.keys) == ["_default", "own.example"])
+        #expect(registries.hostFiles["_default"]?.hasPrefix(#"[host."https://all"]"#) == true)
+        #expect(registries.hostFiles["own.example"]?.contains(#"[host."https://all"]"#) == true)
+    }
+
     /// The settings as `table.key=value`, for what `containerd --version` prints.
     private func settings(
         _ version: String, defaultRuntime: String = "runc", dropIns: [String] = [],

@@ -39,7 +39,7 @@ stop s2; start s2 server
 must says 401 anonymous 2
 must change '{"authentication": {"anonymous": {"conditions": [{"path": "/version"}]}}}'
 eventually says 200 anonymous 1
-must grep 'differ from this server.s flags' "$T/s1.log"
+eventually fails_with 'server s1: its --authentication-config .* disagrees .* about anonymous' k status
 sed -i 's/livez/readyz/' "$T/authentication.yaml"
 eventually says 401 anonymous 2
 stop s1; start "${first[@]}"
@@ -48,6 +48,29 @@ eventually says 200 anonymous 2
 step "each start of a server begins an epoch"
 epochs() { k get --raw /keelson/v1/epochs | grep -o '"id"' | wc -l; }
 must test "$(epochs)" = 4
+
+step "a flag changes only its own entry, and a deleted object keeps its edits"
+must change '{"authentication": {"anonymous": {"enabled": true, "conditions": [{"path": "/version"}]}}, "registryMirrors": {"*": ["http://10.9.0.9:5000"]}}'
+stop s1; start "${first[@]}" --oidc-issuer-url https://10.9.0.9 --oidc-client-id k
+eventually says '10.9.0.9' setting authentication.jwt
+must k delete clustersettings default
+eventually says '"/version".*10.9.0.9' setting authentication
+must says 10.9.0.9:5000 setting registryMirrors
+stop s1; start "${first[@]}"
+eventually not says jwt setting authentication
+must says /version setting authentication
+must change '{"authentication": null}'
+
+step "a configuration has further files, names the data directory under a unit, and is checked beside the running server"
+mkdir "$T/config.yaml.d"
+echo "data-dir: $T/s1" > "$T/config.yaml"
+check() { KEELSON_CHECK_EXPECTS_DATA=1 k server --data-dir "$T/unit" --default-config "$T/config.yaml" --check; }
+must says 'are in order' check
+echo 'tls-sans: [x]' > "$T/config.yaml.d/10-names.yaml"
+must fails_with '10-names.yaml:1: unknown key' check
+echo "data-dir: $T/none" > "$T/config.yaml.d/10-names.yaml"
+must fails_with 'none has no data' check
+must not test -e "$T/none"
 
 step "an upgrade is an administrator's, and is checked first"
 echo hello | gzip > "$T/keelson-9.0.0-linux-amd64.tar.gz"

@@ -56,10 +56,13 @@ step "the node's own login, which is read at each pull"
 must k down
 login() { echo "{\"auths\": {\"localhost:5001\": {\"auth\": \"$(printf 'AWS:%s' "$1" | base64)\"}}}" > "$T/logins.json"; }
 echo '{"credsStore": "pass", "auths": {"localhost:5001": {}}}' > "$T/logins.json"
-must fails_with 'credential helpers are not run' k up --runtime containerd --registry-auth-file "$T/logins.json"
+must k up --runtime containerd --registry-auth-file "$T/logins.json" --registry-ca "other.test=$T/none.pem"
+eventually fails_with 'credential helpers are not run' k status
+must grep 'none.pem is not a PEM certificate file' "$T/heard"
 echo '{"auths": {"registry.test": {"auth": "user:password"}}}' > "$T/logins.json"
-must fails_with 'not USER:PASSWORD in base64' k up --runtime containerd --registry-auth-file "$T/logins.json"
-login expired; must k up --runtime containerd --registry-auth-file "$T/logins.json"
+eventually fails_with 'not USER:PASSWORD in base64' k status
+login expired
+eventually not says registry-auth-file k status
 run shared
 eventually says 'ErrImagePull|ImagePullBackOff' k get pod shared
 login sesame

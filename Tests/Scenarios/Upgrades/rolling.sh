@@ -9,10 +9,9 @@ ETCD='' SHORT=''
 [ "${3:-}" != etcd ] || ETCD=http://10.9.0.9:2379 MACHINES=${*:4}
 : "${MACHINES:=s1 s2 s3 a1 a2}"
 . "$HERE/systemd-machines.sh"
-has() { [[ " $MACHINES " = *" $1 "* ]]; }
 upgrade() { k upgrade "$@" ${ETCD:+--skip-backup}; }
 
-step "the releases: the first, the next, and five that must not stay"
+step "the releases: the first, the next, and those that must not stay"
 if [ "$FORMAT" = package ]; then
     COMPRESSION=1 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/first"
     first=$(echo "$T"/first/*.deb) BINARY=usr/bin/keelson
@@ -27,7 +26,14 @@ fi
 OLD=$(md5sum < "$T/tree/$BINARY")
 echo next >> "$T/tree/$BINARY"; pack next
 NEW=$(md5sum < "$T/tree/$BINARY")
-printf '#!/bin/sh\n[ "$1" = --version ] && echo keelson 99.0.0\n' > "$T/tree/$BINARY"; pack broken
+if [ -z "$SHORT" ] && [ "$FORMAT" = package ]; then
+    # Under this one, Services refuse the pods' connections to the test pod's port.
+    cp "$T/tree/DEBIAN/postinst" "$T/postinst"
+    echo "nft 'table inet podless { chain forward { type filter hook forward priority -10; tcp dport 28080 drop; }; }'" >> "$T/tree/DEBIAN/postinst"
+    pack podless
+    cp "$T/postinst" "$T/tree/DEBIAN/postinst"
+fi
+printf '#!/bin/sh\ncase " $* " in *" --version "* | *" --check "*) true ;; *) false ;; esac && echo keelson 99.0.0\n' > "$T/tree/$BINARY"; pack broken
 sed -i '$s/$/ || exec sleep 3600/' "$T/tree/$BINARY"; pack hanging
 sed -i 's/99.0.0/0.0.1/' "$T/tree/$BINARY"; pack older
 printf 'no program' > "$T/tree/$BINARY"; pack foreign
@@ -36,58 +42,7 @@ printf '#!/bin/sh\necho keelson 99.0.0\n' > "$T/tree/$BINARY"
 if [ "$FORMAT" = package ]; then printf '#!/bin/sh\nexit 1\n' | install /dev/stdin "$T/tree/DEBIAN/postinst"
 else sed -i 's/^copy$/copy; exit 1/' "$T/tree/install.sh"; fi
 pack failing
-runs() { [ "$(inside "$1" sh -c "md5sum < /proc/\$(systemctl show --property MainPID --value $(unit "$1"))/exe")" = "$2" ]; }
-all_run() { local name; for name in $MACHINES; do must runs "$name" "$1"; done; }
-
-step "a cluster of $MACHINES"
-if has a2; then
-    must nft 'table ip home { chain leaving { type nat hook postrouting priority 100; ip saddr 10.9.2.1 masquerade random; }
-        chain entering { type filter hook forward priority 0; oifname link2 ct state new drop; }; }'
-fi
-must "$ROOT/manifests/quickstart/containers/build-image" "$T/hello.tar"
-if [ -n "$ETCD" ]; then
-    plug etcd 0 9
-    on etcd etcd --data-dir "$T/etcd" --listen-client-urls $ETCD --advertise-client-urls $ETCD > "$T/etcd.log" 2>&1 & disown
-    eventually etcdctl --endpoints $ETCD endpoint health
-fi
-for name in $MACHINES; do
-    boot "$name"
-    must inside "$name" sh -c 'cat > /tmp/release' < "$first"
-    if [ "$FORMAT" = package ]; then must inside "$name" dpkg --install /tmp/release
-    else must inside "$name" sh -c 'cd /tmp && tar -xf release && keelson-*/install.sh && rm -r keelson-*'; fi
-    case ${ETCD:+external-}$name in
-        external-s*) flags="--api-listen 10.9.0.${name#s}:6443 --store-endpoints $ETCD" ;;
-        s1) flags='--api-listen 10.9.0.1:6443' ;;
-        s*) flags=$(invitation server | cut -d' ' -f2-) ;;
-        *) flags=$(invitation agent | cut -d' ' -f2-) ;;
-    esac
-    printf 'KEELSON_FLAGS="%s"\nETCD_ELECTION_TIMEOUT=3000\nETCD_WAL_SEGMENT_BYTES=4194304\n' "$flags" > "$T/settings"
-    [ -z "$ETCD" ] || sed -i /^ETCD_/d "$T/settings"
-    must inside "$name" sh -c "rm /tmp/release; cat > /etc/default/$(unit "$name")" < "$T/settings"
-    must inside "$name" timeout "$PATIENCE" systemctl enable --now "$(unit "$name")"
-    export KUBECONFIG=$T/s1/lib/keelson/server/kubeconfig
-    must inside "$name" sh -c 'cat > /tmp/hello.tar' < "$T/hello.tar"
-    eventually inside "$name" keelson image import /tmp/hello.tar
-done
-LAST=${MACHINES##* }
-eventually k apply -f - <<END
-{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: {nodeName: s1,
- containers: [{name: c, image: "localhost/hello:1", readinessProbe: {httpGet: {port: 8080}, timeoutSeconds: 10}}]}}
----
-{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}
-END
-if has a2; then must k patch clustersettings default --type merge -p '{"spec": {"podRouting": "wireguard"}}'; fi
-eventually says 'Hello from' on "$LAST" $CURL --max-time 3 "http://$(field service/web .spec.clusterIP)/"
-eventually says 'All is well' k status
-must k run client --image localhost/hello:1 --overrides '{"spec": {"nodeName": "'"$LAST"'"}}' --command -- \
-    sh -c 'while sleep 0.2; do timeout 10 wget -qO- http://web.default.svc.cluster.local/ || echo FAILED; done'
-eventually says 'Hello from' k logs client
-pods() { field pods '.items[*].status.containerStatuses[*].containerID'; }
-PODS=$(pods)
-for ((n = 0; n < 5000; n++)); do
-    ! k create configmap "write-$n" --request-timeout 5s > /dev/null 2>&1 || echo "configmap/write-$n" >> "$T/acknowledged"
-    sleep 0.5
-done & writer=$!
+. "$HERE/loaded-cluster.sh"
 
 step "the nodes take their registry mirrors from ClusterSettings"
 must k patch clustersettings default --type merge -p '{"spec": {"registryMirrors": {"registry.example": ["http://127.0.0.1:5000"]}}}'
@@ -101,6 +56,24 @@ must fails_with NotFound k get clusterupgrade default
 all_run "$OLD"
 
 if [ -z "$SHORT" ]; then
+    step "a mistake in a machine's flags or configuration is found before anything stops"
+    must inside s1 sh -c 'mkdir -p /etc/keelson; echo "tls-sans: [a]" > /etc/keelson/config.yaml'
+    must fails_with 'nothing was installed: s1 .*config.yaml:1: unknown key' upgrade "$T/next"
+    must inside s1 rm /etc/keelson/config.yaml
+    must inside "$LAST" sed -i 's/^KEELSON_FLAGS="/&--max-pods none /' "/etc/default/$(unit "$LAST")"
+    must fails_with "nothing was installed: $LAST .*max-pods" upgrade "$T/next"
+    must inside "$LAST" sed -i 's/--max-pods none //' "/etc/default/$(unit "$LAST")"
+
+    if [ "$FORMAT" = package ]; then
+        step "a release under which the test pod does not reach its Service goes back by itself"
+        must fails_with 'was rolled back, because a test pod on s. does not reach its Service' upgrade "$T/podless"
+        all_run "$OLD"
+        for name in $MACHINES; do inside "$name" nft delete table inet podless 2> /dev/null; done
+        eventually fails_with 'the upgrade was rolled back' k status
+        must says 'rolled back' k upgrade --roll-back
+        eventually says 'All is well' k status
+    fi
+
     step "an installation that fails is undone"
     must fails_with 'the upgrade has stopped: s. .the installation failed' upgrade "$T/failing"
     all_run "$OLD"
@@ -119,7 +92,7 @@ if [ -z "$SHORT" ]; then
     all_run "$OLD"
     eventually fails_with 'the upgrade has stopped' k status
     must says 'rolled back' k upgrade --roll-back
-    must not says 'new|previous' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade'
+    must not says . inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade/kept'
     eventually says 'All is well' k status
 
     step "an upgrade outlives its client, and is rolled back"
@@ -129,6 +102,14 @@ if [ -z "$SHORT" ]; then
     all_run "$NEW"
     [ -n "$ETCD" ] || must says 'before-upgrade-' inside s1 sh -c 'keelson get clusterupgrade default -o yaml'
     must not says . messages
+    if [ "$FORMAT" = package ]; then
+        # The old package, installed by hand, is no upgraded machine.
+        must inside "$LAST" sh -c "cat > /tmp/old.deb; dpkg --install /tmp/old.deb; rm /tmp/old.deb; systemctl restart $(unit "$LAST")" < "$first"
+        eventually fails_with "$LAST .its release was replaced by hand" k status
+        must fails_with "do not run its release: $LAST" k upgrade --confirm
+        must says 'The cluster is upgraded' upgrade "$T/next"
+        all_run "$NEW"
+    fi
     # Neither a refused upgrade nor the loss of the object, as in a restore, takes the way back.
     for file in foreign older; do must fails_with 'nothing was installed' upgrade "$T/$file"; done
     must says 'phase Upgraded' k upgrade
@@ -140,6 +121,7 @@ if [ -z "$SHORT" ]; then
     [ "$FORMAT" != package ] || must says "^$(dpkg-deb --field "$first" Version | sed 's/+/./')$" inside s1 dpkg-query --showformat '${Version}' --show keelson
 fi
 
+[ "$FORMAT" != package ] || must inside s1 apt-mark hold keelson
 if has s3; then
     step "a server loses power while it installs, and an agent is off"
     cut_power a1
@@ -154,21 +136,16 @@ if has s3; then
     eventually says '^a1 .* Installed' k upgrade
 else
     must says 'The cluster is upgraded' upgrade "$T/next"
+    must grep 'a test pod on s. has reached its Service' "$T/heard"
 fi
 all_run "$NEW"
+[ "$FORMAT" != package ] || must says keelson inside s1 apt-mark showhold
 
 step "a confirmed upgrade stays"
 must says 'confirmed' k upgrade --confirm
 must fails_with 'the previous release is deleted' k upgrade --roll-back
-eventually not says 'previous|keelson-.*-upgrade' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade /etc/systemd/system'
+eventually not says '^[0-9a-f]{64}$|keelson-.*-upgrade' inside "$LAST" sh -c 'ls /var/lib/keelson/*/upgrade/kept /etc/systemd/system'
 eventually says 'All is well' k status
 
-step "no request has failed, no write is lost, and no pod has restarted"
-kill $writer
-k logs client > "$T/requests"
-must not grep -v 'Hello from' "$T/requests"
-must test "$(pods)" = "$PODS"
-k get configmaps -o name > "$T/stored"
-must not grep -vxFf "$T/stored" "$T/acknowledged"
-echo "$(wc -l < "$T/requests") requests, $(wc -l < "$T/acknowledged") writes"
+check_load
 passed

@@ -244,7 +244,7 @@ package enum KeelsonV1 {
     package struct Release: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(version: String? = nil, architecture: String? = nil, format: String? = nil, formatVersion: Int? = nil, obstacle: String? = nil, isOptedOut: Bool? = nil, run: String? = nil, attempt: Int? = nil, state: String? = nil, message: String? = nil) {
+        package init(version: String? = nil, architecture: String? = nil, format: String? = nil, formatVersion: Int? = nil, obstacle: String? = nil, isOptedOut: Bool? = nil, run: String? = nil, attempt: Int? = nil, state: String? = nil, message: String? = nil, digest: String? = nil, previousDigest: String? = nil, programFiles: [String]? = nil) {
             json = .emptyObject
             if let version { self.version = version }
             if let architecture { self.architecture = architecture }
@@ -256,6 +256,9 @@ package enum KeelsonV1 {
             if let attempt { self.attempt = attempt }
             if let state { self.state = state }
             if let message { self.message = message }
+            if let digest { self.digest = digest }
+            if let previousDigest { self.previousDigest = previousDigest }
+            if let programFiles { self.programFiles = programFiles }
         }
         package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
         package var architecture: String { get { json[string: "architecture"] } set { json[string: "architecture"] = newValue } }
@@ -267,6 +270,9 @@ package enum KeelsonV1 {
         package var attempt: Int { get { json[int: "attempt"] } set { json[int: "attempt"] = newValue } }
         package var state: String { get { json[string: "state"] } set { json[string: "state"] = newValue } }
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        package var digest: String { get { json[string: "digest"] } set { json[string: "digest"] = newValue } }
+        package var previousDigest: String { get { json[string: "previousDigest"] } set { json[string: "previousDigest"] = newValue } }
+        package var programFiles: [String] { get { json[strings: "programFiles"] } set { json[strings: "programFiles"] = newValue } }
     }
 
     /// What a machine is to do with a release's file.

@@ -1,26 +1,22 @@
 internal import ClusterAccess
+internal import ClusterPlanning
 internal import CommandSupport
 internal import Containerd
 internal import FoundationEssentials
-internal import HostNetwork
 internal import HostSystem
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import Runtimes
 
 /// Starts a container on this machine's node, and reaches it through a Service: from the machine
 /// by its address, and in the pod network also from the container by its name.
-///
-/// It needs no registry: the container runs this program, mounted into the built-in pause image.
-/// It belongs to a Job that expires and owns the Service, so a killed client leaves nothing behind.
 struct ContainerSmokeTest {
     private static let startTimeout: Duration = .seconds(300)
     private static let reachTimeout: Duration = .seconds(45)
     /// A pod that has waited this long for a reason that it names will not start.
     private static let troubleTimeout: Duration = .seconds(15)
-    private static let jobs: String = "/apis/batch/v1/namespaces/kube-system/jobs"
-    private static let core: String = "/api/v1/namespaces/kube-system"
+    private static let jobs: String = TestPod.jobs
+    private static let core: String = TestPod.core
 
     private let session: Session
     private let node: JSON
@@ -35,14 +31,21 @@ struct ContainerSmokeTest {
     func run() -> [String] {
         defer { remove() }
         do {
-            let owner: JSON = try create(job, in: Self.jobs)
-            let service: JSON = try create(self.service(of: owner), in: Self.core + "/services")
+            let test = TestPod(
+                name: name, node: Node(node),
+                programFiles: SmokeTestServer.files(of: LocalNode.program),
+                image: PauseImage.name, port: SmokeTestServer.port)
+            let arguments: [String] =
+                [SmokeTestServer.verb, name, "$(POD_IP)"]
+                + (test.runsImages ? [name + ".kube-system.svc"] : [])
+            let owner: JSON = try create(test.job(arguments: arguments), in: Self.jobs)
+            let service: JSON = try create(test.service(of: owner), in: Self.core + "/services")
             let pod: String = try runningPod()
             let address: String = CoreV1.Service(service).spec.clusterIP
             var (outside, inside): (String?, String?) = (nil, nil)
             _ = try Interruption.wait(Self.reachTimeout) { () -> Bool? in
                 outside = SmokeTestServer.failure(toReach: address, expecting: name)
-                inside = LocalNode.runsImages(node) ? try failure(inside: pod) : nil
+                inside = test.runsImages ? try failure(inside: pod) : nil
                 return outside == nil && inside == nil ? true : nil
             }
             return [
@@ -103,93 +106,6 @@ struct ContainerSmokeTest {
                 ClusterClient.Request("GET", "\(Self.core)/pods/\(pod)/log"))
         }
         return String(decoding: log, as: UTF8.self).split(separator: "\n").last.map(String.init)
-    }
-
-    private var job: JSON {
-        var container = Container.with {
-            $0.name = "doctor"
-            $0.image = "host"
-            $0.command = [LocalNode.program]
-            $0.args = [SmokeTestServer.verb, name, "$(POD_IP)"]
-            $0.env = [CoreV1.EnvVar("POD_IP", field: "status.podIP")]
-            $0.resources.requests = ResourceAmounts(["memory": "0"])
-            $0.resources.limits = ResourceAmounts(["memory": "256Mi"])
-        }
-        var spec = PodSpec.with {
-            $0.nodeName = node.objectName
-            $0.restartPolicy = "Never"
-            $0.terminationGracePeriodSeconds = 0
-            $0.automountServiceAccountToken = false
-            $0.tolerations = [.with { $0.operator = "Exists" }]
-        }
-        if LocalNode.runsImages(node) {
-            let files: [(source: String, target: String)] = Self.programFiles()
-            container.image = PauseImage.name
-            container.imagePullPolicy = "Never"
-            container.command = ["/keelson"]
-            container.args.append(name + ".kube-system.svc")
-            container.env.append(CoreV1.EnvVar("LD_LIBRARY_PATH", "/libraries"))
-            container.securityContext = CoreV1.SecurityContext.with {
-                $0.runAsUser = 0
-                $0.capabilities = .with {
-                    $0.drop = ["ALL"]
-                    $0.add = ["DAC_OVERRIDE"]
-                }
-            }
-            for (index, file) in files.enumerated() {
-                container.volumeMounts.append(.init("f\(index)", at: file.target, readOnly: true))
-                spec.volumes.append(
-                    .with {
-                        $0.name = "f\(index)"
-                        $0.hostPath = .with { $0.path = file.source }
-                    })
-            }
-        }
-        spec.containers = [container]
-        return Job.with {
-            $0.metadata.name = name
-            $0.spec.backoffLimit = 0
-            $0.spec.activeDeadlineSeconds = 600
-            $0.spec.ttlSecondsAfterFinished = 30
-            $0.spec.template.metadata.labels = ["app": name]
-            $0.spec.template.spec = spec
-        }.json
-    }
-
-    /// This program, its loader and its libraries, as the loader lists them.
-    private static func programFiles() -> [(source: String, target: String)] {
-        // Without the list the container fails, and says which file it lacks.
-        let listing: String =
-            (try? HostCommand.run(["env", "LD_TRACE_LOADED_OBJECTS=1", LocalNode.program])) ?? ""
-        // The archive's binary finds all three by its own path.
-        if let directory = Distribution.directory, listing.contains("/lib/keelson/libc.so") {
-            return [(LocalNode.program, "/keelson"), (directory, "/lib/keelson")]
-        }
-        return [(LocalNode.program, "/keelson")]
-            + listing.split(separator: "\n").compactMap { line in
-                // `NAME => PATH (ADDRESS)`, or `PATH (ADDRESS)` for the loader.
-                let parts: [Substring] = line.dropFirst().prefix { $0 != "(" }.dropLast().split(
-                    separator: " => ")
-                guard let name = parts.first, let path = parts.last, BytePath(path).isAbsolute,
-                    let source = HostMounts.canonical(String(path))
-                else { return nil }
-                return (source, BytePath(name).isAbsolute ? String(name) : "/libraries/" + name)
-            }
-    }
-
-    private func service(of job: JSON) -> JSON {
-        let owner = MetaV1.OwnerReference.with {
-            $0.apiVersion = "batch/v1"
-            $0.kind = "Job"
-            $0.name = name
-            $0.uid = Job(job).uid
-        }
-        return CoreV1.Service.with {
-            $0.metadata.name = name
-            $0.metadata.ownerReferences = [owner]
-            $0.spec.selector = ["app": name]
-            $0.spec.ports = [.with { $0.port = Int(SmokeTestServer.port) }]
-        }.json
     }
 
     /// What is not deleted here expires with the Job.

@@ -14,8 +14,8 @@ package struct UpgradeCommand: ClusterCommand {
         commandName: "upgrade",
         abstract: "Upgrade all servers and agents without restarting a pod.",
         discussion: """
-            It checks every machine and takes a backup first. A machine that does not come back returns to its \
-            old release by itself. Without arguments, it shows what each machine runs.
+            It checks every machine and takes a backup first. If a machine does not come back, a test pod fails \
+            or a new problem lasts, it goes back by itself. Without arguments, it shows what each machine runs.
 
             keelson upgrade keelson-0.5.0-linux-amd64.tar.gz
             keelson upgrade --roll-back
@@ -27,7 +27,7 @@ package struct UpgradeCommand: ClusterCommand {
     @Option(help: "Agents that restart at once (default: a fifth).") var batchSize: Int?
     @Option(help: "How long a machine may take to come back (default 5m).") var timeout: String?
     @Flag(help: "Take no backup.") var skipBackup: Bool = false
-    @Flag(help: "Go on despite new problems in keelson status, other than the store's.")
+    @Flag(help: "Run no test pod, and go on despite new problems other than the store's.")
     var ignoreStatus: Bool = false
     @Flag(help: "Return all machines to their previous release.") var rollBack: Bool = false
     @Flag(help: "Delete the previous release, and allow new storage formats.") var confirm: Bool =
@@ -65,7 +65,9 @@ package struct UpgradeCommand: ClusterCommand {
             isNew = try start(releases, machines, after: last, session)
         }
         guard !noWait else { return Standard.say("To follow it, run: keelson upgrade") }
-        try UpgradeProgress(client: client, withdrawsIfRefused: isNew, replaced: last).follow()
+        try UpgradeProgress(
+            client: client, withdrawsIfRefused: isNew, wantsRelease: !rollBack, replaced: last
+        ).follow()
     }
 
     private func show(_ machines: [KeelsonV1.Machine], _ upgrade: ClusterUpgrade?) {
@@ -80,7 +82,7 @@ package struct UpgradeCommand: ClusterCommand {
             let cells: [String?] = [
                 machine.name, machine.isServer ? "server" : "agent", release?.version,
                 release?.architecture,
-                release?.format, status?.state,
+                release?.format, status?.state, release.map { String($0.digest.prefix(12)) },
             ]
             return (cells.map { $0?.isEmpty == false ? $0 ?? "" : "-" } + [note]).map {
                 PlainText.line($0)
@@ -88,19 +90,27 @@ package struct UpgradeCommand: ClusterCommand {
         }
         Standard.say(
             PrintedTable(
-                names: ["MACHINE", "ROLE", "VERSION", "ARCH", "FORMAT", "STATE", "NOTE"], rows: rows
+                names: ["MACHINE", "ROLE", "VERSION", "ARCH", "FORMAT", "STATE", "DIGEST", "NOTE"],
+                rows: rows
             ).lines)
         guard let upgrade else { return }
         let detail: String = upgrade.status.message.isEmpty ? "" : ": " + upgrade.status.message
         Standard.say(
             PlainText.line("The upgrade is in the phase \(upgrade.phase.rawValue)\(detail)"))
+        if upgrade.status.held || !upgrade.status.rollBackCause.isEmpty,
+            let problem = upgrade.problem
+        {
+            Standard.say(PlainText.line("Note: " + problem))
+        }
     }
 
     private func conclude(
         _ last: ClusterUpgrade?, _ machines: [KeelsonV1.Machine], _ client: ClusterClient
     ) throws {
         guard let last else {
-            guard ClusterUpgrade.isUnconfirmed(on: machines) else {
+            guard ClusterUpgrade.isUnconfirmed(on: machines),
+                let back = ClusterUpgrade.rollingBack(machines)
+            else {
                 throw CommandFailure("there is no upgrade to \(confirm ? "confirm" : "roll back")")
             }
             guard rollBack else {
@@ -108,7 +118,7 @@ package struct UpgradeCommand: ClusterCommand {
                     "cannot tell whether the last upgrade reached every machine, because its ClusterUpgrade is gone: run keelson upgrade FILE again, and then confirm"
                 )
             }
-            return try client.create(upgrade: .rollingBack(machines))
+            return try client.create(upgrade: back)
         }
         if rollBack, last.spec.confirmed {
             throw CommandFailure("the upgrade is confirmed, and the previous release is deleted")
@@ -117,7 +127,21 @@ package struct UpgradeCommand: ClusterCommand {
             throw CommandFailure(
                 "the upgrade cannot be confirmed in the phase \(last.phase.rawValue)")
         }
-        try client.patch(last) { if confirm { $0.confirmed = true } else { $0.rollBack = true } }
+        let strays: [String] = machines.filter {
+            $0.release?.state(inRun: last.uid, attempt: last.spec.attempt) == .failed
+        }.map(\.name)
+        guard !confirm || last.spec.confirmed || strays.isEmpty else {
+            throw CommandFailure(
+                "the upgrade cannot be confirmed, because these machines do not run its release: "
+                    + strays.joined(separator: ", ") + ". Run keelson upgrade FILE again")
+        }
+        try client.patch(last) {
+            if confirm { $0.confirmed = true } else { $0.rollBack = true }
+            // Each machine answers a new attempt with what it runs now.
+            if confirm || last.problem != nil && last.spec.rollBack {
+                $0.attempt = last.spec.attempt + 1
+            }
+        }
     }
 
     /// Changes nothing until all checks have passed.
@@ -137,7 +161,7 @@ package struct UpgradeCommand: ClusterCommand {
         }
         let isSame: Bool =
             last.map {
-                !$0.spec.rollBack
+                !$0.spec.rollBack && $0.status.rollBackCause.isEmpty
                     && Set($0.spec.files.map(\.sha256)) == Set(releases.map(\.file.sha256))
             } ?? false
         if let last, last.phase.isActive {
@@ -158,7 +182,8 @@ package struct UpgradeCommand: ClusterCommand {
         if let last, isSame {
             try client.patch(last) {
                 configure(&$0)
-                if last.problem != nil { $0.attempt = last.spec.attempt + 1 }
+                // Each machine answers a new attempt with what it runs now. A held upgrade keeps its known problems.
+                if !last.phase.isActive { $0.attempt = last.spec.attempt + 1 }
             }
             return false
         }
@@ -210,7 +235,7 @@ extension ClusterClient {
     }
 
     func patch(
-        _ upgrade: ClusterUpgrade, unconfirmed: UnconfirmedRelease? = nil,
+        _ upgrade: ClusterUpgrade,
         _ change: (inout ClusterV1alpha1.ClusterUpgradeSpec) -> Void
     ) throws {
         var request = ClusterClient.Request("PATCH", KindDefinition.clusterUpgrade.singletonPath)
@@ -218,9 +243,7 @@ extension ClusterClient {
         request.body =
             ClusterUpgrade.patch {
                 $0.metadata.uid = upgrade.uid
-                if let unconfirmed {
-                    $0.metadata.annotations[UnconfirmedRelease.annotation] = unconfirmed.rawValue
-                }
+
                 change(&$0.spec)
             }.encoded
         _ = try json(request)

@@ -15,6 +15,8 @@ struct UpgradeProgress {
     let client: ClusterClient
     /// Whether an upgrade that fails before its first installation is rolled back, which removes its files, and deleted.
     let withdrawsIfRefused: Bool
+    /// False for a rollback.
+    let wantsRelease: Bool
     /// The upgrade before this one.
     let replaced: ClusterUpgrade?
 
@@ -22,6 +24,8 @@ struct UpgradeProgress {
     func follow() throws {
         var states: [String: String] = [:]
         var backup: String = ""
+        var (canary, answered): (String, ContinuousClock.Instant) = ("", .now)
+        var (patience, heldLooks): (Duration, Int) = (.seconds(480), 0)
         var waiting: (message: String, looks: Int) = ("", 0)
         while true {
             Standard.pause(.seconds(1))
@@ -37,14 +41,44 @@ struct UpgradeProgress {
                 {
                     Standard.say(PlainText.line("\(machine.name): \(machine.state)"))
                 }
+                if exchange(&canary, with: upgrade.status.canaryResult) != canary,
+                    canary != "Pending", !canary.isEmpty
+                {
+                    let subject: String = "a test pod on " + upgrade.status.canary
+                    Standard.say(
+                        PlainText.line(
+                            canary == UpgradePlan.canaryPassed
+                                ? subject + " has reached its Service"
+                                : "pods are not tested, because before the upgrade \(subject) \(canary)"
+                        ))
+                }
+                (answered, patience) = (.now, .seconds(upgrade.restartSeconds))
+                // The cause may have been repaired just before this command.
+                heldLooks = upgrade.status.held ? heldLooks + 1 : 0
+                if heldLooks > 5, let problem = upgrade.problem {
+                    throw CommandFailure(PlainText.line(problem))
+                }
                 if try hasEnded(upgrade) { return }
                 message = upgrade.status.message
             } catch let failure as APIFailure where [403, 404].contains(failure.code) {
                 throw failure
             } catch let error where !(error is CommandFailure) {
                 message = "waiting for a server: \(error)"
+                guard answered.duration(to: .now) < patience else {
+                    throw CommandFailure(
+                        "no server answers: \(error). See journalctl -u keelson-server and -u keelson-server-upgrade "
+                            + "on the servers. The upgrade goes on once they are back; then repeat this command"
+                    )
+                }
             }
             waiting = (message, message == waiting.message ? waiting.looks + 1 : 0)
+            // Release 0.4.0 never calls an upgrade held.
+            guard message.isEmpty || .seconds(waiting.looks) < patience + .seconds(30) else {
+                throw CommandFailure(
+                    PlainText.line(
+                        "the upgrade is held, \(message). It goes on once that is repaired; then repeat this command"
+                    ))
+            }
             if waiting.looks == Self.quietLooks, !message.isEmpty {
                 Standard.say(PlainText.line(message))
             }
@@ -54,13 +88,27 @@ struct UpgradeProgress {
     /// Deletes a refused upgrade with its files, and puts a finished one back in its place. One that
     /// had stopped would start again, so that is left to `--roll-back`, which asks the machines.
     private func withdraw(_ upgrade: ClusterUpgrade) throws {
-        try client.patch(upgrade, unconfirmed: .keep) { $0.rollBack = true }
-        try wait(for: .rolledBack)
+        // A machine that an earlier upgrade has given the same release must keep it.
+        let mayKeep: [MachineState?] = [.installed, .pending, .staging]
+        let isShared: Bool =
+            try isUnconfirmed()
+            && upgrade.status.machines.contains {
+                mayKeep.contains(MachineState(rawValue: $0.state))
+            }
+        if !isShared {
+            try client.patch(upgrade) { $0.rollBack = true }
+            try wait(for: .rolledBack)
+        }
         _ = try client.callIfFound("DELETE", Self.path)
         guard let replaced, replaced.phase == .upgraded, !replaced.spec.confirmed,
             try isUnconfirmed()
         else { return }
-        try client.create(upgrade: .adopting(replaced.spec))
+        try client.create(
+            upgrade: .with {
+                $0.metadata.name = ClusterKinds.objectName
+                $0.spec = replaced.spec
+                $0.spec.skipBackup = true
+            })
         try wait(for: .upgraded)
     }
 
@@ -90,8 +138,13 @@ struct UpgradeProgress {
         }
         if upgrade.spec.rollBack {
             guard upgrade.phase == .rolledBack else { return false }
+            if let problem = upgrade.problem { throw CommandFailure(PlainText.line(problem)) }
+            guard !wantsRelease else {
+                throw CommandFailure("the upgrade was rolled back by another command")
+            }
             let hasEarlier: Bool = try isUnconfirmed()
             mention(names(.installed), "These machines go back when they return")
+            mention(names(.current), "These machines have no earlier release, and keep this one")
             Standard.say("The upgrade is rolled back.")
             if hasEarlier {
                 Standard.say(

@@ -10,13 +10,27 @@ enum CredentialProviderFlags {
         "image-credential-provider-config", "image-credential-provider-bin-dir",
     ]
 
-    static func take(from arguments: inout [String]) throws -> [CredentialProvider] {
+    /// - Parameter skipped: gets what is wrong with the files. Pulls then have none of their logins.
+    static func take(from arguments: inout [String], skipped: inout [String]) throws
+        -> [CredentialProvider]
+    {
         let values: [String: String]
         (values, arguments) = try OwnFlags.take(names, from: arguments)
         guard !values.isEmpty else { return [] }
         guard let path = values[names[0]], let directory = values[names[1]] else {
             throw FlagError("--\(names[0]) and --\(names[1]) go together")
         }
+        do throws(FlagError) {
+            return try providers(at: path, in: directory)
+        } catch {
+            skipped.append("\(error)")
+            return []
+        }
+    }
+
+    private static func providers(at path: String, in directory: String) throws(FlagError)
+        -> [CredentialProvider]
+    {
         let files: [String] =
             HostFiles.isFolder(path)
             ? HostFiles.names(in: path).filter {

@@ -14,26 +14,57 @@ struct MachineConfig {
     /// One for each key that the command line overrides.
     private(set) var warnings: [String] = []
     /// The keys that are in effect.
-    private var keys: [(name: String, value: JSON, place: String)] = []
+    private var keys: [(name: String, value: JSON, place: String, words: [String])] = []
 
     init(_ given: [String], for role: Role) throws {
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
             Self.fileFlags, from: given)
-        let fallback: String? = values["default-config"].flatMap {
-            HostFiles.status($0) == nil ? nil : $0
+        var paths: [String] = []
+        if let path = values["config"] ?? values["default-config"] {
+            if values["config"] != nil || HostFiles.status(path) != nil { paths = [path] }
+            paths += HostFiles.names(in: path + ".d").sorted()
+                .filter { !$0.hasPrefix(".") && [".yaml", ".yml"].contains(where: $0.hasSuffix) }
+                .map { path + ".d/" + $0 }
         }
-        let path: String? = values["config"] ?? fallback
-        let text: [UInt8]
+        let files: [(path: String, text: [UInt8])]
         do {
-            text = try path.map { try HostFiles.read($0) } ?? []
+            files = try paths.map { ($0, try HostFiles.read($0)) }
         } catch {
             throw FlagError("cannot read the configuration: \(error)")
         }
-        try self.init(text, at: path ?? "", flags: rest, for: role)
+        // The units name their data directory before this flag. It yields to the file until it has data.
+        let defaults: [String] = Array(given.prefix { !$0.hasPrefix("--default-config") })
+        let (unit, others): ([String: String], [String]) = try OwnFlags.take(
+            ["data-dir"], from: defaults)
+        guard defaults.count < given.count, let directory = unit["data-dir"],
+            ["kubeconfig", "member", "agent.json"].allSatisfy({
+                HostFiles.status(directory + "/" + $0) == nil
+            })
+        else {
+            try self.init(files, flags: rest, for: role)
+            return
+        }
+        let flags: [String] = try OwnFlags.take(
+            Self.fileFlags, from: others + given.dropFirst(defaults.count)
+        ).rest
+        try self.init(files, flags: flags, for: role)
+        if !OwnFlags.names(arguments, [:]).contains("data-dir") {
+            arguments = ["--data-dir", directory] + arguments
+        }
+    }
+
+    /// As in k3s, a later file replaces the value of a key, or with `KEY+` adds to it.
+    init(_ files: [(path: String, text: [UInt8])], flags: [String], for role: Role)
+        throws(FlagError)
+    {
+        for (path, text) in files { try read(text, at: path, flags: flags, for: role) }
+        arguments = keys.flatMap(\.words) + flags
     }
 
     /// Errors never quote a value, since one may be a token.
-    init(_ text: [UInt8], at path: String, flags: [String], for role: Role) throws(FlagError) {
+    private mutating func read(_ text: [UInt8], at path: String, flags: [String], for role: Role)
+        throws(FlagError)
+    {
         let documents: [Manifest]
         do {
             documents = try Manifest.documents(in: text, keepsPlaces: true)
@@ -47,13 +78,20 @@ struct MachineConfig {
             role == .agent ? ServerFlag.ofAgent : ServerFlag.sections.flatMap(\.flags)
         let overridden: Set<String> = OwnFlags.names(flags, [:])
         for member in documents.first?.value.objectValue?.members ?? [] {
-            let name: String = member.name
-            let place: String = "\(path):\(documents[0].places?.place(of: name).line ?? 1)"
-            let flag: ServerFlag? = own.first { $0.name == name && !Self.fileFlags.contains(name) }
+            let isAdded: Bool = member.name.hasSuffix("+")
+            let name: String = isAdded ? String(member.name.dropLast()) : member.name
+            let place: String = "\(path):\(documents[0].places?.place(of: member.name).line ?? 1)"
+            let flag: ServerFlag? = own.first {
+                $0.name == name && !(Self.fileFlags + ["check"]).contains(name)
+            }
             let store: StoreFlag? = role == .server ? StoreFlag.all.first { $0.name == name } : nil
             guard flag != nil || store != nil else {
                 throw FlagError(
                     "\(place): unknown key \(GoText.quoted(name)); see keelson \(role) --help")
+            }
+            guard !isAdded || flag?.isRepeatable == true else {
+                throw FlagError(
+                    "\(place): \(name) cannot be repeated, so nothing can be added to it")
             }
             if overridden.contains(name), flag?.isRepeatable != true {
                 warnings.append("--\(name) on the command line overrides \(place)")
@@ -71,10 +109,9 @@ struct MachineConfig {
                         + (isSwitch
                             ? "true or false" : "a text or a number; quote words such as no"))
             }
-            arguments += words
-            keys.append((name, member.value, place))
+            if !isAdded { keys.removeAll { $0.name == name } }
+            keys.append((name, member.value, place, words))
         }
-        arguments += flags
     }
 
     /// Parses the arguments. An error gains the lines of the keys whose flag or value it mentions.

@@ -15,9 +15,11 @@ extension MachineSettings {
         let given: [String] = arguments
         let isOptedOut: Bool = OwnFlags.takeSwitch("disable-upgrades", from: &arguments)
         let registration = try NodeRegistration(taking: &arguments)
-        let providers: [CredentialProvider] = try CredentialProviderFlags.take(from: &arguments)
+        var skipped: [String] = []
+        let providers: [CredentialProvider] = try CredentialProviderFlags.take(
+            from: &arguments, skipped: &skipped)
         let (runtime, remaining): (RuntimeSettings, [String]) = try RuntimeFlags.take(
-            from: arguments)
+            from: arguments, skipped: &skipped)
         let (network, others): (NetworkSettings, [String]) = try NetworkFlags.take(from: remaining)
         let values: [String: String]
         (values, arguments) = try OwnFlags.take(
@@ -45,7 +47,7 @@ extension MachineSettings {
             }
             registryAuthFile = path
         }
-        flags = given
+        (flags, skippedFiles) = (given, skipped)
         acceptsUpgrades = !isOptedOut
         if let path = values["manifests"] {
             guard !path.isEmpty, HostFiles.status(path) == nil || HostFiles.isFolder(path) else {
@@ -70,11 +72,7 @@ extension MachineSettings {
 
     /// - Throws: if the node's own containerd could not run pods from this data directory.
     func checkRuntime(in dataDirectory: String) throws(RuntimeFlags.Obstacle) {
-        do {
-            if let registryAuthFile { _ = try CredentialProviders.auths(in: registryAuthFile) }
-        } catch {
-            throw RuntimeFlags.Obstacle(description: "--registry-auth-file: \(error)")
-        }
+
         guard roles.contains(.node), runtime.usesContainerd, runtime.endpoint == nil,
             let obstacle = ContainerdHost.obstacle(
                 nodeDirectory: DataDirectory(dataDirectory).node, settings: runtime.containerd)

@@ -11,7 +11,10 @@ enum RuntimeFlags {
         let description: String
     }
 
-    static func take(from arguments: [String]) throws -> (RuntimeSettings, rest: [String]) {
+    /// - Parameter skipped: gets what is wrong with optional files.
+    static func take(from arguments: [String], skipped: inout [String]) throws -> (
+        RuntimeSettings, rest: [String]
+    ) {
         var settings: RuntimeSettings = RuntimeSettings()
         let (values, others): ([String: String], [String]) = try OwnFlags.take(
             [
@@ -44,8 +47,10 @@ enum RuntimeFlags {
             guard let path = HostMounts.canonical(file),
                 HostFiles.text(path)?.contains("-----BEGIN CERTIFICATE-----") == true
             else {
-                throw InvalidFlagValue(
-                    flag: "registry-ca", text: file, expected: "a PEM certificate file")
+                skipped.append(
+                    "--registry-ca: \(file) is not a PEM certificate file, so \(registry) is not trusted"
+                )
+                continue
             }
             settings.containerd.registries.authorities[registry] = path
         }
@@ -60,7 +65,9 @@ enum RuntimeFlags {
             settings.containerd.dropInDirectory = path
         }
         if !settings.usesContainerd || settings.endpoint != nil {
-            guard settings.containerd == ContainerdSettings() else {
+            guard settings.containerd == ContainerdSettings(),
+                !OwnFlags.names(others, [:]).contains("registry-ca")
+            else {
                 throw Obstacle(
                     description:
                         "--default-runtime-handler, --containerd-config-dir, --registry-mirror and "
@@ -95,7 +102,9 @@ enum RuntimeFlags {
                 try OwnFlags.take([flag], from: Array(arguments[index..<end])).values[flag] ?? ""
             arguments.removeSubrange(index..<end)
             for item in text.split(separator: ",", omittingEmptySubsequences: false) {
-                guard let match = item.wholeMatch(of: #/([A-Za-z0-9][A-Za-z0-9.:-]*)=(.+)/#) else {
+                guard let match = item.wholeMatch(of: #/([A-Za-z0-9][A-Za-z0-9.:-]*|\*)=(.+)/#),
+                    match.1 != "*" || flag == "registry-mirror"
+                else {
                     throw InvalidFlagValue(flag: flag, text: text, expected: form)
                 }
                 pairs.append((String(match.1), String(match.2)))

@@ -60,6 +60,7 @@ struct ServerFlag: Sendable {
             "reboot without a server; memory stores no Secret"),
         ServerFlag("--config FILE", "Take further flags from a YAML file, under their names"),
         ServerFlag("--default-config FILE", "The same without --config, if the file exists"),
+        ServerFlag("--check", "Check the flags, the configuration and the data, and exit"),
         ServerFlag("--log-level LEVEL", "debug, info, warn or error (default info)"),
     ]
 
@@ -72,6 +73,7 @@ struct ServerFlag: Sendable {
         ServerFlag("--manifests DIR", "Keep the cluster equal to the manifests in this directory"),
         ServerFlag("--config FILE", "Take further flags from a YAML file, under their names"),
         ServerFlag("--default-config FILE", "The same without --config, if the file exists"),
+        ServerFlag("--check", "Check the flags, the configuration and the data, and exit"),
         ServerFlag("--log-level LEVEL", "debug, info, warn or error (default info)"),
     ]
 

@@ -7,6 +7,7 @@ internal import Encryption
 internal import EtcdClient
 internal import EtcdServer
 internal import Glibc
+internal import HealthChecks
 internal import HostNetwork
 internal import HostSystem
 internal import Logging
@@ -108,7 +109,7 @@ struct APIHost: Sendable {
             name: name, store: store, administration: hooks.administration,
             upgrader: MachineUpgrader(
                 machine, dataDirectory: api.dataDirectory, in: environment, log), log: log
-        ) { try await environment.health(kubeconfig: api.dataDirectory + "/kubeconfig") }
+        ) { try await .survey(kubeconfig: api.dataDirectory + "/kubeconfig") }
         hooks.releases = { call, transport throws(APIFailure) in
             try await upgrades.respond(to: call, transport)
         }

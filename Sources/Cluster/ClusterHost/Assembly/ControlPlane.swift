@@ -52,6 +52,7 @@ final class ControlPlane: Sendable {
 
     var problems: [String] {
         Supervisor.problems + children.withLock { $0.values }.flatMap(\.problems).sorted()
+            + machine.fileProblems
     }
 
     /// The address, token and CA of the node's port; nil while the node agent is away.
@@ -100,18 +101,22 @@ final class ControlPlane: Sendable {
         let memory: Int64 = Int64(clamping: ProcessInfo.processInfo.physicalMemory)
         var definition: ChildProcess.Definition = ChildProcess.Definition(
             name: isNode ? "the node agent" : "the controllers' process",
-            memory: ChildMemoryLimit(limit: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)), machineBytes: memory),
+            memory: ChildMemoryLimit(
+                limit: machine.processBytesMax ?? max(512 << 20, memory / (isNode ? 8 : 3)),
+                machineBytes: memory),
             api: api
         ) { [environment, dataDirectory, log] in
             try await environment.launch(component, dataDirectory: dataDirectory, log)
         }
-        definition.settings = ComponentV1.Settings(
-            flags: machine.flags, nodeName: machine.nodeName, memberName: machine.memberName,
-            dataDirectory: dataDirectory, isAgent: !machine.roles.contains(.api),
-            network: server.network.described, apiHost: "\(server.host)", apiPort: Int(server.port),
-            nodePort: Int(port.number), logLevel: log.logLevel.rawValue,
-            isRehearsal: machine.isRehearsal, cacheSecret: port.cacheSecret
-        ).json
+        definition.settings =
+            ComponentV1.Settings(
+                flags: machine.flags, nodeName: machine.nodeName, memberName: machine.memberName,
+                dataDirectory: dataDirectory, isAgent: !machine.roles.contains(.api),
+                network: server.network.described, apiHost: "\(server.host)",
+                apiPort: Int(server.port),
+                nodePort: Int(port.number), logLevel: log.logLevel.rawValue,
+                isRehearsal: machine.isRehearsal, cacheSecret: port.cacheSecret
+            ).json
         definition.facts = { [address, isAlone, port, registryMirrors] in
             func list(_ addresses: [IPv4Address]) -> [String] { addresses.map { "\($0)" } }
             return ComponentV1.Facts(

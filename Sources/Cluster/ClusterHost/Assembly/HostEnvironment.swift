@@ -1,7 +1,6 @@
 package import APIClient
 package import BackupPolicies
 package import ChildProcesses
-package import ClusterPlanning
 package import Containerd
 package import HostSystem
 package import Logging
@@ -37,8 +36,6 @@ package protocol HostEnvironment: Sendable {
     ) async throws -> String
 
     func installation(_ directory: UpgradeDirectory) -> any Installation
-    /// Makes the checks of `keelson status`.
-    func health(kubeconfig: String) async throws -> ClusterHealth
 
     /// - Returns: whether a node whose data directory is gone had left any.
     func removeOrphanedPods(nodeDirectory: String) async throws -> Bool

@@ -48,6 +48,11 @@ final class ControllerComponent: ComponentWork {
                 ClusterUpgrade($0.json).evictionDelays
             } ?? [:]
         }
+        controllers.nodeLifecycle.endpointDelays = { observed in
+            observed[ClusterUpgrade.groupVersionKind].all.first.map {
+                ClusterUpgrade($0.json).endpointDelays
+            } ?? [:]
+        }
         controllers.onLoop = { new in
             self.loop.withLock { $0 = new }
             if new == nil { Quarantine.release(nil) }

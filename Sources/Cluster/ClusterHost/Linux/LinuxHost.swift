@@ -1,12 +1,10 @@
 package import BackupPolicies
 package import ChildProcesses
-package import ClusterPlanning
 internal import Containerd
 internal import Dispatch
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
-internal import HealthChecks
 package import HostSystem
 package import Logging
 package import NodeAgent
@@ -55,10 +53,6 @@ package struct LinuxHost: HostEnvironment {
 
     package func installation(_ directory: UpgradeDirectory) -> any Installation {
         SystemdInstallation(directory, commit: commit)
-    }
-
-    package func health(kubeconfig: String) async throws -> ClusterHealth {
-        try await .survey(kubeconfig: kubeconfig)
     }
 
     package func removeOrphanedPods(nodeDirectory: String) async throws -> Bool {

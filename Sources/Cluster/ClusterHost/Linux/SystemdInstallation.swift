@@ -1,5 +1,6 @@
 internal import CUpgradeGuard
 internal import ClusterPlanning
+internal import Containerd
 internal import FoundationEssentials
 internal import Glibc
 internal import HostSystem
@@ -39,49 +40,60 @@ struct SystemdInstallation: Installation {
         } else if unit.isEmpty || getppid() != 1 || geteuid() != 0 {
             release.obstacle = "it is not a systemd service of root"
         }
+        if release.obstacle == nil {
+            do {
+                release.digest = try ReleaseFiles.digest(
+                    of: HostFiles.open("/proc/self/exe", O_RDONLY), at: Machine.program)
+                release.programFiles = SmokeTestServer.files(of: Machine.program)
+            } catch {
+                release.obstacle = "it cannot read its own binary: \(error)"
+            }
+        }
         self.release = release
     }
 
-    func stage(_ file: String, timeoutSeconds: Int) async throws -> MachineState {
+    func add(_ file: String) async throws -> String? {
+        let digest: String = try await run(["add", HostMounts.canonical(file) ?? file])
+        let versions: [[Int]] = [directory.line("version"), ServerVersion.keelson].map {
+            NodePackage.version(in: $0) ?? []
+        }
+        return digest != release.digest && versions[0].lexicographicallyPrecedes(versions[1])
+            ? nil : digest
+    }
+
+    func prepare(for digest: String) async throws {
+        try await run(["prepare", digest, "\(getpid())"])
+    }
+
+    func install(_ digest: String, isRollBack: Bool, timeoutSeconds: Int) async throws {
+        let result: MachineState = isRollBack ? .reverted : .installed
+        try await run(["begin", digest, result.rawValue, "\(timeoutSeconds)"])
+    }
+
+    func addUndigestedCopies() async throws -> String? { try await run(["add_undigested"]) }
+
+    /// - Returns: the last line of the output.
+    @discardableResult
+    private func run(_ arguments: [String]) async throws -> String {
         guard let place = HostMounts.canonical(directory.path),
-            let source = HostMounts.canonical(file),
             !place.contains(where: { "\"\\%$\n".contains($0) })
         else {
             throw LifecycleError("the path of its data directory cannot stand in a systemd unit")
         }
+        guard let shell = HostProgram("sh") else { throw LifecycleError("it has no sh") }
         let settings: [(String, String)] = [
-            ("unit", unit), ("prefix", prefix), ("format", release.format), ("file", source),
-            ("timeout", "\(timeoutSeconds)"),
+            ("unit", unit), ("prefix", prefix), ("format", release.format),
+            ("running", release.digest),
         ]
-        // The script is kept, so that the way back does not depend on the new release.
+        // The script is kept, so that the way back from a failed trial does not depend on the new release.
         try directory.write(Self.script, to: "guard.sh")
         try directory.write(
             settings.map { "\($0)='\($1.replacing("'", with: "'\\''"))'" }.joined(separator: "\n"),
             to: "settings")
-        try await run(["stage", "\(getpid())"])
-        guard HostFiles.isFolder(place + "/new") else { return .current }
-        let versions: [[Int]] = [directory.line("version"), ServerVersion.keelson].map {
-            NodePackage.version(in: $0) ?? []
-        }
-        guard versions[0].lexicographicallyPrecedes(versions[1]) else { return .staged }
-        try await discard()
-        return .newer
-    }
-
-    func begin(_ state: MachineState) async throws { try await run(["begin", state.rawValue]) }
-
-    func discard() async throws {
-        // Without the script, nothing has been unpacked.
-        if HostFiles.status(directory.path + "/guard.sh") != nil { try await run(["discard"]) }
-    }
-
-    private func run(_ arguments: [String]) async throws {
-        guard let shell = HostProgram("sh") else { throw LifecycleError("it has no sh") }
-        let script: String = directory.path + "/guard.sh"
         let (code, output): (Int32, String) = try await offPoolUntilCancelled {
-            try shell.run([script] + arguments)
+            try shell.run([place + "/guard.sh"] + arguments)
         }
-        guard code != 0 else { return }
+        guard code != 0 else { return String(output.split(separator: "\n").last ?? "") }
         throw LifecycleError(
             String(output.split(separator: "\n").last ?? "guard.sh has exited with \(code)"))
     }

@@ -60,12 +60,7 @@ struct ServerJoin: Sendable {
         // A member that fails after it has got its vote can cost the cluster its quorum.
         try LocalAddress.probe(bound, port: settings.api.port)
         try PrivateFiles.makeDirectory(settings.api.dataDirectory + "/pki")
-        if !settings.api.tokenFile.isEmpty {
-            guard let text = try PrivateFiles.read(settings.api.tokenFile) else {
-                throw LifecycleError("--token-auth-file \(settings.api.tokenFile) does not exist")
-            }
-            _ = try Authentication(tokenFile: text)
-        }
+        try settings.checkTokenFile()
         let host: IPv4Address =
             settings.api.advertiseAddress.flatMap { IPv4Address($0) }
             ?? (bound.bits == 0 ? source : bound)

@@ -1,4 +1,5 @@
 package import Containerd
+internal import NodeAgent
 package import PodModel
 
 /// What an operator decides about a machine's part in the cluster, be it a server or an agent.
@@ -25,6 +26,15 @@ package struct MachineSettings: Sendable {
     package var credentialProviders: [CredentialProvider] = []
     /// `--registry-auth-file`.
     package var registryAuthFile: String?
+    /// What was wrong with optional files at the start. The machine runs without them.
+    package var skippedFiles: [String] = []
+
+    /// The same, with what is wrong with `registryAuthFile` now.
+    package var fileProblems: [String] {
+        let logins: String? = registryAuthFile.flatMap { CredentialProviders.auths(in: $0).problem }
+        return skippedFiles.map { $0 + ". Repair it, and restart Keelson" }
+            + [logins].compactMap { $0.map { "--registry-auth-file: " + $0 } }
+    }
     package var eviction: Eviction = Eviction()
     package var reserved: SystemReserved = SystemReserved()
     /// The most that pods get to stop when the machine shuts down.

@@ -139,14 +139,17 @@ final class SettingsController: Sendable {
     /// Writes the spec, the annotation and the status in this order, so that a repetition finishes the job.
     private func reconcile(_ client: ObjectClient) async throws {
         let found: JSON? = try await client.find(Self.path)
-        let stored = ClusterSettings(found ?? .emptyObject)
+        // A deleted object comes back with its edits.
+        let stored: ClusterSettings =
+            found.map { ClusterSettings($0) } ?? state.withLock { $0.stored }
+        if found == nil, !stored.uid.isEmpty {
+            log.warning("ClusterSettings were deleted, and are created again as they were")
+        }
         let servers: Set<String> = try await Self.servers(in: store)
-        let (seed, before, seeded): (ServerSeed, ClusterSettings, ClusterSettings) = state.withLock
-        {
-            let before: ClusterSettings = $0.stored
+        let (seed, seeded): (ServerSeed, ClusterSettings) = state.withLock {
             $0.stored = stored
             $0.servers = servers
-            return ($0.seed, before, $0.current)
+            return ($0.seed, $0.current)
         }
         var namespace = CoreV1.Namespace(
             try await client.call(APIRequest("GET", Self.namespacePath)))
@@ -180,18 +183,9 @@ final class SettingsController: Sendable {
             written = ClusterSettings(try await client.put(written.json, at: Self.path + "/status"))
         }
         try noteRouting(written.spec.podRouting)
-        let isFirst: Bool = state.withLock { [written] in
-            let isFirst: Bool = $0.seededUID == nil
+        state.withLock { [written] in
             $0.stored = written
             if $0.seed.flags.json == seed.flags.json { $0.seededUID = written.uid }
-            return isFirst
-        }
-        if seed.isAuthenticationOverridden(by: written.spec),
-            isFirst || !seed.isAuthenticationOverridden(by: before.spec)
-        {
-            log.warning(
-                "the identity providers of ClusterSettings are in force, and differ from this server's flags"
-            )
         }
     }
 }

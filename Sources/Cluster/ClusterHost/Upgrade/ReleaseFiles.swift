@@ -79,7 +79,7 @@ struct ReleaseFiles: Sendable {
         }
     }
 
-    private static func digest(of file: Descriptor, at path: String) throws -> String {
+    static func digest(of file: Descriptor, at path: String) throws -> String {
         var digest = Digest()
         lseek(file.number, 0, SEEK_SET)
         while case let piece = try HostFiles.read(

@@ -191,22 +191,45 @@ final class UpgradeController: Sendable {
     private func plan(_ machines: [KeelsonV1.Machine], _ client: ObjectClient) async throws {
         guard var upgrade else { return }
         if let status = try await administration?.status(), status.leader != status.id { return }
-        let before: JSON = upgrade.status.json
-        var plan = UpgradePlan(upgrade, machines: machines, leader: name, health: nil)
-        var found: ClusterHealth?
+        let (before, now): (JSON, WallTime) = (
+            upgrade.status.json, WallTime(seconds: HostClock.unixSeconds)
+        )
+        let path: String = KindDefinition.clusterUpgrade.singletonPath
+        // The previous release, which ends the rollback, only knows the spec.
+        if !upgrade.status.rollBackCause.isEmpty, !upgrade.spec.rollBack,
+            upgrade.spec.attempt == upgrade.status.attempt
+        {
+            log.warning(
+                "rolling the upgrade back", metadata: ["reason": "\(upgrade.status.rollBackCause)"])
+            upgrade.spec.rollBack = true
+            upgrade = ClusterUpgrade(try await client.put(upgrade.json, at: path))
+        }
+        var facts = UpgradePlan.Facts()
+        func planned() -> UpgradePlan {
+            UpgradePlan(upgrade, machines: machines, leader: name, facts: facts, at: now)
+        }
+        var plan: UpgradePlan = planned()
         if plan.need == .health {
             do {
-                found = try await health()
+                facts.health = try await health()
             } catch {
-                found = ClusterHealth(storeProblems: ["\(error)"], problems: [])
+                facts.health = ClusterHealth(storeProblems: ["\(error)"], problems: [])
             }
-            plan = UpgradePlan(upgrade, machines: machines, leader: name, health: found)
+            plan = planned()
+        }
+        var canary: UpgradeCanary?
+        if case .testPod(let node) = plan.need,
+            let machine = machines.first(where: { $0.name == node })
+        {
+            canary = UpgradeCanary(of: upgrade, on: machine, client)
+            facts.testPodFailure = try await canary?.failure(at: now)
+            plan = planned()
         }
         var failure: APIFailure?
         if plan.need == .backup {
             do throws(APIFailure) {
                 upgrade.status.backup = try await backUp(upgrade, client)
-                plan = UpgradePlan(upgrade, machines: machines, leader: name, health: found)
+                plan = planned()
             } catch {
                 failure = error
             }
@@ -218,8 +241,8 @@ final class UpgradeController: Sendable {
                 "cannot take a backup (--skip-backup goes without): " + failure.message
         }
         guard upgrade.status.json != before else { return }
-        try await client.put(
-            upgrade.json, at: KindDefinition.clusterUpgrade.singletonPath + "/status")
+        try await client.put(upgrade.json, at: path + "/status")
+        if facts.testPodFailure != nil { await canary?.remove() }
     }
 
     private func backUp(_ upgrade: ClusterUpgrade, _ client: ObjectClient) async throws(APIFailure)

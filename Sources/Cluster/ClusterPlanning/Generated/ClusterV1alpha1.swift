@@ -87,6 +87,18 @@ package enum ClusterV1alpha1 {
         package var knownProblems: [String] { get { json[strings: "knownProblems"] } set { json[strings: "knownProblems"] = newValue } }
         /// The servers, and then the agents.
         package var machines: [ClusterV1alpha1.MachineStatus] { get { json[views: "machines"] } set { json[views: "machines"] = newValue } }
+        /// The machines or the problem that it waits for.
+        package var waitingFor: String { get { json[string: "waitingFor"] } set { json[string: "waitingFor"] = newValue } }
+        /// Since when it waits for that.
+        package var waitingSince: WallTime? { get { json[time: "waitingSince"] } set { json[time: "waitingSince"] = newValue } }
+        /// Whether it is unlikely to go on without help.
+        package var held: Bool { get { json[bool: "held"] } set { json[bool: "held"] = newValue } }
+        /// Why it has gone back by itself.
+        package var rollBackCause: String { get { json[string: "rollBackCause"] } set { json[string: "rollBackCause"] = newValue } }
+        /// The first machine with a node, which must run a test pod.
+        package var canary: String { get { json[string: "canary"] } set { json[string: "canary"] = newValue } }
+        /// Pending, Passed, or why the test was skipped.
+        package var canaryResult: String { get { json[string: "canaryResult"] } set { json[string: "canaryResult"] = newValue } }
     }
 
     package struct MachineStatus: JSONView {
@@ -102,6 +114,8 @@ package enum ClusterV1alpha1 {
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
         /// Why it does not go on.
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        /// The SHA-256 of the binary that it runs.
+        package var digest: String { get { json[string: "digest"] } set { json[string: "digest"] = newValue } }
     }
 
     package struct NetworkRanges: JSONView {

@@ -60,9 +60,10 @@ extension Findings {
         for (registry, urls) in RegistryMirrors.read(spec.registryMirrors).sorted(by: {
             $0.key < $1.key
         }) {
-            if registry.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9.:-]*/#) == nil {
+            if registry.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9.:-]*|\*/#) == nil {
                 invalid(
-                    "spec.registryMirrors", .string(registry), "must be a registry's HOST[:PORT]")
+                    "spec.registryMirrors", .string(registry),
+                    "must be a registry's HOST[:PORT], or *")
             } else if !urls.allSatisfy(RegistryMirrors.isURL) {
                 // The URL is not echoed, since it may hold a password.
                 forbidden(

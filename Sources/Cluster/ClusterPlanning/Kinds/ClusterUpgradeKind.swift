@@ -132,6 +132,12 @@ private enum ClusterUpgradeSchema {
                 5, "knownProblems", .list(.text),
                 "What keelson status found before the first restart."),
             Field(6, "machines", .list(.object(machine)), "The servers, and then the agents."),
+            Field(7, "waitingFor", .text, "The machines or the problem that it waits for."),
+            Field(8, "waitingSince", .time(isMicro: false), "Since when it waits for that."),
+            Field(9, "held", .boolean, "Whether it is unlikely to go on without help."),
+            Field(10, "rollBackCause", .text, "Why it has gone back by itself."),
+            Field(11, "canary", .text, "The first machine with a node, which must run a test pod."),
+            Field(12, "canaryResult", .text, "Pending, Passed, or why the test was skipped."),
         ])
 
     private static let machine = ObjectSchema(
@@ -142,5 +148,6 @@ private enum ClusterUpgradeSchema {
             Field(3, "state", .text, "What it has reported."),
             Field(4, "action", .text, "What it is asked to do."),
             Field(5, "message", .text, "Why it does not go on."),
+            Field(6, "digest", .text, "The SHA-256 of the binary that it runs."),
         ])
 }

@@ -2,7 +2,7 @@ internal import KeelsonObjectModel
 internal import Kinds
 internal import ResourceModel
 
-/// What one server's flags say of ClusterSettings. A flag is written to the object when it is new or has
+/// What one server's flags say of ClusterSettings. An entry is written to the object when it is new or has
 /// changed; otherwise the object holds.
 package struct ServerSeed: Sendable {
     private static let fields: [String] = [
@@ -23,36 +23,65 @@ package struct ServerSeed: Sendable {
             let before: JSON? = seeds.first { $0.server == server && $0.field == field }?.value
             guard value != before else { continue }
             seeds.removeAll { $0.server == server && $0.field == field }
-            let others: [ClusterV1alpha1.Seed] = seeds.filter { $0.field == field }
-            if let value {
-                // A server that joins with the flags of the others does not undo an edit of the object.
-                if before != nil || !others.contains(where: { $0.value == value }) {
-                    settings.spec.json[field] = value
+            let (new, old) = (SettingEntries(field, value), SettingEntries(field, before))
+            var entries = SettingEntries(field, settings.spec.json[field])
+            for name in new.names + old.names where new[name] != old[name] {
+                let others: [(index: Int, value: JSON)] = seeds.indices.compactMap { index in
+                    seeds[index].field == field
+                        ? SettingEntries(field, seeds[index].value)[name].map { (index, $0) } : nil
                 }
-                seeds.append(
-                    .with {
-                        $0.server = server
-                        $0.field = field
-                        $0.value = value
-                    })
-            } else if !others.contains(where: { $0.value == before && servers.contains($0.server) })
-            {
-                // The setting ends with the last flag that asked for it.
-                if settings.spec.json[field] == before { settings.spec.json[field] = nil }
-                seeds.removeAll { $0.field == field && $0.value == before }
+                let live: [JSON] = others.filter { servers.contains(seeds[$0.index].server) }.map(
+                    \.value)
+                if let entry = new[name] {
+                    // A server that joins with the flags of the others does not undo an edit of the object.
+                    if old[name] != nil || !others.contains(where: { $0.value == entry }) {
+                        entries[name] = entry
+                    }
+                } else if !live.contains(where: { $0 == old[name] }) {
+                    // The entry ends with the last flag that asked for it.
+                    if entries[name] == old[name] { entries[name] = live.last }
+                    for (index, _) in others.filter({ $0.value == old[name] }) {
+                        var rest = SettingEntries(field, seeds[index].value)
+                        rest[name] = nil
+                        seeds[index].value = rest.json
+                    }
+                }
             }
+            if entries.json != SettingEntries(field, settings.spec.json[field]).json {
+                settings.spec.json[field] = entries.json
+            }
+            seeds.append(
+                .with {
+                    $0.server = server
+                    $0.field = field
+                    $0.value = value
+                })
+            seeds.removeAll { $0.value == nil }
         }
         if seeds.map(\.json) != given.status.seeds.map(\.json) { settings.status.seeds = seeds }
         return settings
     }
 
-    package func isAuthenticationOverridden(by spec: ClusterV1alpha1.ClusterSettingsSpec) -> Bool {
-        flags.authentication != nil && flags.authentication != spec.authentication
+    /// The entries of this server's flags that the object has with another value, or lacks.
+    private func disagreements(_ spec: ClusterV1alpha1.ClusterSettingsSpec) -> [String] {
+        [
+            ("authentication", "--authentication-config or --oidc-*"),
+            ("registryMirrors", "--registry-mirror"),
+        ].compactMap { field, flag in
+            let (own, wanted) = (
+                SettingEntries(field, flags.json[field]), SettingEntries(field, spec.json[field])
+            )
+            let names: [String] = own.names.filter { own[$0] != wanted[$0] }
+            guard !names.isEmpty else { return nil }
+            return
+                "its \(flag) disagrees with spec.\(field) of ClusterSettings about \(names.joined(separator: ", ")): "
+                + "restart it without that entry or with the cluster's value, or run: keelson edit clustersettings default"
+        }
     }
 
     /// What the object asks and this server cannot do, each with its remedy.
     package func unmet(_ spec: ClusterV1alpha1.ClusterSettingsSpec) -> [String] {
-        var problems: [String] = []
+        var problems: [String] = disagreements(spec)
         let missing: [String] = spec.encryptionKeys.filter { !flags.encryptionKeys.contains($0) }
         if !missing.isEmpty {
             problems.append(

@@ -1,32 +1,32 @@
-package import Diagnosis
-internal import KeelsonObjectModel
+internal import Diagnosis
+package import KeelsonObjectModel
 package import Messages
 internal import Objects
 internal import ResourceModel
 
-/// What `keelson status` has found.
-package struct ClusterHealth: Sendable {
-    /// No server is restarted while the store has any.
-    let storeProblems: [String]
-    let problems: [Finding]
-
-    package init(storeProblems: [String], problems: [Finding]) {
-        self.storeProblems = storeProblems
-        self.problems = problems
-    }
-}
-
-/// Decides an upgrade's next status, and with it what each machine is asked to do. It has no clock: a machine
-/// that does not come back reverts itself, and then reports that.
+/// Decides an upgrade's next status, and with it what each machine is asked to do. A machine that does not come
+/// back reverts itself, and then reports that.
 package struct UpgradePlan {
-    package enum Need: Sendable {
+    /// What the planner has to be given, or what has to be done, before it can go on.
+    package enum Need: Sendable, Equatable {
         /// Plan again with what `keelson status` finds.
         case health
         /// Take a backup, put its name into the status, and plan again.
         case backup
+        /// Run a test pod on the machine, and plan again with the result.
+        case testPod(machine: String)
     }
 
-    private struct Member {
+    /// What was found out since the last plan.
+    package struct Facts: Sendable {
+        package var health: ClusterHealth?
+        /// Why the test pod has failed; empty if it has passed.
+        package var testPodFailure: String?
+
+        package init() {}
+    }
+
+    struct Member {
         let machine: KeelsonV1.Machine
         let state: MachineState
         let message: String
@@ -35,21 +35,22 @@ package struct UpgradePlan {
         var action: UpgradeAction?
 
         var name: String { machine.name }
-        /// Whether another upgrade has installed its release, and is not confirmed.
-        var hasEarlierRelease: Bool { state == .pending && machine.release?.isUnconfirmed == true }
     }
 
-    package private(set) var status: ClusterV1alpha1.ClusterUpgradeStatus
-    package private(set) var need: Need?
-    private let spec: ClusterV1alpha1.ClusterUpgradeSpec
-    private let health: ClusterHealth?
+    package internal(set) var status: ClusterV1alpha1.ClusterUpgradeStatus
+    package internal(set) var need: Need?
+    let upgrade: ClusterUpgrade
+    let facts: Facts
+    let now: WallTime
+    var members: [Member]
+    var phase: UpgradePhase
     private let leader: String
-    private var members: [Member]
-    private var phase: UpgradePhase
+
+    var spec: ClusterV1alpha1.ClusterUpgradeSpec { upgrade.spec }
 
     package init(
-        _ upgrade: ClusterUpgrade, machines: [KeelsonV1.Machine], leader: String,
-        health: ClusterHealth?
+        _ upgrade: ClusterUpgrade, machines: [KeelsonV1.Machine], leader: String, facts: Facts,
+        at now: WallTime
     ) {
         let asked: [String: String] = Dictionary(
             upgrade.status.machines.map { ($0.name, $0.action) }
@@ -59,24 +60,18 @@ package struct UpgradePlan {
         }.map {
             Self.member($0, of: upgrade, asked: UpgradeAction(rawValue: asked[$0.name] ?? ""))
         }
-        spec = upgrade.spec
+        (self.upgrade, self.facts, self.leader, self.now) = (upgrade, facts, leader, now)
         status = upgrade.status
-        self.health = health
-        self.leader = leader
         let isRetry: Bool = upgrade.spec.attempt != upgrade.status.attempt
         phase = upgrade.spec.confirmed ? .confirmed : isRetry ? .checking : upgrade.phase
-        let adopts: Bool = upgrade.unconfirmedRelease == .adopt
-        let unadopted: [Member] = members.filter {
-            adopts && $0.hasEarlierRelease && $0.machine.isUp
+        for field in ["waitingFor", "waitingSince", "held"] + (isRetry ? ["rollBackCause"] : []) {
+            status.json[field] = nil
         }
-        if phase == .checking, !unadopted.isEmpty {
-            status.message = "waiting for " + Self.listed(unadopted)
-        } else if spec.rollBack {
-            rollBack(reverts: upgrade.unconfirmedRelease != .keep)
+        if spec.rollBack || !status.rollBackCause.isEmpty {
+            rollBack()
         } else if phase != .failed {
             advance()
         }
-        if adopts { ask(.adopt) { $0.hasEarlierRelease } }
         status.phase = phase.rawValue
         status.attempt = spec.attempt
         status.machines = members.map { member in
@@ -86,6 +81,9 @@ package struct UpgradePlan {
                 $0.state = member.state.rawValue
                 if let action = member.action { $0.action = action.rawValue }
                 if !member.message.isEmpty { $0.message = member.message }
+                if let digest = member.machine.release?.digest, !digest.isEmpty {
+                    $0.digest = digest
+                }
             }
         }
     }
@@ -98,12 +96,17 @@ package struct UpgradePlan {
                 machine: machine, state: .unsupported, message: upgrade.obstacle(of: machine) ?? "",
                 asked: nil)
         }
-        let state: MachineState =
+        var state: MachineState =
             release.isOptedOut
             ? .optedOut : release.state(inRun: upgrade.uid, attempt: upgrade.spec.attempt)
+        // A repeated command gets a new answer from each machine, and not what it reported long ago.
+        let isOutdated: Bool =
+            !release.digest.isEmpty && release.attempt != upgrade.spec.attempt
+            && [.installed, .current, .confirmed].contains(state)
+        if isOutdated, !upgrade.spec.rollBack { state = .pending }
         let message: String =
             !machine.isUp && state.isWaiting
-            ? "it is not ready" : state == .pending ? "" : release.message
+            ? "it is not ready" : state == .pending || isOutdated ? "" : release.message
         return Member(machine: machine, state: state, message: message, asked: asked)
     }
 
@@ -122,35 +125,40 @@ package struct UpgradePlan {
         ask(.stage) { $0.state.isWaiting }
         if spec.confirmed { ask(.discard) { [.installed, .current].contains($0.state) } }
         let waiting: [Member] = members.filter { $0.state.isWaiting && $0.machine.isUp }
+        // Servers come first, one at a time, and the leader is the last of them.
+        let order: [Member] = leaderLast(waiting)
         if phase == .checking {
-            guard isOver(waitingFor: waiting.filter { $0.state != .staged }),
-                let health = clearHealth()
+            guard isOver(waitingFor: waiting.filter { $0.state != .staged }), takeBaseline(order)
             else { return }
-            guard spec.skipBackup || !status.backup.isEmpty else {
-                need = .backup
-                return
-            }
-            status.knownProblems = HealthBaseline(health.problems).entries
             phase = .upgrading
         }
         guard isOver(restarting: .install, from: .staged) else { return }
-        // Servers come first, one at a time, and the leader is the last of them.
-        let servers: [Member] = waiting.filter(\.machine.isServer)
-        let turn: [Member] = servers.isEmpty ? waiting : leaderLast(servers)
+        // The canary was tested before its upgrade, so it stays the first node whoever leads by now.
+        let canary: [Member] = order.filter { $0.name == status.canary && isCanaryPending }
+        let servers: [Member] = (canary + order).filter(\.machine.isServer)
+        let turn: [Member] = servers.isEmpty ? (canary.isEmpty ? order : canary) : [servers[0]]
         let next: [Member] = Array(turn.filter { $0.state == .staged }.prefix(batchSize))
         guard !next.isEmpty else {
-            if isOver(waitingFor: turn), phase == .upgrading, clearHealth() != nil {
-                phase = .upgraded
-            }
+            if isOver(waitingFor: turn), phase == .upgrading, isHealthy() { phase = .upgraded }
             return
         }
-        if clearHealth() != nil { begin(.install, on: next) }
+        if isHealthy() { begin(.install, on: next) }
     }
 
     /// Goes the other way, and asks for no health: the new release may be what has broken it.
-    private mutating func rollBack(reverts: Bool) {
+    private mutating func rollBack() {
         status.message = ""
         phase = .rollingBack
+        let unasked: [Member] = members.filter {
+            guard $0.state.isWaiting, let release = $0.machine.release else { return false }
+            return upgrade.file(for: release)?.sha256 == release.digest
+        }
+        ask(.stage) { member in unasked.contains { $0.name == member.name } }
+        guard isOver(waitingFor: unasked.filter(\.machine.isUp)) else { return }
+        let stuck: [Member] = members.filter { $0.state == .installed && !$0.message.isEmpty }
+        guard stuck.isEmpty else {
+            return wait(for: Self.names(stuck), "waiting for " + Self.listed(stuck), heldAfter: 0)
+        }
         guard isOver(restarting: .revert, from: .installed) else { return }
         // An order to install may have arrived, and not have been reported yet.
         guard
@@ -162,7 +170,7 @@ package struct UpgradePlan {
             return ask(.install) { $0.asked == .install && $0.state == .staged }
         }
         let installed: [Member] = members.filter {
-            reverts && $0.state == .installed && $0.machine.isUp
+            $0.state == .installed && $0.machine.isUp
         }
         let agents: [Member] = installed.filter { !$0.machine.isServer }
         guard !installed.isEmpty else {
@@ -172,15 +180,19 @@ package struct UpgradePlan {
             }
             return
         }
-        begin(.revert, on: agents.isEmpty ? leaderLast(installed) : Array(agents.prefix(batchSize)))
+        begin(
+            .revert,
+            on: Array(agents.isEmpty ? leaderLast(installed).prefix(1) : agents.prefix(batchSize)))
     }
 
     private var batchSize: Int {
         spec.batchSize > 0 ? spec.batchSize : max(1, members.count { !$0.machine.isServer } / 5)
     }
 
-    private func leaderLast(_ servers: [Member]) -> [Member] {
-        [servers.first { $0.name != leader } ?? servers[0]]
+    private func leaderLast(_ members: [Member]) -> [Member] {
+        let servers: [Member] = members.filter(\.machine.isServer)
+        return servers.filter { $0.name != leader } + servers.filter { $0.name == leader }
+            + members.filter { !$0.machine.isServer }
     }
 
     private mutating func ask(_ action: UpgradeAction, of isMeant: (Member) -> Bool) {
@@ -194,7 +206,9 @@ package struct UpgradePlan {
     private mutating func begin(_ action: UpgradeAction, on chosen: [Member]) {
         let names: Set<String> = Set(chosen.map(\.name))
         ask(action) { names.contains($0.name) }
-        status.message = "waiting for " + Self.listed(chosen)
+        wait(
+            for: action.rawValue + " " + Self.names(chosen), "waiting for " + Self.listed(chosen),
+            heldAfter: upgrade.restartSeconds)
     }
 
     /// Keeps asking the machines that were asked, until they have finished. An agent that went off before it
@@ -209,23 +223,30 @@ package struct UpgradePlan {
     }
 
     private mutating func isOver(waitingFor late: [Member]) -> Bool {
-        if !late.isEmpty { status.message = "waiting for " + Self.listed(late) }
-        return late.isEmpty
+        guard !late.isEmpty else { return true }
+        // A large file takes long on a slow link. An order that a server does not even take up is no such case.
+        let isSilent: Bool = late.contains { $0.machine.isServer && $0.state != .staging }
+        wait(
+            for: Self.names(late), "waiting for " + Self.listed(late),
+            heldAfter: isSilent ? Self.patienceSeconds : upgrade.restartSeconds)
+        return false
     }
 
-    /// Nil unless the health is known, and has nothing that holds up the next restart.
-    private mutating func clearHealth() -> ClusterHealth? {
-        guard let health else {
-            need = .health
-            return nil
-        }
-        let known = HealthBaseline(entries: status.knownProblems)
-        let new: [String] =
-            phase == .upgrading && !spec.ignoreStatus
-            ? known.worse(among: health.problems).map(\.headline) : []
-        guard let problem = (health.storeProblems + new).first else { return health }
-        status.message = "waiting for keelson status: " + problem
-        return nil
+    /// - Parameter subject: stays the same while the wait lasts.
+    mutating func wait(for subject: String, _ message: String, heldAfter seconds: Int64) {
+        let since: WallTime = waitingSince(for: subject)
+        (status.message, status.waitingFor, status.waitingSince) = (message, subject, since)
+        if now.seconds(since: since) >= seconds { status.held = true }
+    }
+
+    func waitingSince(for subject: String) -> WallTime {
+        let isSame: Bool =
+            upgrade.status.waitingFor == subject && spec.attempt == upgrade.status.attempt
+        return min(now, (isSame ? upgrade.status.waitingSince : nil) ?? now)
+    }
+
+    private static func names(_ members: [Member]) -> String {
+        members.prefix(5).map(\.name).joined(separator: " ") + " (\(members.count))"
     }
 
     private static func listed(_ members: [Member]) -> String {

@@ -18,6 +18,7 @@ package enum UpgradePhase: String, Sendable {
     package var isActive: Bool { [.checking, .upgrading, .rollingBack].contains(self) }
 }
 
+/// What a machine reports. `MachineReleases` derives it from digests; the names are those of release 0.4.0.
 package enum MachineState: String, Sendable {
     case pending = "Pending"
     case staging = "Staging"
@@ -54,8 +55,7 @@ package enum UpgradeAction: String, Sendable {
     case install = "Install"
     case revert = "Revert"
     case discard = "Discard"
-    /// Counts what an earlier upgrade has installed as part of this one.
-    case adopt = "Adopt"
+
 }
 
 extension KeelsonV1.Release {
@@ -70,14 +70,17 @@ extension KeelsonV1.Release {
         guard !isOptedOut, obstacle == nil, MachineState(rawValue: state)?.isChanging != true else {
             return nil
         }
+        let isNewAttempt: Bool = order.attempt != attempt
         switch (
             UpgradeAction(rawValue: order.action), state(inRun: order.run, attempt: order.attempt)
         ) {
         case (.stage, .pending), (.stage, .staging), (.install, .pending), (.install, .staging):
             return .stage
         case (.install, .staged): return .install
-        case (.adopt, .pending) where isUnconfirmed: return .adopt
-        case (.revert, .installed): return .revert
+        case (.stage, .installed), (.stage, .current), (.stage, .confirmed):
+            return isNewAttempt ? .stage : nil
+        // A message says why the way back has failed.
+        case (.revert, .installed): return message.isEmpty || isNewAttempt ? .revert : nil
         case (.discard, .installed), (.discard, .current): return .discard
         case (.discard, let state) where state.hasLeftovers: return .discard
         default: return nil
@@ -107,18 +110,24 @@ extension ClusterV1alpha1.ClusterUpgrade {
         (PolicyDuration.milliseconds(spec.timeout) ?? 300_000) / 1_000
     }
 
-    /// By node, the seconds by which the eviction of its pods is delayed. They keep running under a
-    /// release that hangs, until the machine reverts it.
+    /// How long a machine may be away while it changes its release.
+    package var restartSeconds: Int64 { timeoutSeconds + Self.revertSeconds }
+
+    /// By node, the seconds for which its pods stay in their Services once it is unreachable. They keep running
+    /// under a release that hangs, until the machine reverts it.
+    package var endpointDelays: [String: Int64] {
+        Dictionary(status.machines.filter(\.isRestarting).map { ($0.name, restartSeconds) }) { $1 }
+    }
+
+    /// The same for the eviction of its pods.
     package var evictionDelays: [String: Int64] {
         let restarting: [ClusterV1alpha1.MachineStatus] = status.machines.filter {
-            UpgradeAction(rawValue: $0.action) == .install
-                || UpgradeAction(rawValue: $0.action) == .revert
-                || MachineState(rawValue: $0.state)?.isChanging == true
+            $0.isRestarting
                 // An agent may restart before its report of that has arrived.
                 || MachineState(rawValue: $0.state) == .staged
                     && ![.checking, .failed].contains(phase)
         }
-        return Dictionary(restarting.map { ($0.name, timeoutSeconds + Self.revertSeconds) }) { $1 }
+        return Dictionary(restarting.map { ($0.name, restartSeconds) }) { $1 }
     }
 
     /// Why a machine that has not opted out cannot take part.
@@ -134,12 +143,30 @@ extension ClusterV1alpha1.ClusterUpgrade {
 
     /// What `keelson status` says of it.
     package var problem: String? {
+        if !status.rollBackCause.isEmpty, !status.held {
+            return
+                "the upgrade \(phase == .rolledBack ? "was" : "is being") rolled back, because \(status.rollBackCause). "
+                + "Run keelson upgrade FILE again, or keep the previous release with: keelson upgrade --roll-back"
+        }
+        if status.held {
+            return
+                "the upgrade is held, \(status.message). It goes on once that is repaired; then run keelson upgrade "
+                + (spec.rollBack
+                    ? "--roll-back" : "FILE again, or now: keelson upgrade --roll-back")
+        }
         let hasFailure: Bool =
             phase == .failed
             || status.machines.contains { $0.state == MachineState.failed.rawValue }
         guard hasFailure, !spec.rollBack, !phase.isActive else { return nil }
         return "the upgrade has stopped: \(status.message). Run keelson upgrade FILE again"
             + (spec.confirmed ? "" : ", or: keelson upgrade --roll-back")
+    }
+}
+
+extension ClusterV1alpha1.MachineStatus {
+    fileprivate var isRestarting: Bool {
+        [.install, .revert].contains(UpgradeAction(rawValue: action))
+            || MachineState(rawValue: state)?.isChanging == true
     }
 }
 

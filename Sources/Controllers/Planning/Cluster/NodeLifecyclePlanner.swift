@@ -22,6 +22,9 @@ package struct NodeLifecyclePlanner: Planner {
     /// Gives the seconds by which evictions are delayed on each node that is expected to be away.
     package var evictionDelays: @Sendable (Observed) -> [String: Int64] = { _ in [:] }
 
+    /// Gives the seconds for which the pods of such a node stay ready once it is unreachable.
+    package var endpointDelays: @Sendable (Observed) -> [String: Int64] = { _ in [:] }
+
     /// Makes a planner.
     package init(gracePeriodSeconds: Int64 = 40, tolerationSeconds: Int64 = 300) {
         self.gracePeriodSeconds = gracePeriodSeconds
@@ -32,7 +35,8 @@ package struct NodeLifecyclePlanner: Planner {
     package func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         switch object.kind {
         case .node:
-            return [object.reference] + (Conditions(object).isTrue("Ready") ? [] : [EvictionRateLimiter.key])
+            return [object.reference]
+                + (Conditions(object).isTrue("Ready") ? [] : [EvictionRateLimiter.key])
         case .leaseResource:
             // A quiet node is planned again when its last heartbeat would have expired.
             let reference = ObjectReference(.node, "", object.name)
@@ -57,7 +61,8 @@ package struct NodeLifecyclePlanner: Planner {
         _ reference: ObjectReference, in observed: Observed, at now: WallTime
     ) -> Plan {
         if reference == EvictionRateLimiter.key {
-            return EvictionRateLimiter(observed[.node].all, delays: evictionDelays(observed)).plan(at: now)
+            return EvictionRateLimiter(observed[.node].all, delays: evictionDelays(observed)).plan(
+                at: now)
         }
         var plan = Plan()
         let pods = observed[.pod].pods(on: reference.name)
@@ -71,10 +76,17 @@ package struct NodeLifecyclePlanner: Planner {
         let status = Conditions(node)["Ready"]["status"].stringValue
         setTaints(of: node, now, &plan)
         let listening: WallTime? = observed.heartbeats.listeningSince(at: now)
+        let unreachableSince: WallTime =
+            WallTime(Conditions(node)["Ready"]["lastTransitionTime"]) ?? now
+        let isExpected: Bool =
+            status == "Unknown"
+            && endpointDelays(observed)[node.name].map { now.seconds(since: unreachableSince) < $0 }
+                == true
+        if isExpected { plan.append(.requeue(afterSeconds: 5)) }
         // A plan ends with the first write that is refused: such pods come behind all others.
         for isRefused in [false, true] {
             let pods = pods.filter { observed.refused.contains($0.reference) == isRefused }
-            if status != "True" { markNotReady(pods, at: now, &plan) }
+            if status != "True", !isExpected { markNotReady(pods, at: now, &plan) }
             for pod in pods { evict(pod, from: node, listening, at: now, &plan) }
         }
         return plan
@@ -94,17 +106,22 @@ package struct NodeLifecyclePlanner: Planner {
             }
             // A deleted node may register again, and a new node may register after its pods.
             let starts: [WallTime?] = [deletion, pod.status.startTime == nil ? pod.creation : nil]
-            let left: Int64 = starts.compactMap { $0?.adding(seconds: gracePeriodSeconds).seconds(since: now) }.max() ?? 0
+            let left: Int64 =
+                starts.compactMap { $0?.adding(seconds: gracePeriodSeconds).seconds(since: now) }
+                .max() ?? 0
             let isAwaited = left > 0 && !pod.isTerminating
             // The condition tells a Job that the pod is not to blame.
             if !isAwaited, !pod.isFinished {
                 var conditions = Conditions(pod)
-                conditions.set("DisruptionTarget", "True", "DeletionByPodGC", "PodGC: node no longer exists", at: now)
+                conditions.set(
+                    "DisruptionTarget", "True", "DeletionByPodGC", "PodGC: node no longer exists",
+                    at: now)
                 var status = PodStatus(conditions.status(of: pod))
                 status.phase = .failed
                 plan.updateStatus(of: pod, to: status.json)
             }
-            plan.append(isAwaited ? .requeue(afterSeconds: left) : .remove(pod.reference, uid: pod.uid))
+            plan.append(
+                isAwaited ? .requeue(afterSeconds: left) : .remove(pod.reference, uid: pod.uid))
         }
     }
 
@@ -169,8 +186,10 @@ package struct NodeLifecyclePlanner: Planner {
         }
         let conditions = Conditions(node)
         for (name, isDue) in [
-            ("memory-pressure", conditions.isTrue("MemoryPressure")), ("disk-pressure", conditions.isTrue("DiskPressure")),
-            ("pid-pressure", conditions.isTrue("PIDPressure")), ("unschedulable", Node(node.json).spec.unschedulable),
+            ("memory-pressure", conditions.isTrue("MemoryPressure")),
+            ("disk-pressure", conditions.isTrue("DiskPressure")),
+            ("pid-pressure", conditions.isTrue("PIDPressure")),
+            ("unschedulable", Node(node.json).spec.unschedulable),
             ("network-unavailable", conditions.isTrue("NetworkUnavailable")),
         ] {
             let key = JSON.string("node.kubernetes.io/" + name)
@@ -201,7 +220,8 @@ package struct NodeLifecyclePlanner: Planner {
 
     /// Deletes a pod that has been on a node longer than it puts up with the node's taints.
     private func evict(
-        _ pod: Pod, from node: Resource, _ listening: WallTime?, at now: WallTime, _ plan: inout Plan
+        _ pod: Pod, from node: Resource, _ listening: WallTime?, at now: WallTime,
+        _ plan: inout Plan
     ) {
         guard !pod.isTerminating else { return }
         let taints = node.json.value(at: "spec.taints").arrayValue ?? []
@@ -238,7 +258,9 @@ package struct NodeLifecyclePlanner: Planner {
         // The node may have come back unheard, and needs the time to say so.
         if isOwn, let listening {
             since = max(since, listening)
-            if now.seconds(since: listening) < gracePeriodSeconds, tolerations.allSatisfy({ $0.tolerationSeconds != nil }) {
+            if now.seconds(since: listening) < gracePeriodSeconds,
+                tolerations.allSatisfy({ $0.tolerationSeconds != nil })
+            {
                 return listening.adding(seconds: gracePeriodSeconds)
             }
         }

@@ -69,15 +69,20 @@ package struct RegistrySettings: Sendable, Equatable {
         var files: [String: String] = [:]
         for registry in Set(mirrors.keys).union(authorities.keys).union(clusterMirrors.keys) {
             let host: String = registry == "docker.io" ? "registry-1.docker.io" : registry
+            // `*` stands for all registries without mirrors of their own, each of which is tried last.
+            let common: [String] = mirrors["*"] ?? clusterMirrors["*"] ?? []
             let urls: [String] =
-                mirrors[registry] ?? (clusterMirrors[registry] ?? []) + ["https://\(host)"]
+                registry == "*"
+                ? common
+                : mirrors[registry] ?? (clusterMirrors[registry] ?? common) + ["https://\(host)"]
             guard let last = urls.last else { continue }
-            var lines: [String] = ["server = \(tomlString(last))"] + options(last)
+            var lines: [String] =
+                registry == "*" ? [] : ["server = \(tomlString(last))"] + options(last)
             for url in urls {
                 lines += ["[host.\(tomlString(url))]", "capabilities = [\"pull\", \"resolve\"]"]
                 lines += options(url)
             }
-            files[registry] = lines.map { $0 + "\n" }.joined()
+            files[registry == "*" ? "_default" : registry] = lines.map { $0 + "\n" }.joined()
         }
         return files
     }

@@ -33,33 +33,35 @@ package actor CredentialProviders {
         self.authFile = authFile
     }
 
-    /// The `auths` of a Docker configuration.
-    /// - Throws: a reason that quotes nothing of the file.
-    package static func auths(in path: String) throws(ConfigurationFailure) -> JSON {
+    /// The usable `auths` of a Docker configuration, and a reason for the rest that quotes nothing of the file.
+    package static func auths(in path: String) -> (logins: JSON, problem: String?) {
         let text: [UInt8]
         do {
             text = try HostFiles.read(path)
         } catch {
-            throw ConfigurationFailure("\(error)")
+            return (.emptyObject, "\(error)")
         }
         // An editor may have put a byte order mark first.
         let json: JSON? = try? JSON(parsing: Array(text.trimmingPrefix([0xEF, 0xBB, 0xBF])))
-        guard let auths = json["auths"], let entries = auths.objectValue?.members, !entries.isEmpty,
-            entries.allSatisfy({ entry in
-                ["auth", "password", "identitytoken"].contains { entry.value[$0] != nil }
-            })
-        else {
-            throw ConfigurationFailure(
-                "\(path) is not a Docker config.json with a login in each entry of auths; credential helpers are not run"
+        guard let entries = json["auths"].objectValue?.members, !entries.isEmpty else {
+            return (
+                .emptyObject,
+                "\(path) is not a Docker config.json with logins in auths; credential helpers are not run"
             )
         }
+        var (logins, problem): (JSON, String?) = (.emptyObject, nil)
         for entry in entries {
-            guard let auth = entry.value["auth"].stringValue, !auth.isEmpty,
+            if ["auth", "password", "identitytoken"].allSatisfy({ entry.value[$0] == nil }) {
+                problem = "\(path) has an entry without a login; credential helpers are not run"
+            } else if let auth = entry.value["auth"].stringValue, !auth.isEmpty,
                 Base64.decode(auth)?.contains(UInt8(ascii: ":")) != true
-            else { continue }
-            throw ConfigurationFailure("\(path) has an auth that is not USER:PASSWORD in base64")
+            {
+                problem = "\(path) has an auth that is not USER:PASSWORD in base64"
+            } else {
+                logins[entry.name] = entry.value
+            }
         }
-        return auths
+        return (logins, problem)
     }
 
     /// A provider that fails does not stop the pull, which may need no login.
@@ -67,12 +69,9 @@ package actor CredentialProviders {
         logins: [RegistryCredential], failures: [String]
     ) {
         var (logins, failures): ([RegistryCredential], [String]) = ([], [])
-        do throws(ConfigurationFailure) {
-            if let authFile {
-                logins = RegistryCredential.all(byPattern: try Self.auths(in: authFile), for: image)
-            }
-        } catch {
-            failures.append("--registry-auth-file: \(error)")
+        if let file = authFile.map(Self.auths) {
+            logins = RegistryCredential.all(byPattern: file.logins, for: image)
+            if let problem = file.problem { failures.append("--registry-auth-file: " + problem) }
         }
         for provider in providers where provider.matches(image) {
             do {

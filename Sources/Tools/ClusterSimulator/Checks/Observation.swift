@@ -54,7 +54,7 @@ struct Observation {
         where !ofKnownNodes
             || names.contains(machine.node) && (machine.isSound || !cluster.hasClone(machine))
         {
-            for run in machine.runtime.running {
+            for run in machine.runtime.running where run.app != "check" {
                 if run.app != "work" { commands.append(run.command.joined(separator: " ")) }
                 guard
                     let index = unseen.firstIndex(where: {

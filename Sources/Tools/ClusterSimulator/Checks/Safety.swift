@@ -41,7 +41,7 @@ final class Safety {
 
     func stop(_ run: FakeRuntime.Run, grace: Duration, on machine: Machine) {
         story.tell("  \(machine.name) stops \(run.pod)")
-        guard !machine.isUnfenced else { return }
+        guard !machine.isUnfenced, run.app != "check" else { return }
         stopped.insert(run.uid)
         if isUndisturbed, run.app == "db", grace < .seconds(10) {
             story.fail("stop", "\(run.pod) does not get its grace period")

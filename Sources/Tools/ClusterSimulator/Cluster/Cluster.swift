@@ -80,10 +80,13 @@ final class Cluster: @unchecked Sendable {
         host.process.whenEnded { self.ended(host, on: machine, failures) }
         machine.startGuard()
         let version: String = SimulatedInstallation(on: machine).version
+        machine.runningVersion = version
+        machine.runtime.failsChecks = version.hasPrefix("podless")
+        let isMisconfigured: Bool = machine.hasWrongConfiguration
         let hangs: Bool = version.hasPrefix("hanging\(machine.role == .agent ? "Agent" : "Server")")
         host.start {
             if hangs { _ = try await host.nextSignal() }
-            guard !hangs, !version.hasPrefix("broken") else {
+            guard !hangs, !isMisconfigured, !version.hasPrefix("broken") else {
                 throw LifecycleError("this release does not start")
             }
             if machine.role == .agent {

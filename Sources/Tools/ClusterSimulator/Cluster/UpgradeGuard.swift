@@ -30,25 +30,29 @@ final class UpgradeGuard {
 
     private func tick() {
         let directory: UpgradeDirectory = installation.directory
+        let change: [String] = directory.line("change").split(separator: " ").map(String.init)
+        let result: MachineState = MachineState(rawValue: change[2]) ?? .installed
         do {
             switch directory.state {
             case .installing:
-                guard try hasSwitched(to: "new") else { break }
+                guard try hasSwitched(to: change[1]) else { break }
                 try directory.set(.trial)
                 cluster.start(machine)
-            case .trial where directory.isHealthy: try directory.set(.installed)
+            case .trial where directory.isHealthy: try directory.set(result)
             case .trial:
                 waited += 1
                 if let host = machine.host, host.process.state == .dead, host !== exited.last {
                     exited.append(host)
                 }
-                if waited > Self.timeoutSeconds || exited.count >= Self.exitsMax {
+                if waited > Self.timeoutSeconds, result == .reverted {
+                    try directory.set(.reverted)
+                } else if waited > Self.timeoutSeconds || exited.count >= Self.exitsMax {
                     try directory.set(.reverting, message: "it did not come back")
                 }
             case .reverting:
-                guard try hasSwitched(to: "previous") else { break }
+                guard try hasSwitched(to: change[0]) else { break }
                 try directory.set(
-                    directory.message.isEmpty ? .reverted : .failed, message: directory.message)
+                    .failed, message: directory.message)
                 cluster.start(machine)
             default: return process.end(code: 0)
             }
@@ -59,8 +63,8 @@ final class UpgradeGuard {
     }
 
     /// - Returns: whether the service has stopped.
-    private func hasSwitched(to copy: String) throws -> Bool {
-        try installation.install(copy)
+    private func hasSwitched(to digest: String) throws -> Bool {
+        try installation.replaceFiles(with: installation.version(of: digest))
         if let host = machine.host {
             cluster.story.tell(
                 "  \(machine.name) restarts into the release \(installation.version)")

@@ -2,7 +2,7 @@ internal import Primitives
 internal import Runtimes
 
 /// A machine's containers, as records. They outlive the agent and end with the power. The command
-/// `work` succeeds after a while, and any other runs until it is stopped.
+/// `work` succeeds after a while, `check` ends soon, and any other runs until it is stopped.
 ///
 /// SAFETY: `@unchecked Sendable` because a run has one thread.
 final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
@@ -23,6 +23,7 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
     var records: Records = Records()
     var willStart: (Run) -> Void = { _ in }
     var willStop: (Run, _ grace: Duration) -> Void = { _, _ in }
+    var failsChecks: Bool = false
     let images: (any ImageStore)? = nil
     private let kernel: SimulatedProcess = SimulatedProcess(on: nil)
     private var notify: (String) -> Void = { _ in }
@@ -40,7 +41,7 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
 
     func killAll() { for container in records.containers { end(container.id, 137, .unknown) } }
 
-    func status() -> RuntimeStatus { RuntimeStatus(name: "simulated", features: []) }
+    func status() -> RuntimeStatus { RuntimeStatus(name: "process-simulated", features: []) }
 
     func makeSandbox(_ spec: SandboxSpec) async -> String {
         let id: String = newID
@@ -85,6 +86,12 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
         records.containers[index].state = .running(process: .max, startedAt: now)
         if record.spec.command.first == "work" {
             Scheduler.shared.add((kernel, { self.end(id, 0, .completed) }), after: 8_000_000_000)
+        }
+        if record.spec.command.first == "check" {
+            let code: Int32 = failsChecks ? 1 : 0
+            Scheduler.shared.add(
+                (kernel, { self.end(id, code, code == 0 ? .completed : .error) }),
+                after: 2_000_000_000)
         }
         notify(id)
         await work()

@@ -43,6 +43,10 @@ final class Machine: @unchecked Sendable {
     var host: SimulatedHost?
     var children: [Component: SimulatedProcess] = [:]
     var upgradeGuard: UpgradeGuard?
+    /// The release of its last start.
+    var runningVersion: String = "first"
+    /// No release would start with it.
+    var hasWrongConfiguration: Bool = false
     /// Does nothing if one runs.
     var startGuard: () -> Void = {}
     /// Beyond those that all have.

@@ -2,7 +2,6 @@ internal import APIClient
 internal import BackupPolicies
 internal import ChildProcesses
 internal import ClusterHost
-internal import ClusterPlanning
 internal import HostSystem
 internal import Logging
 internal import NodeAgent
@@ -86,13 +85,6 @@ final class SimulatedHost: HostEnvironment {
 
     func installation(_ directory: UpgradeDirectory) -> any Installation {
         SimulatedInstallation(on: machine)
-    }
-
-    /// The command cannot run inside a server here, so this goes by the machines themselves.
-    func health(kubeconfig: String) -> ClusterHealth {
-        let away: [Machine] = network.machines.filter { $0.role == .server && !$0.isSound }
-        return ClusterHealth(
-            storeProblems: away.map { "server \($0.name): unreachable" }, problems: [])
     }
 
     /// A simulated machine loses its containers with its data directory.

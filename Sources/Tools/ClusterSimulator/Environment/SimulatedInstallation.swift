@@ -4,8 +4,8 @@ internal import HostSystem
 internal import Messages
 internal import Primitives
 
-/// A machine's release is a word in a file. One that begins with `broken` exits at once, and one
-/// that begins with `hangingServer` or `hangingAgent` hangs on machines of that role.
+/// A machine's release is a word in a file. One that begins with `broken` exits at once, one that begins with
+/// `hangingServer` or `hangingAgent` hangs on machines of that role, and `podless` fails the test pod.
 struct SimulatedInstallation: Installation {
     /// What a release's file begins with.
     static let magic: Bytes = [0x1F, 0x8B]
@@ -18,38 +18,64 @@ struct SimulatedInstallation: Installation {
         directory = UpgradeDirectory(in: machine.directory)
     }
 
+    /// What the next start runs.
     var version: String { HostFiles.text(installedPath) ?? "first" }
-    /// Beside the upgrade's directory, which the next upgrade moves.
     private var installedPath: String { directory.path + ".installed" }
+
     var release: KeelsonV1.Release {
-        KeelsonV1.Release(version: version, architecture: "amd64", format: "Archive")
+        KeelsonV1.Release(
+            version: machine.runningVersion, architecture: "amd64", format: "Archive",
+            digest: Self.digest(of: machine.runningVersion), programFiles: ["/keelson=check"])
     }
 
-    func stage(_ file: String, timeoutSeconds: Int) throws -> MachineState {
+    func add(_ file: String) throws -> String? {
         let new = String(
             decoding: try HostFiles.read(file).dropFirst(Self.magic.count), as: UTF8.self)
-        guard new != version else { return .current }
-        try write(new, to: "new")
-        try write(version, to: "previous")
-        return .staged
+        guard !new.hasPrefix("foreign") else {
+            throw LifecycleError("the new binary does not run here")
+        }
+        return new.hasPrefix("older") ? nil : try keep(new)
     }
 
-    func begin(_ state: MachineState) throws {
-        try directory.set(state)
+    func prepare(for digest: String) throws {
+        _ = try version(of: digest)
+        try keep(machine.runningVersion)
+        if machine.hasWrongConfiguration {
+            throw LifecycleError("that release would not start here")
+        }
+    }
+
+    func install(_ digest: String, isRollBack: Bool, timeoutSeconds: Int) throws {
+        let result: MachineState = isRollBack ? .reverted : .installed
+        try directory.write("\(release.digest) \(digest) \(result.rawValue)", to: "change")
+        try directory.set(.installing)
         machine.startGuard()
     }
 
-    func discard() throws { try HostFiles.remove(directory.path + "/previous") }
+    func addUndigestedCopies() -> String? { nil }
 
-    /// - Parameter copy: `new` or `previous`.
-    func install(_ copy: String) throws {
-        guard let version = read(copy) else { throw LifecycleError("the \(copy) release is gone") }
+    func version(of digest: String) throws -> String {
+        guard let version = HostFiles.text("\(directory.keptPath)/\(digest)/version") else {
+            throw LifecycleError("its copy of that release is gone")
+        }
+        return version
+    }
+
+    func replaceFiles(with version: String) throws {
         try HostFiles.replace(installedPath, with: Bytes(version.utf8))
     }
 
-    private func read(_ name: String) -> String? { HostFiles.text(directory.path + "/" + name) }
+    @discardableResult
+    private func keep(_ version: String) throws -> String {
+        let digest: String = Self.digest(of: version)
+        try HostFiles.makeFolder("\(directory.keptPath)/\(digest)")
+        try HostFiles.replace("\(directory.keptPath)/\(digest)/version", with: Bytes(version.utf8))
+        return digest
+    }
 
-    private func write(_ text: String, to name: String) throws {
-        try HostFiles.replace(directory.path + "/" + name, with: Bytes(text.utf8))
+    private static func digest(of version: String) -> String {
+        var digest = Digest()
+        digest.update(Bytes(version.utf8))
+        return digest.text
     }
 }

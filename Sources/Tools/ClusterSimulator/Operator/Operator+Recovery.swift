@@ -82,7 +82,7 @@ extension Operator {
             for problem in problems where problem.contains("Keep a copy outside") && isDue("key") {
                 try desk.keelson(String(problem.split(separator: " keelson ").last ?? ""))
             }
-            if problems.contains(where: { $0.contains("the upgrade has stopped") }),
+            if problems.contains(where: { $0.contains("keelson upgrade") }),
                 isDue("upgrade")
             {
                 try repeatUpgrade()

@@ -1,53 +1,169 @@
 internal import ClusterPlanning
 internal import HostSystem
+internal import KeelsonObjectModel
+internal import Objects
 internal import Primitives
 internal import ResourceModel
 
-/// `keelson upgrade`: as it should go, with a power cut, with a release that does not start, and rolled back.
+/// `keelson upgrade`: as it should go, with faults and mistakes beside it, and rolled back.
 extension Operator {
+    private enum Variant: CaseIterable {
+        case badRelease, powerCut, rollBack, confirm, plain, installByHand, wrongFile,
+            wrongConfiguration, restore
+    }
+
     private static let upgradePath: String = "/apis/keelson.dev/v1alpha1/clusterupgrades/default"
 
     func upgrade(_ step: Step, _ machine: Machine) throws {
-        let variant: Int = step.milliseconds % 5
-        let fault: String = ["broken", "hangingServer", "hangingAgent"][step.milliseconds % 3]
-        let version: String = (variant == 0 ? fault : "release") + "\(now)"
-        let file: String = Machine.root + "keelson-\(version)-linux-amd64.tar.gz"
-        try HostFiles.write(SimulatedInstallation.magic + version.utf8, at: file, mode: 0o600)
+        let variant: Variant = Variant.allCases[step.milliseconds % Variant.allCases.count]
+        let fault: String = ["broken", "hangingServer", "hangingAgent", "podless"][
+            step.milliseconds % 4]
+        let version: String = (variant == .badRelease ? fault : "release") + "\(now)"
+        let file: String = try releaseFile(version)
         let before: [String] = versions(of: cluster.servers)
-        guard try refusable({ try start(file) }) else { return }
+        let own: String = machine.runningVersion
+        if variant == .wrongConfiguration { try upgradeMisconfigured(machine, to: file) }
+        guard try refusable({ try desk.keelson(command(file) + " --no-wait") }) else { return }
         release = (file, version)
-        if variant == 1 {
+        if [.powerCut, .restore].contains(variant) {
             block(for: .milliseconds(Scheduler.shared.random.below(20_000 * (setup.servers + 1))))
+        }
+        if variant == .powerCut {
             story.tell("\(machine.name) loses power, and boots")
             machine.powerOff()
             block(for: .seconds(3))
             cluster.start(machine)
         }
+        if variant == .restore {
+            return try restoreDuringUpgrade(
+                goesBack: step.milliseconds.isMultiple(of: 2), to: before)
+        }
         let phase: String = awaitUpgrade()
-        let isSound: Bool =
-            !mayRepair && cluster.machines.allSatisfy { cluster.works($0) && $0.skewSeconds == 0 }
         // An upgrade ends without the agents that are away.
+        let hasAgent: Bool = cluster.machines.contains {
+            $0.role == .agent && intent.nodes.contains($0.node)
+        }
         let mustFail: Bool =
-            fault != "hangingAgent"
-            || isSound
-                && cluster.machines.contains { $0.role == .agent && intent.nodes.contains($0.node) }
-        if variant == 0 ? mustFail && phase == "Upgraded" : isSound && phase != "Upgraded" {
+            fault == "podless"
+            ? isSound && (hasAgent || setup.serversRunPods)
+            : fault != "hangingAgent" || isSound && hasAgent
+        if variant == .badRelease ? mustFail && phase == "Upgraded" : isSound && phase != "Upgraded"
+        {
             story.fail(
                 "upgrade",
-                "it is in the phase \(phase): " + (try current().string("status.message")))
+                "it is in the phase \(phase): "
+                    + (try current().json["status"] ?? .null).encodedText)
         }
-        if phase == "Upgraded", variant != 0, variant != 2 {
-            if variant == 3 { try desk.keelson("upgrade --confirm --no-wait") }
-            return
+        guard phase == "Upgraded", variant != .badRelease else { return try rollBack(to: before) }
+        switch variant {
+        case .confirm: try finish("upgrade --confirm")
+        case .rollBack: try rollBack(to: before)
+        case .installByHand:
+            story.tell("install \(own) on \(machine.name) by hand")
+            if machine.isSound, machine.role == .agent || setup.servers == 1 || canSpare(machine) {
+                try SimulatedInstallation(on: machine).replaceFiles(with: own)
+                stop(machine)
+                cluster.start(machine)
+            }
+            block(for: .milliseconds(Scheduler.shared.random.below(20_000)))
+            try finish(command(file))
+        case .wrongFile:
+            if try finish(command(releaseFile(["foreign", "older"][step.milliseconds % 2]))) {
+                story.fail("upgrade", "a wrong file was accepted")
+            }
+            try rollBack(to: before)
+        default: try finish(command(file))
         }
-        guard desk.findServer(), try desk.keelson("upgrade --roll-back --no-wait") else {
-            story.fail("upgrade", "it cannot be rolled back")
+    }
+
+    private var isSound: Bool {
+        !mayRepair && cluster.machines.allSatisfy { cluster.works($0) && $0.skewSeconds == 0 }
+    }
+
+    private func upgradeMisconfigured(_ machine: Machine, to file: String) throws {
+        guard isSound, machine.role == .server || intent.nodes.contains(machine.node),
+            !cluster.hasClone(machine)
+        else { return }
+        story.tell("write a mistake into the configuration of \(machine.name)")
+        let host: SimulatedHost? = machine.host
+        machine.hasWrongConfiguration = true
+        defer { machine.hasWrongConfiguration = false }
+        if try finish(command(file)), machine.host !== host {
+            story.fail("upgrade", "\(machine.name) was restarted")
         }
+    }
+
+    /// Without a backup, the ClusterUpgrade is deleted, as a restore would do.
+    private func restoreDuringUpgrade(goesBack: Bool, to before: [String]) throws {
+        _ = wait(seconds: 300) {
+            cluster.servers.allSatisfy {
+                SimulatedInstallation(on: $0).directory.state?.isChanging != true
+            }
+        }
+        if backup != nil, isSound {
+            try restore(on: cluster.servers[0], stopsOthers: true)
+        } else if desk.findServer() {
+            story.tell("delete the ClusterUpgrade")
+            try desk.request("DELETE", Self.upgradePath, unless: 404)
+        }
+        _ = wait(seconds: 300) {
+            cluster.machines.allSatisfy {
+                SimulatedInstallation(on: $0).directory.state?.isChanging != true
+            }
+        }
+        block(for: .seconds(20))
+        guard let file = release?.file else { return }
+        if goesBack, isSound, versions(of: cluster.servers) != before {
+            return try rollBack(to: before)
+        }
+        if try !finish(command(file)), try current().uid.isEmpty { release = nil }
+    }
+
+    private func rollBack(to before: [String]) throws {
         release = nil
-        _ = awaitUpgrade()
-        if isSound, versions(of: cluster.servers) != before {
+        let isDone: Bool = try finish("upgrade --roll-back")
+        if isSound, !isDone || versions(of: cluster.servers) != before {
             story.fail("upgrade", "the servers have not gone back")
         }
+    }
+
+    /// Runs a command to its end. After exit code 0, each machine must run what the command has reported.
+    @discardableResult
+    private func finish(_ line: String) throws -> Bool {
+        guard desk.findServer() else { return false }
+        story.tell("keelson " + line)
+        let (isSuccess, lines): (Bool, [String]) = try desk.run(line)
+        story.tell("  " + (lines.last ?? ""))
+        guard isSuccess else { return false }
+        let excused: Set<Substring> = Set(
+            lines.filter { $0.hasPrefix("These machines") }.flatMap {
+                $0.split { $0 == " " || $0 == "," }
+            })
+        let isBack: Bool = line.hasSuffix("--roll-back")
+        let statuses: [ClusterV1alpha1.MachineStatus] =
+            try desk.findServer() ? current().status.machines : []
+        for machine in cluster.machines
+        where cluster.works(machine) && !cluster.hasClone(machine)
+            && !excused.contains(machine.node[...])
+        {
+            guard let status = statuses.first(where: { $0.name == machine.node }) else { continue }
+            let isWanted: Bool =
+                isBack || line.hasSuffix("--confirm")
+                || line.contains("-\(machine.runningVersion)-linux")
+            if status.version != machine.runningVersion || !isWanted {
+                story.fail(
+                    "upgrade",
+                    "\(machine.name) runs \(machine.runningVersion), and is reported as \(status.json.encodedText)"
+                )
+            }
+        }
+        return true
+    }
+
+    private func releaseFile(_ version: String) throws -> String {
+        let file: String = Machine.root + "keelson-\(version)-linux-amd64.tar.gz"
+        try HostFiles.replace(file, with: SimulatedInstallation.magic + version.utf8)
+        return file
     }
 
     /// A machine that failed while it caught up is tried again, as `keelson status` says.
@@ -56,7 +172,7 @@ extension Operator {
             _ = try desk.keelson("upgrade --roll-back --no-wait")
             return
         }
-        _ = try start(release.file)
+        try desk.keelson(command(release.file) + " --no-wait")
         _ = awaitUpgrade()
     }
 
@@ -71,29 +187,29 @@ extension Operator {
         else { return }
         story.fail(
             "upgrade",
-            "the machines run \(versions(of: members)): " + (try current().string("status.message"))
-        )
+            "the machines run \(versions(of: members)): " + (try current().status.message))
     }
 
-    private func start(_ file: String) throws -> Bool {
-        try desk.keelson(
-            "upgrade \(file) --no-wait --timeout \(UpgradeGuard.timeoutSeconds)s"
-                + (setup.hasBackups ? "" : " --skip-backup"))
+    private func command(_ file: String) -> String {
+        "upgrade \(file) --timeout \(UpgradeGuard.timeoutSeconds)s"
+            + (setup.hasBackups ? "" : " --skip-backup")
     }
 
     private func versions(of machines: [Machine]) -> [String] {
         machines.map { SimulatedInstallation(on: $0).version }
     }
 
-    private func current() throws -> JSON { try desk.request("GET", Self.upgradePath, unless: 404) }
+    private func current() throws -> ClusterUpgrade {
+        ClusterUpgrade(try desk.request("GET", Self.upgradePath, unless: 404))
+    }
 
     /// - Returns: the phase at which it has ended, or is stuck.
     private func awaitUpgrade() -> String {
         var phase: String = ""
-        _ = wait(seconds: 300) {
+        _ = wait(seconds: 600) {
             block(for: .seconds(3))
             guard desk.findServer(seconds: 0), let upgrade = try? current() else { return false }
-            phase = upgrade.string("status.phase")
+            phase = upgrade.status.phase
             return UpgradePhase(rawValue: phase)?.isActive == false
         }
         story.tell("  the upgrade is in the phase \(phase)")
@@ -105,7 +221,7 @@ extension Operator {
         func state() throws -> [String] {
             try desk.list(Workloads.nodes).filter { $0["spec"]["unschedulable"] == true }.map(
                 \.itemName)
-                + [current().string("metadata.uid")]
+                + [current().uid]
                 + (desk.request("GET", "/keelson/v1/servers")["items"].arrayValue ?? []).map {
                     $0.string("member")
                 }.sorted()

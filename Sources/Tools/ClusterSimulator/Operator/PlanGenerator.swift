@@ -26,7 +26,8 @@ final class PlanGenerator {
         let agent: String = "a\(1 + random.below(setup.agents))"
         let server: String = "s\(1 + random.below(setup.servers))"
         switch random.below(setup.servers > 1 ? 10 : 6) {
-        case 0, 1: return [step(.upgrade, pick([agent, server]))]
+        case 0: return [step(.upgrade, pick([agent, server]))]
+        case 1: return [step(.backUp, server), step(.upgrade, pick([agent, server]))]
         case 2: return outage(agent, around: rest(pick([0, 50])) + [step(.upgrade, server)])
         case 3: return [step(.deleteNode, agent)]
         case 4: return [step(.backUp, server), step(.setClockBack, server)]

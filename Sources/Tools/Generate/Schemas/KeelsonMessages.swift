@@ -39,7 +39,7 @@ extension MessageSchema {
             # Upgrades
             Release: What a machine runs, and how far it has got with the upgrade `run`.
               version architecture format formatVersion:Int obstacle? isOptedOut:Bool
-              run attempt:Int state message
+              run attempt:Int state message digest previousDigest programFiles:[String]
             UpgradeOrder: What a machine is to do with a release's file.
               run attempt:Int action sha256 sizeBytes:Int timeoutSeconds:Int
             MachineList: The response to `GET releases`.
