@@ -51,7 +51,7 @@ END
     must as_tenant bank deployment other
     must as_tenant bank k wait --for=condition=Available deployment/other --timeout="${PATIENCE}s"
     step "another tenant's Deployment was ready after $((SECONDS - began)) s"
-    eventually fails_with "$kind shop/$fault is quarantined: .* in Quarantine.InjectedFault.strike" k status
+    eventually fails_with "$kind shop/$fault is quarantined: .* in HostSystem.InjectedFault.strike" k status
     grep quarantined "$T/heard"
     eventually as_tenant shop says "Quarantined .*${kind,,}/$fault" k get events
     if [ "$fault" = trap ]; then

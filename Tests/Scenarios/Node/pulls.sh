@@ -20,7 +20,7 @@ flags=(--runtime containerd --image-credential-provider-config "$T/providers.yam
 run() { creates k run "$1" --image "localhost:5001/library/$1:1" --overrides '{"spec": {"terminationGracePeriodSeconds": 0}}'; }
 
 step "a provider that cannot run, and one that fails"
-must fails_with 'provider is not an executable file' k server "${flags[@]}" --data-dir "$T/unused"
+must says 'warning: .*provider is not an executable file' k server "${flags[@]}" --data-dir "$T/unused" --check
 chmod +x "$T/provider"; must k up "${flags[@]}"
 run private
 eventually says 'credential provider provider: no role in north' k get events
@@ -68,4 +68,9 @@ eventually says 'ErrImagePull|ImagePullBackOff' k get pod shared
 login sesame
 must k wait --for=condition=Ready pod/shared --timeout="${PATIENCE}s"
 must not grep -r sesame "$DATA/server.log" "$DATA/member"
+
+step "the mirror of all registries"
+must k patch clustersettings default --type merge -p '{"spec": {"registryMirrors": {"*": ["http://127.0.0.1:5000"]}}}'
+must k run anywhere --image anywhere.test/library/stalling:1 --image-pull-policy Always --overrides '{"spec": {"terminationGracePeriodSeconds": 0}}'
+must k wait --for=condition=Ready pod/anywhere --timeout="${PATIENCE}s"
 passed

@@ -147,6 +147,8 @@ class Cluster:
             return call(member.url, "maintenance/status", {}).get("leader")
 
         until("the learner", has_joined, ignoring=ERRORS, pause=0.2)
+        # etcd commits its database every 100 ms. Until then it has not finished its first start.
+        time.sleep(0.3)
 
     def promote(self):
         self.add_learner()
@@ -220,6 +222,8 @@ class Cluster:
             member.stop("store")
         elif step == "old copy" and member.copy.exists() and is_running(member.etcd) and put(member.url, "probe"):
             member.migrate(member.copy)
+            # Nothing tells an old copy from the directory of an etcd that stops before the command has looked.
+            until("the command's first look", lambda: member.commands[-1].log())
         elif step == "compact" and all(is_running(each.etcd) for each in self.members):
             self.compact_at_a_deletion()
         time.sleep(dice.choice([0, 0, 0.05, 0.3, 1]))
@@ -257,6 +261,7 @@ class Cluster:
                     shutil.rmtree(member.target)
                 elif "start etcd" in log or "start it again first" in log:
                     raise Refused(log)
+                assert len(member.commands) < 30, log
                 member.migrate()
             elif "Waiting for " in member.command.log():
                 member.start_store()

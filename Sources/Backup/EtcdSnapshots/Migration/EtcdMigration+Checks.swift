@@ -19,7 +19,19 @@ extension EtcdMigration {
     /// An old copy of etcd's directory looks like that of a stopped member, but the member still listens.
     func refuseOtherDirectory() async throws {
         let deadline: ContinuousClock.Instant = .now + Self.lockTime
-        while try source.holdIfStopped(), await endpoint.acceptsConnections() {
+        let fingerprint: UInt32 = try MigrationRecord.fingerprint(
+            of: source.databasePath, disk: disk)
+        // A process that is killed closes its files and its port one after the other.
+        for _ in 0..<3 {
+            guard try source.holdIfStopped(), await endpoint.acceptsConnections() else { return }
+            source.release()
+            try await Task.sleep(for: .milliseconds(20))
+        }
+        report("A server listens at \(endpoint). Waiting for it to open \(source.path).")
+        // It does not help if that server stops, since it may have taken writes.
+        while try source.holdIfStopped(),
+            try MigrationRecord.fingerprint(of: source.databasePath, disk: disk) == fingerprint
+        {
             source.release()
             guard ContinuousClock.now < deadline else {
                 throw EtcdFileError(

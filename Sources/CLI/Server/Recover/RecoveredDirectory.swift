@@ -47,7 +47,8 @@ struct RecoveredDirectory {
 
     /// Checks that the location opens with the file's keys, and only then writes what the server needs.
     func prepare(
-        _ recovery: RecoveryFile, location given: String, to moment: String?, cluster: String?,
+        _ recovery: RecoveryFile, location given: String, to moment: String?,
+        cluster chosen: String?,
         flags: [String], defaultBackups: String
     ) throws {
         try HostFiles.removeTree(formerPath)
@@ -66,6 +67,9 @@ struct RecoveredDirectory {
             try recovery.encryptionKey.map {
                 try BackupKeys(parsing: Bytes($0.utf8), path: "the recovery file's key")
             } ?? BackupKeys()
+        let cluster: String? =
+            try chosen
+            ?? (moment == nil ? Self.author(of: recovery, in: openBackupStore(location)) : nil)
         let losses: [String] = try Self.losses(
             in: try openBackupStore(location), keys: keys, to: moment, cluster: cluster)
 
@@ -144,6 +148,21 @@ struct RecoveredDirectory {
             environment["AWS_CA_BUNDLE"] = path + "/ca.crt"
         }
         return environment
+    }
+
+    /// The cluster that wrote the file, if it is the last one in the location. It may have a lower revision than
+    /// the one before it, after two restores of one backup.
+    private static func author(of recovery: RecoveryFile, in store: any BackupStore) throws
+        -> String?
+    {
+        let all: [Timeline] = try Timeline.all(in: store).sorted {
+            $0.oldestMilliseconds < $1.oldestMilliseconds
+        }
+        guard all.count > 1, let last = all.last, let written = Timestamp.seconds(recovery.time),
+            last.oldestMilliseconds / 1_000 <= written,
+            all.dropLast().allSatisfy({ $0.newestMilliseconds < last.oldestMilliseconds })
+        else { return nil }
+        return last.cluster
     }
 
     private static func losses(
