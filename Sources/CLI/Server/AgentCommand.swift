@@ -31,8 +31,9 @@ struct AgentCommand: ParsableCommand {
             Glibc.exit(2)
         }
         if isCheck {
-            CheckOnly.finish(warnings: config.warnings + options.machine.fileProblems) {
+            try CheckOnly.finish(warnings: config.warnings + options.machine.fileProblems) {
                 try StartCheck.run(options)
+                return true
             }
         }
         let log: Logger = LineLog.logger(level: options.logLevel)

@@ -27,8 +27,8 @@ struct ServerCommand: ParsableCommand {
         let isCheck: Bool = OwnFlags.takeSwitch("check", from: &flags)
         let options = parsed(flags)
         if isCheck {
-            CheckOnly.finish(warnings: options.warnings + options.machine.fileProblems) {
-                try StartCheck.run(options, LineLog.logger(level: "error"))
+            try CheckOnly.finish(warnings: options.warnings + options.machine.fileProblems) {
+                try await StartCheck.run(options, LineLog.logger(level: "error"))
             }
         }
         try runToEnd {

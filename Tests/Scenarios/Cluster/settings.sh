@@ -64,8 +64,9 @@ must change '{"authentication": null}'
 step "a configuration has further files, names the data directory under a unit, and is checked beside the running server"
 mkdir "$T/config.yaml.d"
 echo "data-dir: $T/s1" > "$T/config.yaml"
-check() { KEELSON_CHECK_EXPECTS_DATA=1 k server --data-dir "$T/unit" --default-config "$T/config.yaml" --check; }
+check() { KEELSON_CHECK_EXPECTS_DATA=1 k server --data-dir "$T/unit" --default-config "$T/config.yaml" --check "$@"; }
 must says 'are in order' check
+must fails_with 'migrate-network' check --runtime containerd
 echo 'tls-sans: [x]' > "$T/config.yaml.d/10-names.yaml"
 must fails_with '10-names.yaml:1: unknown key' check
 echo "data-dir: $T/none" > "$T/config.yaml.d/10-names.yaml"

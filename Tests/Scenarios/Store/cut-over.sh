@@ -34,6 +34,9 @@ must fails_with 'systemd has no unit none' migrate s1 --unit none
 must fails_with 'nothing to roll back' migrate s1 --roll-back
 must $CURL --request PUT "$(url s1)/v2/keys/old" --data value=1
 must fails_with 'has keys of its v2 API' migrate s1
+must inside s1 sh -c 'echo KEELSON_FLAGS=--none > /etc/default/keelson-store'
+must fails_with 'the store exits when it starts, and etcd is unchanged' migrate s1 --drop-v2-data
+must inside s1 rm /etc/default/keelson-store
 must runs s1 'active inactive'
 
 step "no member moves before all are ready"
@@ -54,10 +57,16 @@ cut_power s2; boot s2
 eventually runs s2 'inactive active'
 must says 'has moved already' migrate s2
 
+step "a store whose disk is not mounted is not taken for one that never ran"
+must inside s2 mount -t tmpfs tmpfs /var/lib/keelson-store
+for flag in --roll-back --drop-v2-data; do must fails_with 'has no data now' migrate s2 $flag; done
+must inside s2 umount /var/lib/keelson-store
+
 step "the way back keeps the store's writes"
 for name in $MEMBERS; do begin "$name" --roll-back; done
 end_all $MEMBERS
 for name in $MEMBERS; do eventually runs "$name" 'active inactive'; done
+must says 'etcd serves' migrate s1 --roll-back
 has_all_writes
 
 step "a majority moves without a member that is down, which follows from its directory"

@@ -16,6 +16,17 @@ extension EtcdMigration {
     /// For three segments of the store's log, and the room that it reserves.
     private static let spareBytes: Int = 3 * StoreSettings().segmentBytes + 32 << 20
 
+    /// An empty directory does not prove that the store never ran, since its disk may not be mounted.
+    func refuseMissingStore() throws {
+        guard service?.hasSwitched == true,
+            try !disk.exists(targetPath) || disk.list(targetPath).allSatisfy({ $0 == "lost+found" })
+        else { return }
+        throw EtcdFileError(
+            "this member has moved to \(targetPath), which has no data now, and etcd's directory may lack later writes: "
+                + "mount its disk. To give those writes up, create \(rolledBackPath), and repeat this command"
+        )
+    }
+
     /// An old copy of etcd's directory looks like that of a stopped member, but the member still listens.
     func refuseOtherDirectory() async throws {
         let deadline: ContinuousClock.Instant = .now + Self.lockTime
@@ -51,8 +62,9 @@ extension EtcdMigration {
         } catch {
             guard [.unavailable, .deadlineExceeded].contains(error.code) else { throw error }
             throw EtcdFileError(
-                "etcd does not serve at \(endpoint): \(error.message). If it lacks a leader because the other "
-                    + "members have moved, stop it and run this command again")
+                "etcd does not serve at \(endpoint): \(error.message). Check --endpoints, --cacert, --cert and --key. "
+                    + "Only if the other members have moved already, stop this etcd and run the command again"
+            )
         }
         var log: EtcdLog = try source.log(from: LogIndex(.max))
         _ = try log.read(isStopped: false)

@@ -42,12 +42,18 @@ extension EtcdMigration {
     private var draftRevision: Int64? { HostFiles.text(revisionPath).flatMap { Int64($0) } }
 
     private var draftPath: String { source.path + "/.keelson-roll-back" }
+    /// Says that the store's directory is empty on purpose.
+    var rolledBackPath: String { targetPath + "/rolled-back-last" }
     /// Holds the revision of the draft, once that is complete.
     private var revisionPath: String { draftPath + "/revision" }
 
     /// Returns the member to etcd, with every write that the store has acknowledged.
     package func rollBack(through restorer: EtcdRestorer) async throws {
+        try refuseMissingStore()
         guard let service, service.isPrepared else {
+            if disk.exists(rolledBackPath), try !source.holdIfStopped() {
+                return try await awaitEtcd(from: .zero)
+            }
             throw EtcdFileError(
                 "this command has not moved that member with these arguments, so there is nothing to roll back"
             )
@@ -91,6 +97,7 @@ extension EtcdMigration {
     }
 
     private func finish(_ service: any EtcdService) async throws {
+        if disk.exists(targetPath) { try HostFiles.replaceDurably(rolledBackPath, with: []) }
         if let aside = try target.setAside() { report("The store's data is kept in \(aside).") }
         if disk.exists(draftPath) { try disk.removeDirectory(draftPath) }
         try await service.startEtcd()
@@ -123,6 +130,8 @@ extension EtcdMigration {
             throw EtcdFileError(
                 "\(endpoint) is not the store on \(targetPath): give its URL with --endpoints")
         }
+        // A user who may not take the snapshot must not stop the writes for it.
+        _ = try await client.range(Self.probe, isSerializable: true)
         guard let restore = restorer.restore else {
             throw EtcdFileError("the way back needs etcd's etcdutl or etcdctl: install one of them")
         }

@@ -68,6 +68,7 @@ package final class EtcdMigration {
     }
 
     private func migrate() async throws {
+        try refuseMissingStore()
         if target.isInUse {
             guard try source.holdIfStopped(), let record = try target.record(),
                 try record.fingerprint
@@ -263,7 +264,7 @@ package final class EtcdMigration {
         var probed: ContinuousClock.Instant = began
         while !target.isInUse {
             if let service, began.duration(to: .now) > service.startTime {
-                throw EtcdFileError("the store has not started. See its log")
+                throw EtcdFileError("the store has not started. See " + service.storeLog)
             }
             let isCurrent: Bool = try target.answerStore {
                 try MigrationRecord.fingerprint(of: source.databasePath, disk: disk)
@@ -317,6 +318,11 @@ package final class EtcdMigration {
                     ).revision
                 {
                     try refuseRestartedEtcd(record)
+                    if let alarm = status.body.errors.first(where: { $0.contains("alarm") }) {
+                        throw EtcdFileError(
+                            "the store takes no writes: \(alarm). After an interrupted --roll-back, repeat that, or run: keelson alarm disarm"
+                        )
+                    }
                     guard served >= revision else {
                         throw EtcdFileError(
                             "the store serves revision \(served), although etcd had reached \(revision)"
@@ -343,7 +349,7 @@ package final class EtcdMigration {
                     listens ? Self.startTime : service?.startTime ?? Self.startTime
                 guard answered.duration(to: .now) < patience else {
                     throw EtcdFileError(
-                        "the store has started, but does not answer: \(status.message). See its log"
+                        "the store has started, but does not answer: \(status.message). See \(service?.storeLog ?? "its log")"
                     )
                 }
             }

@@ -5,6 +5,11 @@ package protocol EtcdService {
     /// Whether `prepare` has run, so that there is something to roll back.
     var isPrepared: Bool { get }
 
+    /// Whether it has stopped etcd for the store.
+    var hasSwitched: Bool { get }
+    /// Where the store's log is, as the object of "See".
+    var storeLog: String { get }
+
     /// Checks that it runs etcd on the directory, and that the store can take etcd's settings.
     /// etcd is not disturbed. The migration holds the store's directory meanwhile.
     func prepare() async throws

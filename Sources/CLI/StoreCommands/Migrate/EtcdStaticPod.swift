@@ -36,6 +36,9 @@ struct EtcdStaticPod: EtcdService {
 
     var isPrepared: Bool { HostFiles.text(storePath)?.hasPrefix(heading) == true }
 
+    var hasSwitched: Bool { runsStore }
+    var storeLog: String { "the pod's log in /var/log/pods" }
+
     /// Whether the kubelet's manifest is the store's. kubeadm may have written it again.
     private var runsStore: Bool {
         let containers: [Container] = (try? Self.pod(in: path))?.spec.containers ?? []

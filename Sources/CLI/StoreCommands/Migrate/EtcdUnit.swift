@@ -47,7 +47,10 @@ struct EtcdUnit: EtcdService {
 
     var isPrepared: Bool { HostFiles.text(Self.storeDropIn)?.hasPrefix(heading + "\n") == true }
 
-    func prepare() throws {
+    var hasSwitched: Bool { HostFiles.status(Self.dropIn(of: unit)) != nil }
+    var storeLog: String { "journalctl -u " + Self.store }
+
+    func prepare() async throws {
         let process = RunningProcess(id: Int32(try Self.property("MainPID", of: unit)) ?? 0)
         guard process.id != 0 else {
             guard !isPrepared else { return }
@@ -68,6 +71,12 @@ struct EtcdUnit: EtcdService {
         }
         guard try Self.property("MainPID", of: Self.store) == "0" || isPrepared else {
             throw CommandFailure(message: "\(Self.store) is running already: stop it first")
+        }
+        guard HostFiles.text(Self.configuration)?.hasPrefix("# keelson migrate ") != false else {
+            throw CommandFailure(
+                message:
+                    "\(Self.configuration) exists, and is needed for etcd's settings: move it away first"
+            )
         }
         var settings: [String: String] = try StoreFlags.effective(
             Array(process.arguments.dropFirst()), environment: process.environment,
@@ -92,13 +101,29 @@ struct EtcdUnit: EtcdService {
             [.ownerAccountID: UInt(user), .groupOwnerAccountID: UInt(group)],
             ofItemAtPath: dataDirectory + "/.")
         let lines: [String] = [
-            heading, "[Service]", "DynamicUser=no", "User=\(user)", "Group=\(group)",
+            heading, "[Unit]",
+            "RequiresMountsFor=" + dataDirectory.debugDescription.replacing("%", with: "%%"),
+            "[Service]", "DynamicUser=no", "User=\(user)", "Group=\(group)",
             "SupplementaryGroups="
                 + process.identifiers("Groups").map { "\($0)" }.joined(separator: " "),
             "WorkingDirectory=" + process.workingDirectory.replacing("%", with: "%%"),
             "Environment=ETCD_DATA_DIR= ETCD_CONFIG_FILE=" + Self.configuration, "",
         ]
         try Self.write(lines.joined(separator: "\n"), to: Self.storeDropIn)
+        try await tryStore()
+    }
+
+    /// A store that can read its settings and its directory waits for the migration. Any other exits at once.
+    private func tryStore() async throws {
+        try RestoredOwner.adopt(dataDirectory + "/.migrating", in: dataDirectory)
+        try Self.systemctl("daemon-reload")
+        try Self.systemctl("restart", "--no-block", Self.store)
+        try await Task.sleep(for: .milliseconds(1_500))
+        let state: String = try Self.property("SubState", of: Self.store)
+        try Self.systemctl("stop", Self.store)
+        guard state == "failed" || state.hasPrefix("auto-restart") else { return }
+        throw CommandFailure(
+            message: "the store exits when it starts, and etcd is unchanged. See " + storeLog)
     }
 
     /// Units that need etcd keep running: a start of etcd's unit now starts the store instead.

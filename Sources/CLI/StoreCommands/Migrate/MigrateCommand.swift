@@ -75,8 +75,17 @@ package struct MigrateCommand: ParsableCommand {
             migration.report = { StandardStream.output.offer($0 + "\n") }
             migration.prepareFiles = { try RestoredOwner.adopt($0, in: dataDir) }
             (migration.service, migration.dropsVersion2Data) = (service, dropsVersion2Data)
-            try await rollBack
-                ? migration.rollBack(through: Self.restorer(for: etcd)) : migration.run()
+            do {
+                try await rollBack
+                    ? migration.rollBack(through: Self.restorer(for: etcd)) : migration.run()
+            } catch
+                where ["etcdserver: permission denied", "etcdserver: user name is empty"].contains(
+                    where: "\(error)".contains)
+            {
+                throw CommandFailure(
+                    message: CommandFailure(any: error).message
+                        + ": give --user, or a certificate, with the role root")
+            }
         }
     }
 

@@ -1,21 +1,64 @@
 internal import APIServer
 internal import BackupService
 internal import Certificates
+internal import ClusterRecords
+internal import Encryption
+internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
 internal import HostSystem
 package import Logging
+internal import Messages
+internal import NIOCore
 internal import ResourceModel
+internal import ServiceModel
+internal import StoreModel
 
 /// `--check`: what a start would refuse, beyond its flags. It only reads, so the server or agent may be running.
 package enum StartCheck {
-    package static func run(_ settings: ServerSettings, _ log: Logger) throws {
+    /// - Returns: false if the store does not run, so that its contents were not checked.
+    package static func run(_ settings: ServerSettings, _ log: Logger) async throws -> Bool {
         _ = try BackupService(settings.store, log: log)
         try settings.checkTokenFile()
         try checkRecords(in: settings.api.dataDirectory)
-        guard settings.external == nil, try !settings.store.checkData(), settings.restore == nil
-        else { return }
-        try refuseOtherDirectory(settings.api.dataDirectory)
+        guard settings.restore == nil else { return true }
+        if settings.external == nil, try !settings.store.checkData() {
+            try refuseOtherDirectory(settings.api.dataDirectory)
+            return true
+        }
+        var remote =
+            try settings.external
+            ?? RemoteSettings(endpoints: [EtcdEndpoint("unix://" + settings.store.localSocketPath)])
+        (remote.requiresLeader, remote.callTimeout) = (false, .seconds(3))
+        let client = RemoteClient(remote)
+        do {
+            let isChecked: Bool = try await checkContents(of: client, settings)
+            await client.close()
+            return isChecked
+        } catch {
+            await client.close()
+            throw error
+        }
+    }
+
+    private static func checkContents(of store: RemoteClient, _ settings: ServerSettings)
+        async throws -> Bool
+    {
+        guard let records: [String: JSON] = try? await store.records(RecordKey.network) else {
+            return false
+        }
+        try await UpgradeController.checkFormat(of: store)
+        guard settings.machine.roles.contains(.api) else { return true }
+        do throws(KeyValueFailure) {
+            try await EncryptingClient(store, settings.security.encryption).checkKeys()
+        } catch {
+            guard case .refused(let reason) = error else { return false }
+            throw LifecycleError(reason)
+        }
+        if let stored = records[""].flatMap({ ClusterNetwork(described: KeelsonV1.Network($0)) }) {
+            _ = try settings.api.network.resolve(stored: stored)
+        }
+        return true
     }
 
     package static func run(_ settings: AgentSettings) throws {
