@@ -55,7 +55,10 @@ package enum StartCheck {
             guard case .refused(let reason) = error else { return false }
             throw LifecycleError(reason)
         }
-        if let stored = records[""].flatMap({ ClusterNetwork(described: KeelsonV1.Network($0)) }) {
+        // A cluster without the record is in loopback mode.
+        let record: KeelsonV1.Network =
+            records[""].map { KeelsonV1.Network($0) } ?? ClusterNetwork.loopback.described
+        if let stored = ClusterNetwork(described: record) {
             _ = try settings.api.network.resolve(stored: stored)
         }
         return true
