@@ -210,6 +210,8 @@ final class MachineUpgrader: Sendable {
             $0.message = isWanted && message == MachineReleases.replacedMessage ? "" : message
             $0.programFiles = [.staged, .installed].contains(state) ? programFiles : []
             $0.json["previousDigest"] = releases.earlier.last.map(JSON.string)
+            // Servers ignore a larger report. This machine then runs no test pod.
+            if !isServer, $0.json.encoded.count > 4_096 { $0.programFiles = [] }
         }
     }
 }

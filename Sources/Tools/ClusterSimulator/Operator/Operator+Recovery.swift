@@ -37,13 +37,14 @@ extension Operator {
             story.fail("undone", "\(server.name) accepts a certificate of the retired CA")
         }
         checkAgreement()
-        try checkReleases()
         // A node that has stopped following the API looks well until something changes.
         story.tell("delete all pods")
         cluster.safety.causes.formUnion(intent.nodes)
         try desk.request("DELETE", Workloads.pods)
         monitor.noteStep(intent)
         try settle(quietSeconds: 0)
+        // By now a machine whose credentials were void has been noticed, and has joined again.
+        try checkReleases()
     }
 
     private func settle(quietSeconds: Int) throws {
