@@ -345,9 +345,9 @@ package final class EtcdMigration {
                     }
                 }
                 // A store that keeps exiting under its service will not answer later either.
-                let patience: Duration =
+                let timeout: Duration =
                     listens ? Self.startTime : service?.startTime ?? Self.startTime
-                guard answered.duration(to: .now) < patience else {
+                guard answered.duration(to: .now) < timeout else {
                     throw EtcdFileError(
                         "the store has started, but does not answer: \(status.message). See \(service?.storeLog ?? "its log")"
                     )

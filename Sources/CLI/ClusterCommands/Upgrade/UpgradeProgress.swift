@@ -25,7 +25,7 @@ struct UpgradeProgress {
         var states: [String: String] = [:]
         var backup: String = ""
         var (canary, answered): (String, ContinuousClock.Instant) = ("", .now)
-        var (patience, heldLooks): (Duration, Int) = (.seconds(480), 0)
+        var (timeout, heldLooks): (Duration, Int) = (.seconds(480), 0)
         var waiting: (message: String, looks: Int) = ("", 0)
         while true {
             Standard.pause(.seconds(1))
@@ -52,7 +52,7 @@ struct UpgradeProgress {
                                 : "pods are not tested, because before the upgrade \(subject) \(canary)"
                         ))
                 }
-                (answered, patience) = (.now, .seconds(upgrade.restartSeconds))
+                (answered, timeout) = (.now, .seconds(upgrade.restartSeconds))
                 // The cause may have been repaired just before this command.
                 heldLooks = upgrade.status.held ? heldLooks + 1 : 0
                 if heldLooks > 5, let problem = upgrade.problem {
@@ -64,7 +64,7 @@ struct UpgradeProgress {
                 throw failure
             } catch let error where !(error is CommandFailure) {
                 message = "waiting for a server: \(error)"
-                guard answered.duration(to: .now) < patience else {
+                guard answered.duration(to: .now) < timeout else {
                     throw CommandFailure(
                         "no server answers: \(error). See journalctl -u keelson-server and -u keelson-server-upgrade "
                             + "on the servers. The upgrade goes on once they are back; then repeat this command"
@@ -73,7 +73,7 @@ struct UpgradeProgress {
             }
             waiting = (message, message == waiting.message ? waiting.looks + 1 : 0)
             // Release 0.4.0 never calls an upgrade held.
-            guard message.isEmpty || .seconds(waiting.looks) < patience + .seconds(30) else {
+            guard message.isEmpty || .seconds(waiting.looks) < timeout + .seconds(30) else {
                 throw CommandFailure(
                     PlainText.line(
                         "the upgrade is held, \(message). It goes on once that is repaired; then repeat this command"

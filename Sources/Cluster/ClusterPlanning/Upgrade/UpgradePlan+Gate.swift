@@ -7,7 +7,7 @@ internal import ResourceModel
 /// What must hold before the next machine restarts, and when an upgrade goes back by itself.
 extension UpgradePlan {
     /// How long an outage may last after a restart, or the store may be in trouble before the upgrade counts as held.
-    static let patienceSeconds: Int64 = 60
+    static let graceSeconds: Int64 = 60
     /// A background job counts as failing for three minutes after the errors that a restart has caused.
     private static let riskSeconds: Int64 = 240
     private static let pending: String = "Pending"
@@ -61,10 +61,10 @@ extension UpgradePlan {
         let subject: String = Self.subject(problem)
         let message: String = "waiting for keelson status: " + problem.headline
         guard members.contains(where: { $0.state == .installed }) else {
-            wait(for: subject, message, heldAfter: Self.patienceSeconds)
+            wait(for: subject, message, heldAfter: Self.graceSeconds)
             return false
         }
-        let limit: Int64 = problem.severity == .outage ? Self.patienceSeconds : Self.riskSeconds
+        let limit: Int64 = problem.severity == .outage ? Self.graceSeconds : Self.riskSeconds
         guard now.seconds(since: waitingSince(for: subject)) < limit else {
             return goBack(because: "of a new problem: " + problem.headline)
         }
@@ -85,7 +85,7 @@ extension UpgradePlan {
         }
         guard let problem = health.storeProblems.first else { return health }
         wait(
-            for: "store", "waiting for keelson status: " + problem, heldAfter: Self.patienceSeconds)
+            for: "store", "waiting for keelson status: " + problem, heldAfter: Self.graceSeconds)
         return nil
     }
 

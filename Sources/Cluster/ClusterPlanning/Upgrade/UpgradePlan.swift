@@ -228,7 +228,7 @@ package struct UpgradePlan {
         let isSilent: Bool = late.contains { $0.machine.isServer && $0.state != .staging }
         wait(
             for: Self.names(late), "waiting for " + Self.listed(late),
-            heldAfter: isSilent ? Self.patienceSeconds : upgrade.restartSeconds)
+            heldAfter: isSilent ? Self.graceSeconds : upgrade.restartSeconds)
         return false
     }
 
