@@ -117,10 +117,17 @@ extension StateMachine {
             if request.hasPuts { throw .noSpace }
         case .deleteRange, .compact, .leaseRevoke, .leaseExpire:
             if isCorrupt { throw .corrupt }
-        case .leaseCheckpoint, .activateAlarm, .deactivateAlarm, .setMember, .auth: return
+        case .leaseCheckpoint, .activateAlarm, .deactivateAlarm, .setMember, .auth(.login): return
+        case .auth:
+            if meta.alarms.contains(.freeze) { throw .corrupt }
         case .onBehalf(_, let command): try checkAlarms(command)
         }
     }
+}
+
+extension Alarm {
+    /// Stops all changes of keys, leases, users and roles at one entry, so that all members export the same data.
+    package static let freeze = Alarm(member: PeerID(0x6B65_656C_736F_6E32), kind: .corrupt)
 }
 
 extension TransactionRequest {

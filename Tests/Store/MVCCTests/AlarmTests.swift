@@ -66,6 +66,13 @@ import Testing
         #expect(try store.contents() == "a=1")
     }
 
+    @Test mutating func `only the freeze before an export stops changes of roles`() throws {
+        try store.succeed(.activateAlarm(corrupt))
+        #expect(store.refusal(.auth(.addRole([1]))) == nil)
+        try store.succeed(.activateAlarm(.freeze))
+        #expect(store.refusal(.auth(.addRole([2]))) == .corrupt)
+    }
+
     @Test mutating func `alarms are kept sorted, once each, and survive restarts`() throws {
         for alarm in [full, corrupt, full] { try store.succeed(.activateAlarm(alarm)) }
         #expect(store.machine.alarms == [corrupt, full])

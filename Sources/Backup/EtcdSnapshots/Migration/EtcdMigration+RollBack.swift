@@ -28,10 +28,6 @@ package struct EtcdRestorer {
 
 /// The way back from the store to etcd (docs/internals/decisions/0029-moving-from-etcd.md).
 extension EtcdMigration {
-    /// A CORRUPT alarm stops all changes of keys and leases at one entry, so all members export the same data.
-    private static let freeze = Alarm(
-        member: PeerID(MemberBarrier.Purpose.rollBack.rawValue), kind: .corrupt)
-
     /// Says that a member has its new directory for etcd, with this revision.
     private static func signal(of member: UInt64, at revision: Int64) -> Alarm {
         Alarm(
@@ -139,7 +135,7 @@ extension EtcdMigration {
             throw EtcdFileError(
                 "etcd restores only voters that have started: promote or remove \(other.title)")
         }
-        if !alarms.contains(Self.freeze) {
+        if !alarms.contains(.freeze) {
             guard alarms.isEmpty else {
                 throw EtcdFileError(
                     "the store has raised an alarm: remove its cause, and run: keelson alarm disarm"
@@ -151,7 +147,7 @@ extension EtcdMigration {
         let hasSignalled: Bool = alarms.contains(Self.signal(of: own, at: revision))
         if !hasSignalled || draftRevision != revision {
             report("The store takes no more writes. Copying it for etcd.")
-            try await client.raise(Self.freeze)
+            try await client.raise(.freeze)
             do {
                 try await writeDraft(for: own, among: members, restorer.export, restore)
             } catch {
@@ -169,7 +165,7 @@ extension EtcdMigration {
         let barrier = MemberBarrier(purpose: .rollBack, member: own, client: client)
         var awaited: String = ""
         // The first command that sees all leases freezes the store, which then grants no more.
-        while try await !client.alarms().contains(Self.freeze) {
+        while try await !client.alarms().contains(.freeze) {
             if let missing = try? await barrier.missing(among: members) {
                 guard !missing.isEmpty else { return }
                 let names: String = missing.map(\.title).joined(separator: ", ")
@@ -225,7 +221,7 @@ extension EtcdMigration {
                 continue
             }
             answered = .now
-            guard alarms.contains(Self.freeze), current == revision else {
+            guard alarms.contains(.freeze), current == revision else {
                 try disk.remove(revisionPath)
                 try disk.removeDirectory(draftPath)
                 _ = try await client.disarm()
@@ -255,7 +251,7 @@ extension EtcdMigration {
     private func refuseOldDraft(of revision: Revision, _ service: any EtcdService) async throws {
         let backend: any Backend = try target.servedBackend(onFault: onFault)
         let store = try StateMachine(limits: StoreLimits(), backend: backend)
-        let isCurrent: Bool = store.revision == revision && store.alarms.contains(Self.freeze)
+        let isCurrent: Bool = store.revision == revision && store.alarms.contains(.freeze)
         backend.close()
         guard !isCurrent else { return }
         try await service.startStore()
