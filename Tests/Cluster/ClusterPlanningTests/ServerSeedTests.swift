@@ -5,6 +5,20 @@ import ResourceModel
 import Testing
 
 @Suite struct ServerSeedTests {
+    @Test func `the algorithms of one server's flags do not restrict another's issuer`() {
+        var (file, flags) = (ServerSeed(server: "s1"), ServerSeed(server: "s2"))
+        file.flags.authentication = ["jwt": [["issuer": ["url": "https://a"]]]]
+        flags.flags.authentication = [
+            "jwt": [["issuer": ["url": "https://b"]]], "signingAlgorithms": ["RS256"],
+        ]
+        var settings = [file, flags].reduce(ClusterSettings(.emptyObject)) {
+            $1.applied(to: $0, servers: ["s1", "s2"])
+        }
+        #expect(settings.issuersWithOwnAlgorithms == ["https://a"])
+        settings.spec.authentication?["signingAlgorithms"] = ["ES256"]
+        #expect(settings.issuersWithOwnAlgorithms.isEmpty)
+    }
+
     /// A step is `SERVER=KEY` for a start with that flag, `SERVER=` for one without, or `edit=KEY`.
     @Test(arguments: [
         ("s1=a", ["a"]),

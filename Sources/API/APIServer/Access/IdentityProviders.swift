@@ -55,7 +55,7 @@ package final class IdentityProviders: Sendable {
         -> AuthenticationConfiguration?
     {
         guard let reread else { return nil }
-        let current: JSON? = state.withLock { $0.configuration.document }
+        let current: AuthenticationConfiguration = state.withLock { $0.configuration }
         var candidate: JSON?
         var failures: Int = 0
         while (try? await clock.sleep(for: Self.interval)) != nil {
@@ -64,7 +64,10 @@ package final class IdentityProviders: Sendable {
                 failures = 0
                 // Two reads must agree: the start of a file that is being written may be valid,
                 // and lack its last rules.
-                if found.document != current, found.document == candidate { return found }
+                let isChanged: Bool =
+                    found.document != current.document
+                    || found.providers.map(\.algorithms) != current.providers.map(\.algorithms)
+                if isChanged, found.document == candidate { return found }
                 candidate = found.document
             } catch {
                 failures += 1

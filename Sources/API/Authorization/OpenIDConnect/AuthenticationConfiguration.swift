@@ -56,7 +56,8 @@ package struct AuthenticationConfiguration: Sendable {
     }
 
     /// Reads `spec.authentication` of ClusterSettings: the fields of the file, and `signingAlgorithms`.
-    package init(settings: JSON) throws(ConfigurationProblem) {
+    /// - Parameter exempt: the issuers to which `signingAlgorithms` does not apply.
+    package init(settings: JSON, exempt: Set<String> = []) throws(ConfigurationProblem) {
         guard settings.objectValue != nil else { throw ConfigurationProblem("", "expected a map") }
         var file: JSON = settings
         file["apiVersion"] = .string(Self.versions[0])
@@ -66,7 +67,7 @@ package struct AuthenticationConfiguration: Sendable {
         document = settings
         guard let names = settings["signingAlgorithms"] else { return }
         try ConfigurationSchema.list(.oneOf(Self.algorithms)).check(names, at: "signingAlgorithms")
-        for index in providers.indices {
+        for index in providers.indices where !exempt.contains(providers[index].issuer) {
             providers[index].algorithms = (names.arrayValue ?? []).compactMap(\.stringValue)
         }
     }

@@ -26,6 +26,7 @@ final class SettingsController: Sendable {
         var lastRead: JSON?
         /// Kept, since its expressions take time to compile.
         var authentication: AuthenticationConfiguration
+        var exemptIssuers: Set<String> = []
         var hasNetwork: Bool = false
 
         /// This server's own flags are in force before the store has taken them.
@@ -73,14 +74,16 @@ final class SettingsController: Sendable {
 
     /// The identity providers that are in force.
     func authentication() throws -> AuthenticationConfiguration {
-        let (document, known) = state.withLock {
-            ($0.current.spec.authentication, $0.authentication)
+        let (settings, known, knownExempt) = state.withLock {
+            ($0.current, $0.authentication, $0.exemptIssuers)
         }
-        guard document != known.document else { return known }
+        let document: JSON? = settings.spec.authentication
+        let exempt: Set<String> = settings.issuersWithOwnAlgorithms
+        guard document != known.document || exempt != knownExempt else { return known }
         let found: AuthenticationConfiguration =
-            try document.map { try AuthenticationConfiguration(settings: $0) }
+            try document.map { try AuthenticationConfiguration(settings: $0, exempt: exempt) }
             ?? AuthenticationConfiguration()
-        state.withLock { $0.authentication = found }
+        state.withLock { ($0.authentication, $0.exemptIssuers) = (found, exempt) }
         return found
     }
 

@@ -127,6 +127,19 @@ extension ClusterV1alpha1.ClusterSettings {
         if !seeds.isEmpty { status.seeds = seeds }
     }
 
+    /// The `--oidc-*` flags of one server do not restrict the algorithms of the issuers in another server's file.
+    package var issuersWithOwnAlgorithms: Set<String> {
+        func issuers(seededWith algorithms: JSON?) -> [String] {
+            status.seeds.filter {
+                $0.field == "authentication" && $0.value["signingAlgorithms"] == algorithms
+            }
+            .flatMap { $0.value["jwt"].arrayValue ?? [] }
+            .compactMap { $0["issuer"]["url"].stringValue }
+        }
+        let restricted: [String] = issuers(seededWith: spec.authentication["signingAlgorithms"])
+        return restricted.isEmpty ? [] : Set(issuers(seededWith: nil)).subtracting(restricted)
+    }
+
     /// Nodes follow an annotation of `kube-system`. Whichever of it and the object has changed decides.
     package func podRouting(annotated: String) -> String {
         let isAnnotationNew: Bool = !status.podRouting.isEmpty && annotated != status.podRouting
