@@ -23,6 +23,7 @@ extension ClusterHealth {
         }
         return ClusterHealth(
             storeProblems: servers.ofStore.map(\.headline),
-            problems: servers.others + unread + backups.findings + diagnosis.report.findings)
+            problems: servers.others + unread + backups.findings + diagnosis.report.findings,
+            impending: diagnosis.report.impending(in: diagnosis.reader.snapshot))
     }
 }

@@ -43,7 +43,7 @@ package struct ClusterSnapshot: Sendable {
         }
     }
 
-    package let now: WallTime
+    package internal(set) var now: WallTime
     /// Empty for all.
     package var namespace: String = ""
     /// By kind, without pods. A kind that could not be read has no entry.

@@ -1,3 +1,6 @@
+internal import Objects
+internal import ResourceModel
+
 /// The diagnosis: a pure function from what was read of a cluster to the causes of its trouble.
 ///
 /// The rules record what each object needs, and what is wrong with it. A symptom is then merged into
@@ -39,6 +42,14 @@ package struct DiagnosisReport: Sendable {
                     $0.namespace == namespace || $0 == ObjectID("Namespace", "", namespace)
                 }
         }
+    }
+
+    /// The findings about pods that only a grace period holds back: they appear unless something changes.
+    package func impending(in snapshot: ClusterSnapshot) -> [Finding] {
+        var later: ClusterSnapshot = snapshot
+        later.now = WallTime(seconds: snapshot.now.seconds + 2 * Int64(Analyzer.Grace.download))
+        return HealthBaseline(findings).worse(among: DiagnosisReport(later).findings)
+            .filter { !$0.pods.isEmpty }
     }
 
     /// The findings of some objects, and of all that they need. A caller that names an object needs it,

@@ -161,6 +161,19 @@ private struct Fleet {
         #expect(fleet.restarts == [["s1"], ["s3"]])
     }
 
+    @Test func `a pod that was stuck before it became a problem does not roll a release back`() {
+        var (fleet, stuck) = (Fleet(), crash("db-0", "cannot start"))
+        stuck.pods = [stuck.object]
+        fleet.health = ClusterHealth(storeProblems: [], problems: [], impending: [stuck])
+        fleet.run(rounds: 61)
+        #expect(fleet.restarts.isEmpty)
+        fleet.run(rounds: 1)
+        #expect(fleet.restarts == [["s1"]])
+        fleet.health = ClusterHealth(storeProblems: [], problems: [stuck])
+        fleet.run(rounds: 300)
+        #expect(fleet.upgrade.phase == .upgraded)
+    }
+
     @Test func `a machine that was off catches up, and one that has opted out does not`() {
         var fleet = Fleet()
         fleet["a1"].isUp = false

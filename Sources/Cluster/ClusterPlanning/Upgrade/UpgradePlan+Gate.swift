@@ -28,11 +28,18 @@ extension UpgradePlan {
                 first.name, failure.isEmpty ? Self.pending : failure
             )
         }
+        // What a drain or a rollout has set in motion must not be blamed on the release.
+        if let pod = health.impending.first?.pods.first, !spec.ignoreStatus,
+            now.seconds(since: waitingSince(for: "pods")) < Self.graceSeconds
+        {
+            wait(for: "pods", "waiting for \(pod.shortName) to start or stop", heldAfter: .max)
+            return false
+        }
         guard spec.skipBackup || !status.backup.isEmpty else {
             need = .backup
             return false
         }
-        status.knownProblems = HealthBaseline(health.problems).entries
+        status.knownProblems = HealthBaseline(health.problems + health.impending).entries
         return true
     }
 

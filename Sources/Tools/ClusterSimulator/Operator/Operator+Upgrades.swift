@@ -47,12 +47,7 @@ extension Operator {
             fault == "podless"
             ? isSound && (hasAgent || setup.serversRunPods)
             : fault != "hangingAgent" || isSound && hasAgent
-        // A pod that a drain has left without a node becomes a problem after a while, which may be during the upgrade.
-        let isDrainedAway: Bool =
-            try intent.cordoned != nil && current().status.rollBackCause.contains("no node can run")
-        let mustPass: Bool = isSound && !isDrainedAway
-        if variant == .badRelease
-            ? mustFail && phase == "Upgraded" : mustPass && phase != "Upgraded"
+        if variant == .badRelease ? mustFail && phase == "Upgraded" : isSound && phase != "Upgraded"
         {
             story.fail(
                 "upgrade",
