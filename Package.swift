@@ -353,9 +353,9 @@ let backup: [Module] = [
 ]
 
 let models: [Module] = [
-    module(.models, "CPythonServer", .c, exclude: ["keelson_serve"]),
+    module(.models, "CPythonServer", .c, exclude: ["keelson_serve", "pyproject.toml"]),
     module(.models, "ModelTypes", .pure, "Objects", release: "-Onone"),
-    module(.models, "CRuntimeScripts", .c, exclude: ["install_packages.py", "llama-server.sh"]),
+    module(.models, "CRuntimeScripts", .c, exclude: ["install_packages.py", "llama-server.sh", "read_parquet.py"]),
     module(.models, "RuntimeScripts", .vocabulary, "CRuntimeScripts", release: "-Onone"),
     module(.models, "ModelKinds", .pure, "Kinds ModelTypes RuntimeScripts", release: "-Osize"),
     module(.models, "ModelRouting", .pure, "GatewayModel ModelTypes", release: "-enforce-exclusivity=unchecked"),

@@ -11,6 +11,8 @@ package struct DeploymentDraft {
     private static let versionAnnotation: String = "models.keelson.dev/last-version"
     /// On a deployment: the limit that `--max-changed` has set, which holds for one version.
     private static let limitAnnotation: String = "models.keelson.dev/max-changed"
+    /// The same for `--tolerance`.
+    private static let toleranceAnnotation: String = "models.keelson.dev/tolerance"
 
     package let name: String
     package var format: String
@@ -22,6 +24,10 @@ package struct DeploymentDraft {
     package var check: JSON?
     package var skipsChecks: Bool = false
     package var changeLimit: Int?
+    package var tolerancePercent: Double?
+    package var contract: ModelsV1alpha1.ModelContract = .absent
+    /// Whether a flag states types or a contract, which the previous version's request need not fit.
+    package var restatesInputs: Bool = false
     package var runtime: String?
     package var replicas: Int?
     package var workers: Int?
@@ -101,6 +107,16 @@ package struct DeploymentDraft {
             object.spec.rollout.maxChangedPercent = changeLimit
             object.metadata.annotations[Self.limitAnnotation] = String(changeLimit)
         }
+        if let written = object.annotation(Self.toleranceAnnotation) {
+            if object.spec.rollout.tolerancePercent == Double(written) {
+                object.spec.rollout.tolerancePercent = nil
+            }
+            object.metadata.annotations[Self.toleranceAnnotation] = nil
+        }
+        if let tolerancePercent {
+            object.spec.rollout.tolerancePercent = tolerancePercent
+            object.metadata.annotations[Self.toleranceAnnotation] = String(tolerancePercent)
+        }
         if usesPythonServer || object.spec.rollout.compare != nil {
             object.spec.rollout.compare = usesPythonServer ? !skipsChecks : nil
         }
@@ -128,6 +144,7 @@ package struct DeploymentDraft {
         }
         if let runtime { spec.runtime = runtime }
         if let replicas { spec.replicas = replicas }
+        if !contract.isAbsent { spec.contract = contract }
         if let workers { spec.workers = workers }
         if !arguments.isEmpty { spec.args = arguments }
         // The quantities stay as the user has spelt them, so that the server reports a bad one.
@@ -152,7 +169,7 @@ package struct DeploymentDraft {
         // An annotation that is no JSON matches no checks.
         if checks == nil || checks == written.flatMap({ try? JSON(parsing: $0).arrayValue }) {
             let applies: Bool =
-                !skipsChecks && served?.format == format && served?.model == name
+                !skipsChecks && !restatesInputs && served?.format == format && served?.model == name
                 && spec.rollout.strategy != "Recreate"
             let all: [JSON] = [applies ? ExampleRequest(of: present.json)?.json : nil, check]
                 .compactMap { $0 }

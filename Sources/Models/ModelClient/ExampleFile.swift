@@ -1,4 +1,4 @@
-internal import ModelKinds
+package import ModelKinds
 internal import ModelSources
 internal import ObjectStorage
 package import Primitives
@@ -12,8 +12,22 @@ package struct ExampleFile {
 
     package private(set) var text: String
     package private(set) var warning: String?
+    /// Of the columns of a Parquet file.
+    package private(set) var types: [ModelsV1alpha1.ModelInput] = []
 
     package init(_ bytes: Bytes, path: String) throws {
+        if bytes.starts(with: ParquetReader.magic) {
+            let reader = try ParquetReader(path)
+            let found: Bytes = try reader.example(bytes: PythonServer.exampleBytesMax)
+            guard !found.isEmpty else { throw ModelFailure.invalid("\(path) has no rows") }
+            let rows = try ModelsV1alpha1.ModelRows(JSON(parsing: found))
+            self.text = rows.data
+            types = rows.types
+            if reader.percent < 100 {
+                warning = "\(path) is large; only its first rows are checked"
+            }
+            return
+        }
         var text: String = SettingsText.decode(bytes)
         if bytes.first ?? 0 < 0xFE, String(validating: bytes, as: UTF8.self) == nil {
             text = String(
@@ -24,7 +38,8 @@ package struct ExampleFile {
                     }))
         }
         guard !text.utf8.prefix(4_096).contains(0) else {
-            throw ModelFailure.invalid("\(path) is not text: save the example as CSV or JSON")
+            throw ModelFailure.invalid(
+                "\(path) is not text: save the example as CSV, JSON or Parquet")
         }
         guard text.contains(where: { !$0.isWhitespace }) else {
             throw ModelFailure.invalid("\(path) is empty")

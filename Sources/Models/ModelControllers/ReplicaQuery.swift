@@ -23,7 +23,7 @@ struct ReplicaQuery: Hashable, Sendable {
     static let manager: String = "replica-inspector"
     /// A pod that has just become ready may be out of reach for a moment.
     static let quietAttempts: Int64 = 5
-    private static let responseBytesMax: Int = 220_000
+    private static let responseBytesMax: Int = 320_000
     private static let timeoutSeconds: Int64 = 60
 
     let kind: Kind
@@ -107,11 +107,14 @@ struct ReplicaQuery: Hashable, Sendable {
                     name: environment.comparedRevision ?? revision)))
         let path: String =
             PythonServer.baselinePath + "?token=" + ObjectClient.escaped(stable.token ?? "")
-        if !environment.example.isAbsent {
+        var example: ModelsV1alpha1.ModelRows = environment.example
+        if !example.isAbsent {
+            // The stable revision reads the rows by its own types.
+            example[optional: \.types] = nil
             do {
                 return environment.patch(
                     baseline: try await ask(
-                        path, environment.example.json, transport, clockwork))
+                        path, example.json, transport, clockwork))
             } catch {
                 guard [400, 500].contains(error.code) else { throw error }
             }
@@ -129,7 +132,8 @@ struct ReplicaQuery: Hashable, Sendable {
         // What is no JSON has no lock.
         let report = ServingV1.ReplicaReport((try? JSON(parsing: text)) ?? .null)
         guard (1...PythonServer.lockBytesMax).contains(report.lock.utf8.count),
-            report.comparison.json.encoded.count <= 10_000
+            report.comparison.json.encoded.count <= 10_000,
+            report.contract.json.encoded.count <= PythonServer.schemaBytesMax
         else {
             throw .badRequest("its response is not a report")
         }

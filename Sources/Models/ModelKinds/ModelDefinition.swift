@@ -74,7 +74,10 @@ extension Findings {
         where model.spec.json[field]?.encoded.count ?? 0 > most {
             forbidden("spec." + field, "may have at most \(most) bytes")
         }
-        if !model.spec.schema.isAbsent { modelInputs(model.spec.schema) }
+        if !model.spec.schema.isAbsent, model.spec.schema.inputs.isEmpty {
+            required("spec.schema.inputs")
+        }
+        modelInputs("spec.schema.inputs", model.spec.schema.inputs)
         PythonServer.validate(example: model.spec.example.json, &self)
         guard let old, old.status.firstServedTime != nil || !old.status.python.isAbsent else {
             return
@@ -93,11 +96,20 @@ extension Findings {
         }
     }
 
-    private mutating func modelInputs(_ schema: ModelsV1alpha1.ModelSchema) {
-        if schema.inputs.isEmpty { required("spec.schema.inputs") }
+    mutating func modelContract(_ contract: ModelsV1alpha1.ModelContract) {
+        guard !contract.isAbsent else { return }
+        if contract.inputs.isEmpty { required("spec.contract.inputs") }
+        if contract.json.encoded.count > PythonServer.schemaBytesMax {
+            forbidden("spec.contract", "may have at most \(PythonServer.schemaBytesMax) bytes")
+        }
+        modelInputs("spec.contract.inputs", contract.inputs)
+        modelInputs("spec.contract.outputs", contract.outputs)
+    }
+
+    mutating func modelInputs(_ list: String, _ inputs: [ModelsV1alpha1.ModelInput]) {
         var names: Set<ExactText> = []
-        for (index, input) in schema.inputs.enumerated() {
-            let path: String = "spec.schema.inputs[\(index)]."
+        for (index, input) in inputs.enumerated() {
+            let path: String = "\(list)[\(index)]."
             if input.name.isEmpty { required(path + "name") }
             if input.type.isEmpty { required(path + "type") }
             if !names.insert(input.name.exact).inserted {
@@ -161,7 +173,9 @@ extension ObjectSchema {
                 "Its name."),
             Field(
                 2, "type",
-                .oneOf("any", "boolean", "datetime", "image", "integer", "number", "string"),
+                .oneOf(
+                    "any", "boolean", "datetime", "image", "integer", "integerOrString", "number",
+                    "string"),
                 "The type to which every request's values are converted."),
             Field(
                 3, "shape", .list(.int32),
@@ -174,7 +188,8 @@ extension ObjectSchema {
                 "The model gets it as a pandas `category` column."),
             Field(
                 6, "closed", .boolean,
-                "A value that is not among the categories is refused."),
+                "A value outside the categories, or a time with another offset than timeZone, is refused."
+            ),
             Field(
                 7, "nullable", .boolean,
                 "Whether a null is accepted. By default the model decides."
@@ -191,6 +206,10 @@ extension ObjectSchema {
             Field(
                 11, "image", .object(.modelImage),
                 "Lets clients send an image for this tensor."),
+            Field(
+                12, "dtype", .text,
+                "The dtype of NumPy or pandas that the model gets, such as float32 or Int64, or `date`."
+            ),
         ])
 
     static let modelImage = ObjectSchema(
@@ -216,5 +235,23 @@ extension ObjectSchema {
             Field(
                 2, "expectedColumn", .text,
                 "The column with the expected answers, or `none`."),
+            Field(
+                3, "types", .list(.object(.modelInput)),
+                "The types that some of its columns had in training."),
+        ])
+
+    static let modelContract = ObjectSchema(
+        "dev.keelson.models.v1alpha1.ModelContract", "What clients send and get.",
+        [
+            Field(
+                1, "layout", .oneOf("Lists", "Records", "Values"),
+                "Whether a row has named columns (the default), unnamed columns, or is one value."),
+            Field(
+                2, "inputs", .list(.object(.modelInput)),
+                "The inputs, in the order in which clients send them without names."),
+            Field(
+                3, "outputs", .list(.object(.modelInput)),
+                "`predict` or the fields of an answer, and `predict_proba` with the classes as its categories."
+            ),
         ])
 }

@@ -109,6 +109,7 @@ extension Findings {
         range("spec.workers", spec["workers"], 1...64)
         modelRollout(spec)
         modelGateway(spec)
+        modelContract(ModelsV1alpha1.ModelDeploymentSpec(spec ?? .null).contract)
         PythonServer.validate(example: spec["example"], &self)
         form("spec.model.version", model["version"], .labelValue)
         form("spec.runtime", spec["runtime"], .dns1123Subdomain)
@@ -203,6 +204,9 @@ extension ObjectSchema {
             Field(
                 24, "workers", .int32,
                 "Processes of each replica of a Python model. Each holds a copy of the model.").keepingZero,
+            Field(
+                25, "contract", .object(.modelContract),
+                "What every version of a Python model must take and give. Defaults to status.contract."),
         ])
 
     private static let modelRollback = ObjectSchema(

@@ -29,6 +29,7 @@ extension ObjectSchema {
             Field(
                 17, "queries", .list(.object(.modelQuery)),
                 "What the controller is asking the replicas of a Python model."),
+            Field(18, "contract", .object(.modelContract), "The contract of the revision that was promoted last."),
         ])
 
     static let modelCopiesStatus = ObjectSchema(

@@ -21,6 +21,9 @@ extension Findings {
         notNegative("spec.rollout.verifySeconds", rollout.verifySeconds?.count.json)
         notNegative("spec.rollout.fallbackSeconds", rollout.fallbackSeconds?.count.json)
         range("spec.rollout.maxChangedPercent", rollout.maxChangedPercent?.json, 0...100)
+        if !(0...100).contains(rollout.tolerancePercent ?? 0) {
+            forbidden("spec.rollout.tolerancePercent", "must be from 0 to 100")
+        }
         rolloutChecks(rollout)
         if let header = rollout[optional: \.sessionHeader], !Self.isToken(header) {
             invalid("spec.rollout.sessionHeader", .string(header), "must be the name of a header")
@@ -145,6 +148,10 @@ extension ObjectSchema {
             Field(
                 12, "maxChangedPercent", .int32,
                 "The share of the example's answers that may differ from the serving version's."
+            ).keepingZero,
+            Field(
+                13, "tolerancePercent", .number,
+                "How far a number or a probability may move and count as unchanged. Defaults to 1, or 0.001 if maxChangedPercent is 0."
             ).keepingZero,
         ])
 

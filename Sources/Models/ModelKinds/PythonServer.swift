@@ -42,18 +42,26 @@ package enum PythonServer {
             warnings.append(
                 "spec.rollout.maxChangedPercent has no effect while spec.rollout.compare is false")
         }
+        if spec.rollout.compare == false, spec.rollout.tolerancePercent != nil {
+            warnings.append(
+                "spec.rollout.tolerancePercent has no effect while spec.rollout.compare is false")
+        }
         return warnings
     }
 
     static func validate(example: JSON?, _ findings: inout Findings) {
         for (field, most) in [
             ("data", exampleBytesMax), ("baseline", baselineBytesMax), ("expectedColumn", 1_000),
+            ("types", schemaBytesMax),
         ] where example[field]?.encoded.count ?? 0 > most {
             findings.forbidden("spec.example." + field, "may have at most \(most) bytes")
         }
-        if example["expectedColumn"] != nil, example["data"] == nil {
-            findings.forbidden("spec.example.expectedColumn", "needs spec.example.data")
+        for field in ["expectedColumn", "types"]
+        where example[field] != nil && example["data"] == nil {
+            findings.forbidden("spec.example." + field, "needs spec.example.data")
         }
+        findings.modelInputs(
+            "spec.example.types", ModelsV1alpha1.ModelExample(example ?? .null).types)
         findings.range("spec.example.maxChangedPercent", example["maxChangedPercent"], 0...100)
     }
 }
@@ -67,6 +75,9 @@ extension ObjectSchema {
             Field(3, "baseline", .text, "Deprecated: the controller asks the serving version."),
             Field(4, "maxChangedPercent", .int32, "Deprecated: use spec.rollout.maxChangedPercent.")
                 .keepingZero,
+            Field(
+                5, "types", .list(.object(.modelInput)),
+                "The types that some of its columns had in training."),
         ])
 
     static let modelQuery = ObjectSchema(

@@ -6,7 +6,7 @@ package import ResourceModel
 package struct RevisionEnvironment: ObjectView {
     /// JSON that may be larger than one variable, and so is stored in numbered pieces.
     private enum Document: String {
-        case baseline, example, python, schema
+        case baseline, contract, example, python, schema
 
         var prefix: String { "KEELSON_\(rawValue.uppercased())_" }
     }
@@ -15,6 +15,8 @@ package struct RevisionEnvironment: ObjectView {
     private static let previousLockKey: String = "KEELSON_PREVIOUS_LOCK"
     private static let comparisonKey: String = "KEELSON_COMPARISON"
     private static let tokenKey: String = "KEELSON_TOKEN"
+    private static let statedContractKey: String = "KEELSON_STATED_CONTRACT"
+    private static let toleranceKey: String = "KEELSON_TOLERANCE_PERCENT"
     private static let stableAnnotation: String = "models.keelson.dev/compared-with"
     private static let reportAnnotation: String = "models.keelson.dev/lock-problem"
     private static let workerAnnotation: String = "models.keelson.dev/worker-problem"
@@ -47,6 +49,18 @@ package struct RevisionEnvironment: ObjectView {
         json = map.json
     }
 
+    /// With the contract that the revision must keep, and the tolerance of its comparison.
+    /// - Parameter isStated: false for the stable revision's contract, whose breach the controller may allow.
+    package func requiring(
+        _ contract: ModelsV1alpha1.ModelContract, isStated: Bool, tolerancePercent: Double
+    ) -> RevisionEnvironment {
+        var map = CoreV1.ConfigMap(json)
+        if !contract.isAbsent { Self.write(contract.json.encodedText, as: .contract, to: &map) }
+        if isStated { map.data[Self.statedContractKey] = "true" }
+        map.data[Self.toleranceKey] = String(tolerancePercent)
+        return RevisionEnvironment(map.json)
+    }
+
     private var data: StringMap { CoreV1.ConfigMap(json).data }
 
     /// Nil until a replica has loaded the model and reported.
@@ -61,6 +75,17 @@ package struct RevisionEnvironment: ObjectView {
         .init(Self.parse(data[Self.comparisonKey] ?? ""))
     }
     package var schema: ModelsV1alpha1.ModelSchema { .init(Self.parse(text(of: .schema))) }
+    /// A revision of an earlier release has recorded only its schema, which is what its clients send.
+    package var contract: ModelsV1alpha1.ModelContract {
+        let recorded = ModelsV1alpha1.ModelContract(Self.parse(text(of: .contract)))
+        guard recorded.isAbsent, case let schema = schema, !schema.isAbsent else { return recorded }
+        return .with {
+            $0[optional: \.layout] = schema[optional: \.layout]
+            $0.inputs = schema.inputs
+        }
+    }
+    /// Nil for a revision of an earlier release.
+    package var tolerancePercent: Double? { data[Self.toleranceKey].flatMap { Double($0) } }
     package var example: ModelsV1alpha1.ModelRows {
         ModelsV1alpha1.ModelExample(Self.parse(text(of: .example))).rows
     }
@@ -107,6 +132,7 @@ package struct RevisionEnvironment: ObjectView {
         var python = ModelsV1alpha1.ModelPython(Self.parse(text(of: .python)))
         var documents: [Document: String] =
             report.schema.isAbsent ? [:] : [.schema: report.schema.json.encodedText]
+        documents[.contract] = report.contract.isAbsent ? "" : report.contract.json.encodedText
         if !python.lock.isEmpty {
             python[optional: \.lock] = nil
             documents[.python] = python.json.encodedText
@@ -143,6 +169,7 @@ extension ModelsV1alpha1.ModelExample {
         guard !data.isEmpty else { return .absent }
         return .with {
             $0.data = data
+            if !types.isEmpty { $0.types = types }
             $0[optional: \.expectedColumn] = self[optional: \.expectedColumn]
         }
     }

@@ -30,7 +30,7 @@ package struct ModelDeploymentPlanner: SelectivePlanner {
     package static let revisionFields: [String] = [
         "model", "runtime", "resources", "env", "args", "nodeSelector", "tolerations",
         "serviceAccountName", "terminationGracePeriodSeconds", "restartedAt", "template", "example",
-        "workers",
+        "workers", "contract",
     ]
 
     private let settings: ServingSettings

@@ -113,6 +113,8 @@ struct ModelResolution {
             (!spec.example.isAbsent || !model.spec.example.isAbsent, "spec.example", "use spec.rollout.checks"),
             (!model.spec.python.isAbsent, "the Model's spec.python", "remove it"),
             (!model.spec.schema.isAbsent, "the Model's spec.schema", "remove it"),
+            (!spec.contract.isAbsent, "spec.contract", "remove it"),
+            (spec.rollout.tolerancePercent != nil && spec.rollback.isAbsent, "spec.rollout.tolerancePercent", "remove it"),
             (spec.workers != nil, "spec.workers", "use the server's own arguments"),
             (
                 spec.rollout.maxChangedPercent != nil && spec.rollback.isAbsent, "spec.rollout.maxChangedPercent",

@@ -239,6 +239,9 @@ struct ModelRevision {
         annotations["models.keelson.dev/example-hash"] = spec["example"].map {
             .string(ChildNames.hash($0, collisions: 0))
         }
+        if case let contract = deployment.spec.contract, !contract.isAbsent {
+            annotations["models.keelson.dev/contract-hash"] = .string(ChildNames.hash(contract.json, collisions: 0))
+        }
         if case let stated = resolution.model.statedDefinition, !stated.isEmpty {
             annotations[definitionAnnotation] = .string(ChildNames.hash(.array(stated), collisions: 0))
         }

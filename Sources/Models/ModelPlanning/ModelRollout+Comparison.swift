@@ -13,6 +13,15 @@ extension ModelRollout {
         deployment.spec.rollout.maxChangedPercent ?? deployment.spec.example.maxChangedPercent
     }
 
+    /// A user who allows no answer to change allows only rounding errors.
+    var tolerancePercent: Double {
+        deployment.spec.rollout.tolerancePercent ?? (changeLimit == 0 ? 0.001 : 1)
+    }
+
+    func hasOtherTolerance(_ name: String) -> Bool {
+        environment(of: name)?.tolerancePercent ?? tolerancePercent != tolerancePercent
+    }
+
     /// Nil if there is none. Going back to a revision that has served needs no comparison.
     func revisionToCompare(with name: String) -> String? {
         let entry: Resource? = observed[.controllerRevision][ObjectKey(deployment.namespace, name)]
@@ -68,7 +77,12 @@ extension ModelRollout {
             revisions[name]?.resource.annotation($0) == revisions[stable]?.resource.annotation($0)
         }
         var message: String?
-        if found.fails, changeLimit != nil || deployment.spec.rollout.compare == true {
+        if !found.breach.isEmpty {
+            message =
+                "it breaks the contract with the deployment's clients: " + found.breach
+                + "\nTo change the contract, give the new one with --contract FILE (spec.contract), "
+                + "or take this version's with --no-check (spec.rollout.compare: false)."
+        } else if found.fails, changeLimit != nil || deployment.spec.rollout.compare == true {
             message =
                 found.message
                 + "\nIf the inputs are meant to change, add --no-check (spec.rollout.compare: false)."

@@ -28,6 +28,10 @@ extension ModelRollout {
         Self.environment(name, of: deployment, in: observed)
     }
 
+    var servingContract: ModelsV1alpha1.ModelContract {
+        stable.flatMap(environment(of:))?.contract ?? .absent
+    }
+
     /// It comes before the Deployment in a plan, so no pod starts from the ConfigMap of an earlier owner.
     mutating func prepareEnvironment(of revision: ModelRevision) {
         guard PythonServer.isUsed(by: CoreV1.PodTemplateSpec(revision.template).server.json) else {
@@ -39,14 +43,22 @@ extension ModelRollout {
             definition.example =
                 ModelsV1alpha1.ModelDeploymentSpec(revision.pinnedSpec).example.rows
         }
-        let new = RevisionEnvironment(
-            childMetadata(revision.name), modules: settings.pythonModules, definition: definition,
+        let stated: ModelsV1alpha1.ModelContract = deployment.spec.contract
+        // The status still has the contract if someone has deleted the stable revision's ConfigMap.
+        let inherited: ModelsV1alpha1.ModelContract =
+            servingContract.isAbsent ? deployment.status.contract : servingContract
+        let new: RevisionEnvironment = RevisionEnvironment(
+            childMetadata(revision.name), modules: settings.pythonModules(), definition: definition,
             previousLock: stable.flatMap(environment(of:))?.lock,
-            stable: revisionToCompare(with: revision.name))
+            stable: revisionToCompare(with: revision.name)
+        ).requiring(
+            stated.isAbsent ? inherited : stated, isStated: !stated.isAbsent,
+            tolerancePercent: tolerancePercent)
         plan.append(.create(new.json))
     }
 
-    /// Removes a ConfigMap that an earlier release left without a lock, or whose baseline is of another revision.
+    /// Removes a ConfigMap that an earlier release left without a lock, or whose comparison is with another
+    /// revision or tolerance.
     /// - Returns: whether it did, after which the revision is planned again.
     mutating func discardOutdatedEnvironment() -> Bool {
         guard let name = targetName, let old = environment(of: name),
@@ -54,7 +66,9 @@ extension ModelRollout {
         else { return false }
         let hasOtherBaseline: Bool =
             revisions[name] == nil
-            && revisionToCompare(with: name).map { $0 != old.comparedRevision } == true
+            && revisionToCompare(with: name).map {
+                $0 != old.comparedRevision || hasOtherTolerance(name)
+            } == true
         guard hasOtherBaseline || old.lock == nil && old.token == nil else { return false }
         if let present = revisions[name]?.resource {
             plan.append(.delete(present.reference, uid: present.uid, .background))

@@ -241,10 +241,11 @@ extension ModelRollout {
         traffic = [stable: 100]
         scale(stable, to: deployment.recreates && hasPods(name) ? 0 : scaling.replicas)
         // A longer deadline asks for another attempt at a revision that never became ready.
-        // So does a limit that its comparison now passes.
+        // So does a limit that its comparison now passes, or another tolerance.
         guard let present = revisions[name], progress?.startTime == nil,
             deployment.progressDeadlineSeconds > progress?.progressDeadlineSeconds ?? .max
-                || lastFailure.reason == Self.comparisonReason && comparisonFailure(of: name) == nil
+                || lastFailure.reason == Self.comparisonReason
+                    && (comparisonFailure(of: name) == nil || hasOtherTolerance(name))
         else { return scale(name, to: 0) }
         plan.append(.delete(present.resource.reference, uid: present.resource.uid, .background))
         (failure, progress, isBlocked) = (nil, nil, false)

@@ -25,6 +25,7 @@ extension ModelRollout {
             observed[.model][ObjectKey(deployment.namespace, $0)]?.isTerminating == true
         }
         status["deletedModels"] = deleted.isEmpty ? nil : .array(deleted.map(JSON.string))
+        if case let contract = servingContract, !contract.isAbsent { status["contract"] = contract.json }
         status["apiKeys"] = apiKeys?.status
         status["latestReadyRevision"] = stable.map(JSON.string)
         status["latestCreatedRevision"] =

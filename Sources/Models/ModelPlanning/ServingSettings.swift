@@ -12,7 +12,7 @@ package struct ServingSettings: Sendable {
     /// Nil where each node has a gateway.
     package var gateways: (any GatewayPlacement)?
     /// The source of `PythonServer`, which new revisions get.
-    package var pythonModules: [String: String] = [:]
+    package var pythonModules: @Sendable () -> [String: String] = { [:] }
 
     package init(runsImages: Bool = true, pinsSources: Bool = false) {
         (self.runsImages, self.pinsSources) = (runsImages, pinsSources)

@@ -28,14 +28,49 @@ package struct InferenceResponse: Sendable {
     /// Otherwise `bytes` are its end.
     private let isWhole: Bool
     private let isStream: Bool
+    /// Open Inference's binary tensors, which follow the JSON in `bytes`.
+    private let tensors: ArraySlice<UInt8>
 
     package init(_ bytes: [UInt8], isWhole: Bool = true) {
-        (self.bytes, self.isWhole) = (bytes, isWhole)
+        let end: Int? = isWhole ? Self.startOfTensors(in: bytes) : nil
+        self.bytes = end.map { Array(bytes[..<$0]) } ?? bytes
+        self.isWhole = isWhole
+        tensors = end.map { bytes[$0...] } ?? []
         let start: ArraySlice<UInt8> = bytes.drop { $0 <= 0x20 }
         isStream =
             isWhole
             ? ["data:", "event:", "error:", ":"].contains { start.starts(with: $0.utf8) }
             : bytes[...].search(Array("\ndata:".utf8)) != nil
+    }
+
+    private static func startOfTensors(in bytes: [UInt8]) -> Int? {
+        guard bytes.first == UInt8(ascii: "{"),
+            bytes.prefix(4_096).search(Array("\"binary_data_size\"".utf8)) != nil,
+            let last = JSONMembers.all(in: bytes, endsWithObject: true)?.last
+        else { return nil }
+        return bytes[last.value.upperBound...].firstIndex(of: UInt8(ascii: "}")).map { $0 + 1 }
+    }
+
+    /// Each binary tensor's floating-point numbers, or else its bytes.
+    private var tensorValues: [Double] {
+        guard !tensors.isEmpty else { return [] }
+        var rest: ArraySlice<UInt8> = tensors
+        var values: [Double] = []
+        // What is no JSON describes no tensors.
+        for output in (try? JSON(parsing: Array(result.value))).arrayValue ?? [] {
+            let size: Int64 = max(0, output["parameters"]["binary_data_size"].integerValue ?? 0)
+            let width: Int = output["datatype"] == "FP64" ? 8 : output["datatype"] == "FP32" ? 4 : 1
+            for _ in 0..<min(Int(size), rest.count) / width {
+                let bits: UInt64 = rest.prefix(width).reversed().reduce(0) { $0 << 8 | UInt64($1) }
+                rest = rest.dropFirst(width)
+                switch width {
+                case 8: values.append(Double(bitPattern: bits))
+                case 4: values.append(Double(Float(bitPattern: UInt32(bits))))
+                default: values.append(Double(bits))
+                }
+            }
+        }
+        return values
     }
 
     /// Whether responses to a request can be read.
@@ -59,6 +94,7 @@ package struct InferenceResponse: Sendable {
         if ["choices", "output", "content"].contains(name) {
             return Self.text(of: result)?.isEmpty == true ? "no content" : nil
         }
+        if tensorValues.contains(where: \.isNaN) { return "a result that is not a number" }
         return Self.defect(ofResult: result)
     }
 
@@ -66,6 +102,10 @@ package struct InferenceResponse: Sendable {
     /// version itself are left out.
     package func agrees(with other: InferenceResponse) -> Bool {
         guard !isStream, !other.isStream else { return streamText == other.streamText }
+        guard
+            tensors == other.tensors
+                || tensorValues.elementsEqual(other.tensorValues, by: Self.areNear)
+        else { return false }
         let (own, others) = (result, other.result)
         if own.value == others.value { return true }
         if ["choices", "output", "content"].contains(own.name), let text = Self.text(of: own.value)
@@ -190,6 +230,10 @@ package struct InferenceResponse: Sendable {
             }
     }
 
+    private static func areNear(_ first: Double, _ second: Double) -> Bool {
+        abs(first - second) <= tolerance * max(abs(first), abs(second), 0.01)
+    }
+
     private static func areClose(_ left: JSON, _ right: JSON) -> Bool {
         switch (left, right) {
         case (.array(let first), .array(let second)):
@@ -201,7 +245,7 @@ package struct InferenceResponse: Sendable {
                 }
         case (.number, _), (_, .number):
             guard let first = left.numberValue, let second = right.numberValue else { return false }
-            return abs(first - second) <= tolerance * max(abs(first), abs(second), 0.01)
+            return areNear(first, second)
         default: return left == right
         }
     }

@@ -16,7 +16,7 @@ package enum JSONMembers {
     }
 
     /// Nil if a string does not end, or there are too many.
-    static func all(in bytes: [UInt8]) -> [Member]? {
+    static func all(in bytes: [UInt8], endsWithObject: Bool = false) -> [Member]? {
         var found: [Member] = []
         var depth: Int = 0
         var key: Range<Int>?
@@ -38,6 +38,8 @@ package enum JSONMembers {
                     (key, valueStart) = (nil, nil)
                 }
                 if byte != UInt8(ascii: ",") { depth -= 1 }
+                // Binary tensors follow the object.
+                if depth == 0, endsWithObject { return found }
             default: break
             }
             index += 1

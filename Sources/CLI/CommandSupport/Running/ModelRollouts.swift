@@ -11,6 +11,21 @@ internal import ResourceModel
 package enum ModelRollouts {
     package static let kind: String = "ModelDeployment"
 
+    /// The replicas of all its revisions, those of the latest first; at least one.
+    static func pods(of object: JSON, _ place: ObjectPlace, _ session: Session) throws -> [JSON] {
+        let deployment = ModelsV1alpha1.ModelDeployment(object)
+        func rank(_ pod: JSON) -> (Int, String) {
+            let revision: String? = Resource(pod).labels[ModelAPI.revisionLabel].stringValue
+            return (revision == deployment.status.latestCreatedRevision ? 0 : 1, pod.objectName)
+        }
+        let pods: [JSON] = try session.list(
+            session.directory.kind(named: "pods"), namespace: place.namespace,
+            labels: "\(ModelAPI.revisionLabel),models.keelson.dev/deployment=\(place.name)"
+        ).items
+        guard !pods.isEmpty else { throw CommandFailure("\(place.printed) has no pods") }
+        return pods.sorted { rank($0) < rank($1) }
+    }
+
     /// The ControllerRevisions, oldest first.
     private static func history(
         of object: ModelsV1alpha1.ModelDeployment, _ place: ObjectPlace, _ session: Session

@@ -24,6 +24,9 @@ package enum PodChoice {
             : ObjectPlace(podKind, namespace: session.namespace, name: text)
         let object = try session.get(place)
         guard place.kind.kind != "Pod" else { return [object] }
+        if place.kind.kind == ModelRollouts.kind {
+            return try ModelRollouts.pods(of: object, place, session)
+        }
         guard let selector = object["spec"]["selector"] else {
             throw CommandFailure("\(place.printed) selects no pods")
         }

@@ -92,6 +92,17 @@ package enum ModelsV1alpha1 {
         package var response: String { get { json[string: "response"] } set { json[string: "response"] = newValue } }
     }
 
+    package struct ModelContract: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Whether a row has named columns (the default), unnamed columns, or is one value.
+        package var layout: String { get { json[string: "layout"] } set { json[string: "layout"] = newValue } }
+        /// The inputs, in the order in which clients send them without names.
+        package var inputs: [ModelsV1alpha1.ModelInput] { get { json[views: "inputs"] } set { json[views: "inputs"] = newValue } }
+        /// `predict` or the fields of an answer, and `predict_proba` with the classes as its categories.
+        package var outputs: [ModelsV1alpha1.ModelInput] { get { json[views: "outputs"] } set { json[views: "outputs"] = newValue } }
+    }
+
     package struct ModelCopies: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
@@ -216,6 +227,8 @@ package enum ModelsV1alpha1 {
         package var rollback: ModelsV1alpha1.ModelRollback { get { json[view: "rollback"] } set { json[view: "rollback"] = newValue } }
         /// Processes of each replica of a Python model. Each holds a copy of the model.
         package var workers: Int? { get { json[intOrNil: "workers"] } set { json[intOrNil: "workers"] = newValue } }
+        /// What every version of a Python model must take and give. Defaults to status.contract.
+        package var contract: ModelsV1alpha1.ModelContract { get { json[view: "contract"] } set { json[view: "contract"] = newValue } }
     }
 
     package struct ModelDeploymentStatus: JSONView {
@@ -255,6 +268,8 @@ package enum ModelsV1alpha1 {
         package var deletedModels: [String] { get { json[strings: "deletedModels"] } set { json[strings: "deletedModels"] = newValue } }
         /// What the controller is asking the replicas of a Python model.
         package var queries: [ModelsV1alpha1.ModelQuery] { get { json[views: "queries"] } set { json[views: "queries"] = newValue } }
+        /// The contract of the revision that was promoted last.
+        package var contract: ModelsV1alpha1.ModelContract { get { json[view: "contract"] } set { json[view: "contract"] = newValue } }
     }
 
     package struct ModelExample: JSONView {
@@ -268,6 +283,8 @@ package enum ModelsV1alpha1 {
         package var baseline: String { get { json[string: "baseline"] } set { json[string: "baseline"] = newValue } }
         /// Deprecated: use spec.rollout.maxChangedPercent.
         package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
+        /// The types that some of its columns had in training.
+        package var types: [ModelsV1alpha1.ModelInput] { get { json[views: "types"] } set { json[views: "types"] = newValue } }
     }
 
     package struct ModelFallbackStatus: JSONView {
@@ -316,7 +333,7 @@ package enum ModelsV1alpha1 {
         package var categories: [String] { get { json[strings: "categories"] } set { json[strings: "categories"] = newValue } }
         /// The model gets it as a pandas `category` column.
         package var categorical: Bool { get { json[bool: "categorical"] } set { json[bool: "categorical"] = newValue } }
-        /// A value that is not among the categories is refused.
+        /// A value outside the categories, or a time with another offset than timeZone, is refused.
         package var closed: Bool { get { json[bool: "closed"] } set { json[bool: "closed"] = newValue } }
         /// Whether a null is accepted. By default the model decides.
         package var nullable: Bool? { get { json[boolOrNil: "nullable"] } set { json[boolOrNil: "nullable"] = newValue } }
@@ -328,6 +345,8 @@ package enum ModelsV1alpha1 {
         package var timeZone: String { get { json[string: "timeZone"] } set { json[string: "timeZone"] = newValue } }
         /// Lets clients send an image for this tensor.
         package var image: ModelsV1alpha1.ModelImage { get { json[view: "image"] } set { json[view: "image"] = newValue } }
+        /// The dtype of NumPy or pandas that the model gets, such as float32 or Int64, or `date`.
+        package var dtype: String { get { json[string: "dtype"] } set { json[string: "dtype"] = newValue } }
     }
 
     package struct ModelLineage: JSONView {
@@ -555,6 +574,8 @@ package enum ModelsV1alpha1 {
         package var compare: Bool? { get { json[boolOrNil: "compare"] } set { json[boolOrNil: "compare"] = newValue } }
         /// The share of the example's answers that may differ from the serving version's.
         package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
+        /// How far a number or a probability may move and count as unchanged. Defaults to 1, or 0.001 if maxChangedPercent is 0.
+        package var tolerancePercent: Double? { get { json[number: "tolerancePercent"] } set { json[number: "tolerancePercent"] = newValue } }
     }
 
     package struct ModelRolloutStatus: JSONView {
@@ -600,6 +621,8 @@ package enum ModelsV1alpha1 {
         package var data: String { get { json[string: "data"] } set { json[string: "data"] = newValue } }
         /// The column with the expected answers, or `none`.
         package var expectedColumn: String { get { json[string: "expectedColumn"] } set { json[string: "expectedColumn"] = newValue } }
+        /// The types that some of its columns had in training.
+        package var types: [ModelsV1alpha1.ModelInput] { get { json[views: "types"] } set { json[views: "types"] = newValue } }
     }
 
     package struct ModelScalingStatus: JSONView {

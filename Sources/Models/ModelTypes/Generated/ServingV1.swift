@@ -53,7 +53,7 @@ package enum ServingV1 {
     package struct Trial: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(id: String? = nil, candidate: String? = nil, stable: String? = nil, shadows: Bool? = nil, analysis: ModelsV1alpha1.ModelAnalysis? = nil, sessionHeader: String? = nil, webhook: Webhook? = nil, checks: [JSON]? = nil, replays: Bool? = nil, margins: Margins? = nil) {
+        package init(id: String? = nil, candidate: String? = nil, stable: String? = nil, breach: String? = nil, adapted: Bool? = nil, shadows: Bool? = nil, analysis: ModelsV1alpha1.ModelAnalysis? = nil, sessionHeader: String? = nil, webhook: Webhook? = nil, checks: [JSON]? = nil, replays: Bool? = nil, margins: Margins? = nil) {
             json = .emptyObject
             if let id { self.id = id }
             if let candidate { self.candidate = candidate }
@@ -190,15 +190,17 @@ package enum ServingV1 {
     package struct ReplicaReport: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(lock: String? = nil, schema: ModelsV1alpha1.ModelSchema? = nil, comparison: Comparison? = nil) {
+        package init(lock: String? = nil, schema: ModelsV1alpha1.ModelSchema? = nil, comparison: Comparison? = nil, contract: ModelsV1alpha1.ModelContract? = nil) {
             json = .emptyObject
             if let lock { self.lock = lock }
             if let schema { self.schema = schema }
             if let comparison { self.comparison = comparison }
+            if let contract { self.contract = contract }
         }
         package var lock: String { get { json[string: "lock"] } set { json[string: "lock"] = newValue } }
         package var schema: ModelsV1alpha1.ModelSchema { get { json[view: "schema"] } set { json[view: "schema"] = newValue } }
         package var comparison: Comparison { get { json[view: "comparison"] } set { json[view: "comparison"] = newValue } }
+        package var contract: ModelsV1alpha1.ModelContract { get { json[view: "contract"] } set { json[view: "contract"] = newValue } }
     }
 
     /// A revision's answers beside the serving one's. Without rows, the message says why.
@@ -213,6 +215,8 @@ package enum ServingV1 {
             if let fails { self.fails = fails }
             if let message { self.message = message }
             if let table { self.table = table }
+            if let breach { self.breach = breach }
+            if let adapted { self.adapted = adapted }
         }
         package var rows: Int { get { json[int: "rows"] } set { json[int: "rows"] = newValue } }
         package var changed: Int { get { json[int: "changed"] } set { json[int: "changed"] = newValue } }
@@ -220,6 +224,23 @@ package enum ServingV1 {
         package var fails: Bool { get { json[bool: "fails"] } set { json[bool: "fails"] = newValue } }
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
         package var table: String { get { json[string: "table"] } set { json[string: "table"] = newValue } }
+        package var breach: String { get { json[string: "breach"] } set { json[string: "breach"] = newValue } }
+        package var adapted: Bool { get { json[bool: "adapted"] } set { json[bool: "adapted"] = newValue } }
+    }
+
+    /// The first line of the response to a batch of a file.
+    package struct ScoredBatch: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(rows: Int? = nil, header: String? = nil, version: String? = nil) {
+            json = .emptyObject
+            if let rows { self.rows = rows }
+            if let header { self.header = header }
+            if let version { self.version = version }
+        }
+        package var rows: Int { get { json[int: "rows"] } set { json[int: "rows"] = newValue } }
+        package var header: String { get { json[string: "header"] } set { json[string: "header"] = newValue } }
+        package var version: String { get { json[string: "version"] } set { json[string: "version"] = newValue } }
     }
 
     /// Why there is no baseline, or why a worker was replaced.

@@ -30,9 +30,11 @@ extension MessageSchema {
             RuntimeRecord: The runtime that a revision was made with.
               metadata builtIn:Bool runsImages:Bool?
             ReplicaReport: What the Python server has found at its start.
-              lock schema:ModelsV1alpha1.ModelSchema comparison:Comparison
+              lock schema:ModelsV1alpha1.ModelSchema comparison:Comparison contract:ModelsV1alpha1.ModelContract
             Comparison: A revision's answers beside the serving one's. Without rows, the message says why.
-              rows:Int changed:Int generated:Bool fails:Bool message table
+              rows:Int changed:Int generated:Bool fails:Bool message table breach adapted:Bool
+            ScoredBatch: The first line of the response to a batch of a file.
+              rows:Int header version
             ReplicaProblem: Why there is no baseline, or why a worker was replaced.
               problem
 
