@@ -53,7 +53,7 @@ package enum ServingV1 {
     package struct Trial: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(id: String? = nil, candidate: String? = nil, stable: String? = nil, breach: String? = nil, adapted: Bool? = nil, shadows: Bool? = nil, analysis: ModelsV1alpha1.ModelAnalysis? = nil, sessionHeader: String? = nil, webhook: Webhook? = nil, checks: [JSON]? = nil, replays: Bool? = nil, margins: Margins? = nil) {
+        package init(id: String? = nil, candidate: String? = nil, stable: String? = nil, shadows: Bool? = nil, analysis: ModelsV1alpha1.ModelAnalysis? = nil, sessionHeader: String? = nil, webhook: Webhook? = nil, checks: [JSON]? = nil, replays: Bool? = nil, margins: Margins? = nil) {
             json = .emptyObject
             if let id { self.id = id }
             if let candidate { self.candidate = candidate }
@@ -207,7 +207,7 @@ package enum ServingV1 {
     package struct Comparison: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(rows: Int? = nil, changed: Int? = nil, generated: Bool? = nil, fails: Bool? = nil, message: String? = nil, table: String? = nil) {
+        package init(rows: Int? = nil, changed: Int? = nil, generated: Bool? = nil, fails: Bool? = nil, message: String? = nil, table: String? = nil, breach: String? = nil, adapted: Bool? = nil) {
             json = .emptyObject
             if let rows { self.rows = rows }
             if let changed { self.changed = changed }
