@@ -113,13 +113,16 @@ benchmark-gateway: benchmark-tools $(if $(KEELSON),,keelson) ## Measures the mod
 benchmark-llm: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures prefix routing and API keys on llama.cpp; as root (ONLY=part)
 	bash $(BENCHMARKS)/Models/llm_routing.sh '$(PROGRAM)' $(ONLY)
 
-benchmark-serve: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures `model serve`, the Python server and the judge; as root (ONLY=python|upload|answers PREVIOUS=)
+benchmark-serve: benchmark-tools model-servers $(if $(KEELSON),,keelson) ## Measures `model serve`, the Python server and the judge; as root (ONLY=python|scoring|upload|answers PREVIOUS=)
 ifneq ($(filter python,$(or $(ONLY),python)),)
 	@$(MAKE) --no-print-directory '$(PREVIOUS)'
 	@$(TRAIN) $(RELEASED_SERVER)
 	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process $(BENCHMARKS)/Models/python_server '$(abspath $(PREVIOUS))'
 endif
-ifneq ($(ONLY),python)
+ifneq ($(filter scoring,$(or $(ONLY),scoring)),)
+	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process $(BENCHMARKS)/Models/scoring
+endif
+ifeq ($(filter python scoring,$(ONLY)),)
 	bash Tests/Scenarios/Models/run.sh '$(PROGRAM)' process $(BENCHMARKS)/Models/model_serve $(ONLY)
 endif
 

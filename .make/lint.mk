@@ -9,6 +9,7 @@ lint: lint-page lint-types ## Lints Python, shell, JavaScript, and the Swift fil
 	@$(call install,python3-pip shellcheck)
 	@[ -d $(TOOLS)/ruff ] || $(PINNED_PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
 	@$(TOOLS)/ruff/bin/ruff check --quiet --no-cache $$(git ls-files '*.py')
+	@$(TOOLS)/ruff/bin/ruff format --check --quiet --no-cache Sources/Models/CPythonServer
 	@shellcheck --severity warning --shell bash $$(git ls-files '*.sh')
 	@shellcheck --severity warning $$(git grep -lE '^#!/bin/(ba)?sh' -- ':!*.sh' ':!*.swift' ':!*.py' ':!*.md' ':!*.txt')
 

@@ -86,6 +86,7 @@ tools: test-deps clients seaweedfs ## Fetches etcd, Kubernetes and their clients
 	@$(call conda,sops,go-sops=3.13.1)
 	@[ -d $(TOOLS)/uv ] || $(PINNED_PIP) --no-deps --target $(TOOLS)/uv 'uv~=0.13.0'
 	@$(TRAIN) sklearn-1 xgboost-3
+	@$(TRAIN) stock-clients
 	@[ -x $(TOOLS)/promtool/usr/bin/promtool ] || (cd $(TOOLS) \
 	    && { apt-get download promtool 2> /dev/null || apt-get download prometheus; } \
 	    && dpkg-deb -x prom*.deb promtool && rm prom*.deb)
@@ -128,6 +129,7 @@ model-servers: tools ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for
 	@$(call venv,mlflow,mlflow)
 	@$(call venv,model-clients,onnxruntime 'tokenizers<1' gguf safetensors openai)
 	@$(TRAIN) && $(TRAIN) lightgbm-3 onnx-3 mlflow-3 sklearn-3 torch-2
+	@$(TRAIN) model-libraries
 	@$(call conda,llama,'llama.cpp=*=cpu*')
 	@[ -f $(TOOLS)/smollm/smollm.gguf ] || (mkdir -p $(TOOLS)/smollm && cd $(TOOLS)/smollm \
 	    && curl -fsSL --remote-name-all '$(SMOLLM)/{config.json,tokenizer.json,tokenizer_config.json,model.safetensors}' \

@@ -18,6 +18,7 @@ struct CallCommand: ClusterCommand {
 
             keelson model call iris
             keelson model call iris -d @request.json
+            keelson model call iris --file rows.csv --output answers.csv
             keelson model call chat --prompt 'What is the capital of France?'
             keelson model call iris --path /v2/models/iris
             """)
@@ -37,11 +38,15 @@ struct CallCommand: ClusterCommand {
     @Option(help: "API key (default: $KEELSON_API_KEY).") var apiKey: String?
     @Option(help: "Revision to call during a rollout: canary, stable or its name.") var revision:
         String?
+    @OptionGroup(title: "Scoring a file") var scoring: FileScoring
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {
         guard data == nil || prompt == nil else {
             throw CommandFailure("--data cannot be combined with --prompt")
+        }
+        guard scoring.file == nil || data == nil && prompt == nil && path == nil else {
+            throw CommandFailure("--file cannot be combined with --data, --prompt or --path")
         }
         var served: ServedModel = ServedModel(
             try ModelObjects.place(
@@ -51,7 +56,7 @@ struct CallCommand: ClusterCommand {
         let deployment = try ModelsV1alpha1.ModelDeployment(session.get(served.place))
         let (model, format): (String, String) = try ServedModel.identify(deployment, session)
         var example = ExampleRequest(of: deployment.json)
-        if example == nil, data == nil, prompt == nil, path == nil {
+        if example == nil, scoring.file == nil, data == nil, prompt == nil, path == nil {
             example = try served.serverExample()?.request
         }
         var body: Bytes? = try data.map {
@@ -68,7 +73,7 @@ struct CallCommand: ClusterCommand {
                 : example?.path ?? ExampleRequest.path(format: format, model: model))
         if let prompt {
             body = ExampleRequest.chat(prompt, model: model).encoded
-        } else if body == nil, path == nil {
+        } else if body == nil, path == nil, scoring.file == nil {
             guard let example else {
                 throw CommandFailure(
                     "\(served.place.printed) has no example request: give --data, --prompt or --path"
@@ -88,10 +93,20 @@ struct CallCommand: ClusterCommand {
                 "the path must begin with / and have no `..`, and --path, --api-key and --revision must be printable ASCII"
             )
         }
+        if let file = scoring.file {
+            return try scoring.run(
+                file, on: served, model: model,
+                revision: revision ?? deployment.status[optional: \.latestReadyRevision])
+        }
         do {
             try print(served, target, body)
         } catch let failure as APIFailure where failure.reason == .unknown || failure.code == 404 {
-            throw CommandFailure("\(target) got status \(failure.code): \(failure.message)")
+            let hasRows: Bool = [".csv", ".tsv", ".jsonl", ".parquet"].contains {
+                data?.hasSuffix($0) == true
+            }
+            throw CommandFailure(
+                "\(target) got status \(failure.code): \(failure.message)"
+                    + (hasRows ? "\nTo score a file of rows, give it with --file." : ""))
         }
     }
 

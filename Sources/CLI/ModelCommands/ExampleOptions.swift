@@ -13,7 +13,7 @@ internal import ResourceModel
 struct ExampleOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "CSV or JSON file with rows that the model must answer.", valueName: "file"),
+            "CSV, JSON or Parquet file with rows that the model must answer.", valueName: "file"),
         completion: .file())
     var example: String?
     @Option(
@@ -28,13 +28,29 @@ struct ExampleOptions: ParsableArguments {
     var maxChanged: String?
     @Option(
         help: ArgumentHelp(
+            "How far a number or a probability may move and count as unchanged (default: 1, or 0.001 with --max-changed 0).",
+            valueName: "percent"))
+    var tolerance: String?
+    @Option(
+        help: ArgumentHelp(
+            "Type that a column had in training: string, integer, number, boolean, datetime or datetime:ZONE; can be repeated.",
+            valueName: "column=type"))
+    var type: [String] = []
+    @Option(
+        help: ArgumentHelp(
             "YAML or JSON file with the names and types of the inputs (default: read from the model and the example).",
             valueName: "file"),
         completion: .file())
     var schema: String?
+    @Option(
+        help: ArgumentHelp(
+            "YAML or JSON file with the inputs and outputs that clients rely on (default: those of the serving version).",
+            valueName: "file"),
+        completion: .file())
+    var contract: String?
     @Flag(
         help:
-            "Do not test a new version against the serving version's answers or example request."
+            "Do not test a new version against the serving version's contract, answers or example request."
     )
     var noCheck: Bool = false
 
@@ -42,7 +58,17 @@ struct ExampleOptions: ParsableArguments {
         maxChanged.flatMap { Int($0.hasSuffix("%") ? $0.dropLast() : $0[...]) }
     }
 
+    var tolerancePercent: Double? {
+        tolerance.flatMap { Double($0.hasSuffix("%") ? $0.dropLast() : $0[...]) }
+    }
+
     func validate() throws {
+        guard tolerance == nil || (0...100).contains(tolerancePercent ?? -1) else {
+            throw ValidationError("--tolerance must be a percentage from 0 to 100")
+        }
+        guard tolerance == nil || !noCheck else {
+            throw ValidationError("--tolerance cannot be combined with --no-check")
+        }
         guard maxChanged == nil || (0...100).contains(limit ?? -1) else {
             throw ValidationError("--max-changed must be a whole percentage from 0 to 100")
         }
@@ -61,15 +87,37 @@ struct ExampleOptions: ParsableArguments {
         return file
     }
 
-    func readSchema() throws -> ModelsV1alpha1.ModelSchema {
-        guard let path = schema else { return .absent }
+    /// The Model's schema and example. `--type` goes into the example, unless a schema is given or there is no example.
+    func definition(with file: ExampleFile?) throws -> ModelsV1alpha1.ModelSpec {
+        var spec = ModelsV1alpha1.ModelSpec(.emptyObject)
+        var stated: [ModelsV1alpha1.ModelInput] = try type.map { try .init(flag: $0) }
+        spec.schema = try .init(Self.document(at: schema, "schema"))
+        if !stated.isEmpty, schema != nil || file == nil {
+            spec.schema.inputs = spec.schema.inputs.overridden(by: stated)
+            stated = []
+        }
+        guard let file else { return spec }
+        spec.example.data = file.text
+        spec.example[optional: \.expectedColumn] = expected
+        if case let types = file.types.overridden(by: stated), !types.isEmpty {
+            spec.example.types = types
+        }
+        return spec
+    }
+
+    func readContract() throws -> ModelsV1alpha1.ModelContract {
+        try .init(Self.document(at: contract, "contract"))
+    }
+
+    private static func document(at path: String?, _ kind: String) throws -> JSON {
+        guard let path else { return .null }
         let json: JSON? = try Manifest.documents(
             in: Bytes(SettingsText.decode(Standard.read(path)).utf8)
         ).first?.value
-        guard let found = json.map(ModelsV1alpha1.ModelSchema.init), !found.inputs.isEmpty else {
+        guard let json, !ModelsV1alpha1.ModelSchema(json).inputs.isEmpty else {
             throw CommandFailure(
-                "\(path) is not a schema: expected a list `inputs`, each with a name and a type")
+                "\(path) is not a \(kind): expected a list `inputs`, each with a name and a type")
         }
-        return found
+        return json
     }
 }

@@ -62,8 +62,7 @@ struct ServeCommand: ClusterCommand {
             throw CommandFailure("--gpus must be a number, or a MIG profile such as 1g.10gb")
         }
         let file: ExampleFile? = try examples.read()
-        var definition = ModelsV1alpha1.ModelSpec(.emptyObject)
-        definition.schema = try examples.readSchema()
+        var definition: ModelsV1alpha1.ModelSpec = try examples.definition(with: file)
         var found: ServeSource = try ServeSource(source, format: format, include: include.apart)
         guard found.local == nil || secret == nil else {
             throw CommandFailure("--secret applies only to a URI")
@@ -71,6 +70,7 @@ struct ServeCommand: ClusterCommand {
         let place: ObjectPlace = try ModelObjects.place("ModelDeployment", name, session)
         let present = try ModelsV1alpha1.ModelDeployment(session.find(place) ?? .null)
         var draft: DeploymentDraft = draft(name, format: found.format)
+        draft.contract = try examples.readContract()
         draft.served = present.isAbsent ? nil : try ServedModel.identify(present, session)
         draft.usesPythonServer = try prepare(
             &found, draft, over: present, waits: waitTimeout > .zero, session)
@@ -78,9 +78,7 @@ struct ServeCommand: ClusterCommand {
         if !draft.usesPythonServer {
             try refusePythonFlags()
             draft.check = try file?.check(format: found.format, model: name)
-        } else if let file {
-            definition.example.data = file.text
-            definition.example[optional: \.expectedColumn] = examples.expected
+            definition.example = .absent
         }
         if examples.limit != nil, present.status.latestReadyRevision.isEmpty {
             Standard.complain("Warning: --max-changed has no effect, because no version serves yet")
@@ -146,6 +144,8 @@ struct ServeCommand: ClusterCommand {
         var draft = DeploymentDraft(name: name, format: format)
         draft.skipsChecks = examples.noCheck
         draft.changeLimit = examples.limit
+        draft.tolerancePercent = examples.tolerancePercent
+        draft.restatesInputs = examples.contract != nil || !examples.type.isEmpty
         draft.runtime = runtime
         draft.replicas = replicas
         draft.workers = workers
@@ -160,6 +160,10 @@ struct ServeCommand: ClusterCommand {
             throw CommandFailure(
                 "--max-changed and --expected need a built-in Python runtime; use spec.rollout.shadow with maxDisagreementPercent"
             )
+        }
+        guard examples.type.isEmpty, examples.contract == nil, examples.tolerance == nil else {
+            throw CommandFailure(
+                "--type, --contract and --tolerance need a built-in Python runtime")
         }
         guard examples.schema == nil, workers == nil else {
             throw CommandFailure(

@@ -52,12 +52,13 @@ struct ServedModel {
     /// Sends a request through the API server and its node's gateway.
     /// - Throws: `APIFailure` with the status and the body, for a response other than 2xx.
     func send(
-        _ path: String, body: Bytes?, revision: String? = nil, onPiece: @escaping (Bytes) -> Void
+        _ path: String, body: Bytes?, mediaType: String? = nil, revision: String? = nil,
+        onPiece: @escaping (Bytes) -> Void
     ) throws {
         if body?.count ?? 0 > 3 << 20, try session.isKeelson() {
             throw APIFailure(
                 413, .unknown,
-                "the API server passes on bodies of up to 3 MiB. Send fewer rows, or use: keelson port-forward service/"
+                "the API server passes on bodies of up to 3 MiB. Send the rows with --file, or use: keelson port-forward service/"
                     + GatewayContract.serviceName(of: place.name) + " 8080:80")
         }
         let service: String = GatewayContract.serviceName(of: place.name)
@@ -65,6 +66,7 @@ struct ServedModel {
             body == nil ? "GET" : "POST",
             "/api/v1/namespaces/\(place.namespace)/services/\(service):80/proxy\(path)")
         (request.body, request.accept) = (body, "*/*")
+        if let mediaType { request.contentType = mediaType }
         if let apiKey { request.headers.append(HTTPHeader("x-api-key", apiKey)) }
         if let revision { request.headers.append(HTTPHeader("x-keelson-revision", revision)) }
         try session.client.stream(request, timeout: session.client.requestTimeout) {

@@ -68,7 +68,7 @@ private final class Replica: APITransport {
     }
 
     @Test(arguments: [
-        (200, 1, 1, "not a report"), (200, 300_000, 1, "more than"), (503, 1, 6, "status 503"),
+        (200, 1, 1, "not a report"), (200, 400_000, 1, "more than"), (503, 1, 6, "status 503"),
     ])
     func `a response that is no report is named`(
         status: Int, bytes: Int, times: Int, problem: String

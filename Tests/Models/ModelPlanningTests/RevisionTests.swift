@@ -126,6 +126,7 @@ import Testing
             (["compare": true], ["rows": 4, "changed": 4], nil),
             (["compare": true], ["rows": 4, "fails": true], "--no-check"),
             ([:], ["rows": 4, "fails": true], nil),
+            ([:], ["breach": "it needs age"], "--contract FILE"),
         ] as [(JSON, JSON, String?)])
     mutating func `a new version is compared with the serving one`(
         rollout: JSON, found: JSON, refusal: String?
@@ -144,6 +145,42 @@ import Testing
             edit(reference) { $0["spec"]["rollout"]["compare"] = false }
         }
         #expect(status["latestReadyRevision"].stringValue == environment.name && ready == "True")
+    }
+
+    /// Release cbfe913c recorded only a schema.
+    @Test(arguments: ["KEELSON_SCHEMA_100", "KEELSON_CONTRACT_100"])
+    mutating func `a new version inherits the contract unless the spec states one`(key: String)
+        throws
+    {
+        let inherited: JSON = ["layout": "Records", "inputs": [["name": "a", "type": "number"]]]
+        let stated: JSON = ["inputs": [["name": "b", "type": "string"]]]
+        try serve("python")
+        report()
+        let pods = loop.cluster.all(.pod).map(\.uid)
+        edit(environment) {
+            $0["data"][key] = .string(inherited.encodedText)
+            $0["data"]["KEELSON_TOLERANCE_PERCENT"] = nil
+        }
+        #expect(status["contract"] == inherited && loop.cluster.all(.pod).map(\.uid) == pods)
+        edit(reference) { $0["spec"]["model"]["uri"] = "data:,y" }
+        #expect(
+            RevisionEnvironment(loop.cluster.objects[environment] ?? .null).contract.json
+                == inherited)
+        edit(reference) { $0["spec"]["contract"] = stated }
+        #expect(
+            RevisionEnvironment(loop.cluster.objects[environment] ?? .null).contract.json == stated)
+    }
+
+    @Test mutating func `another tolerance repeats a comparison that has failed`() throws {
+        try serve("python", ["rollout": ["maxChangedPercent": 0]])
+        report()
+        edit(reference) { $0["spec"]["model"]["uri"] = "data:,y" }
+        edit(environment) { $0["data"]["KEELSON_BASELINE_100"] = "{}" }
+        report(["rows": 4, "changed": 1])
+        #expect(ready == "False")
+        edit(reference) { $0["spec"]["rollout"]["tolerancePercent"] = 5 }
+        let fresh = RevisionEnvironment(loop.cluster.objects[environment] ?? .null)
+        #expect(queries.first == "Baseline" && fresh.tolerancePercent == 5 && fresh.lock == nil)
     }
 
     @Test mutating func `a revision that an earlier release left without a lock starts anew`()

@@ -1,5 +1,7 @@
 """python3 releases.py [LIBRARY-RELEASE... | PACKAGE==VERSION...]: trains the models of training.py, by default with all three
-releases of each library, into .build/tools/trained. For what is named it also downloads the wheels, for scenarios with no route out."""
+releases of each library, into .build/tools/trained. For what is named it also downloads the wheels, for scenarios with no route out.
+
+python3 releases.py ENVIRONMENT: installs one of ENVIRONMENTS into .build/tools."""
 
 import hashlib
 import os
@@ -31,6 +33,18 @@ RELEASES = {
 TRAINED = TOOLS / "trained" / hashlib.sha256((HERE / "training.py").read_bytes() + repr(RELEASES).encode()).hexdigest()[:12]
 WHEELS = TRAINED / "wheels"
 SERVER = "uv~=0.13.0 grpcio httptools open-inference-grpc orjson pandas pillow pip setuptools wheel prometheus-client protobuf uvicorn uvloop"
+ENVIRONMENTS = {
+    "stock-clients": "hypothesis kserve pyarrow tritonclient[http,grpc]",
+    "model-libraries": "catboost lightgbm mlflow orjson pandas pillow pyarrow scikit-learn==1.9.1 sentence-transformers xgboost-cpu",
+}
+
+
+def install(name):
+    home = TOOLS / name
+    if not (home / "complete").exists():
+        for words in (["venv", "--clear", "--no-project", "--python=/usr/bin/python3", home], ["pip", "install", "--python", home, PINNED, *ENVIRONMENTS[name].split()]):
+            subprocess.run([UV, *words, "--quiet"], check=True, env={**os.environ, "UV_CACHE_DIR": str(CACHE)})
+        (home / "complete").touch()
 
 
 def trained(patterns):
@@ -67,6 +81,8 @@ def download(requirements):
 
 
 if __name__ == "__main__":
+    if "".join(sys.argv[1:]) in ENVIRONMENTS:
+        sys.exit(install(sys.argv[1]))
     if "==" in "".join(sys.argv[1:]):
         sys.exit(download(" ".join(sys.argv[1:])))
     trained(sys.argv[1:])

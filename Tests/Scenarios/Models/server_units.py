@@ -16,24 +16,23 @@ import numpy
 import pandas
 from sklearn import cluster, compose, feature_extraction, impute, linear_model, pipeline, preprocessing
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Sources/Models/CPythonServer")
 import releases
-from keelson_serve import bytecode, example_file, images, models, pool, protocols, settings
-from keelson_serve.columns import Column
+from in_process import answers, started
+from keelson_serve import bytecode, estimator_files, example_file, images, models, pool, settings
+from keelson_serve.columns import Column, Kind
+from keelson_serve.comparison import not_reproduced
 from keelson_serve.environment import Installer
 from keelson_serve.errors import BadInput, Refusal
-from keelson_serve.inputs import Inputs, Table, Tensors
+from keelson_serve.inputs import Argument
+from keelson_serve.objects import Undeclared
 from keelson_serve.requirements import Requirements
-from keelson_serve.verification import Verification, differing
+from keelson_serve.tables import Table
+from keelson_serve.tensors import Tensors, TensorType
 from package_index import Index, wheel
 
 
-def proven(model, example="", schema=None):
-    return Verification(model, {"example": {"data": example} if example else {}, "schema": schema or {}, "baseline": {}, "is_proven": False})
-
-
 def read(text, column=""):
-    example = example_file.read(text, column, Table([Column("net income", "number"), Column("zip", "string", ["007", "NA"])], True))
+    example = example_file.read(text, column, Table([Column("net income", Kind.NUMBER), Column("zip", Kind.STRING, ["007", "NA"])], True))
     return example.rows, example.expected
 
 
@@ -47,14 +46,6 @@ def requirements(files, form="sklearn"):
 
 
 class Examples(unittest.TestCase):
-    def test_only_an_mlflow_model_is_served_without_types(self):
-        methods = {"predict": lambda frame: frame.iloc[:, 0] * 2}
-        for inputs in (Inputs("DataFrame"), Table([Column("zip")], True)):
-            self.assertRaises(Refusal, proven, models.Model(inputs, methods))
-            found = proven(models.Model(inputs, methods, pyfunc=object()))
-            self.assertIn("no signature", found.notes[-1])
-            self.assertEqual([found.answers(rows) for rows in ([{"zip": "07"}], [[7]])], [["0707"], [14]])
-
     def test_each_way_of_saving_gives_the_same_rows(self):
         rows = [{"net income": 1234.5, "zip": "007"}, {"net income": None, "zip": "NA"}]
         records = [{**row, "expected": answer} for row, answer in zip(rows, (1, 0))]
@@ -66,7 +57,7 @@ class Examples(unittest.TestCase):
             self.assertEqual(read(text), (rows, [1, 0]), text)
 
     def test_leading_zeros_make_a_column_text(self):
-        self.assertEqual(example_file.read("zip,n\n01234,0\n99999,10", "", Inputs("list")).rows[1], {"zip": "99999", "n": 10})
+        self.assertEqual(example_file.read("zip,n\n01234,0\n99999,10", "", Undeclared(Argument.LIST)).rows[1], {"zip": "99999", "n": 10})
 
     def test_what_is_ambiguous_is_refused(self):
         for text, message in {'net income,zip\n"1,234",007': "ambiguous", "net income,zip,price\n1,007,2": "--expected COLUMN",
@@ -74,10 +65,10 @@ class Examples(unittest.TestCase):
             self.assertRaisesRegex(BadInput, message, read, text)
 
     def test_only_rounding_is_forgiven(self):
-        self.assertEqual(differing([282989, 100, 7], [282988.69, 100.4, 8.0], True), [2])
-        self.assertEqual(differing([0.12, 0.9, 0.5], [0.1249, 0.91, float("nan")], True), [1, 2])
-        self.assertEqual(differing([1, 0], [0.7, 0.001], True), [0])
-        self.assertEqual(differing([[1.0, 2.0], "a"], [[1.0], "b"], False), [0, 1])
+        self.assertEqual(not_reproduced([282989, 100, 7], [282988.69, 100.4, 8.0]), [2])
+        self.assertEqual(not_reproduced([0.12, 0.9, 0.5], [0.1249, 0.91, float("nan")]), [1, 2])
+        self.assertEqual(not_reproduced([1, 0], [0.7, 0.001]), [0])
+        self.assertEqual(not_reproduced([[1.0, 2.0], "a"], [[1.0], "b"]), [0, 1])
 
 
 class Estimators(unittest.TestCase):
@@ -91,54 +82,54 @@ class Estimators(unittest.TestCase):
             rows = pandas.DataFrame({"x": pandas.Series(values, dtype=dtype)})
             model = pipeline.make_pipeline(*steps, linear_model.Ridge()).fit(rows, [1, 2, 4, 8])
             records = [{"x": value or None} for value in values]
-            self.assertEqual(proven(models.of_estimator(model), json.dumps(records)).answers(records), model.predict(rows).tolist())
+            self.assertEqual(answers(started(estimator_files.model_of(model), json.dumps(records)), records), model.predict(rows).tolist())
 
     def test_an_unfitted_model_and_a_truncated_file_are_named(self):
-        self.assertRaisesRegex(Refusal, "before it was fitted", models.of_estimator, linear_model.Ridge())
+        self.assertRaisesRegex(Refusal, "before it was fitted", estimator_files.model_of, linear_model.Ridge())
         with tempfile.NamedTemporaryFile(buffering=0) as file:
             file.write(pickle.dumps(linear_model.Ridge())[:-9])
-            self.assertRaisesRegex(Refusal, "cut short", models.read_estimator, pathlib.Path(file.name), "sklearn")
+            self.assertRaisesRegex(Refusal, "cut short", estimator_files.read, pathlib.Path(file.name), "sklearn")
 
 
 class Schemas(unittest.TestCase):
     @staticmethod
     def of(function, wanted="DataFrame"):
-        return models.Model(Inputs(wanted), {"predict": function})
+        return models.Model(Undeclared(Argument(wanted)), {"predict": function})
 
     def test_the_example_decides_a_type_and_the_recorded_schema_keeps_it(self):
-        for example, function, values, answers in (
+        for example, function, values, expected in (
                 ("1.0,a1.0", lambda x: "a" + x.map(str), [2, 2.0], ["a2.0", "a2.0"]), ("1,a1.0", lambda x: "a" + x.map(str), [2], ["a2.0"]),
                 ("1,a1", lambda x: "a" + x.map(str), [2.0, None, 2.5, 3], ["a2", "anan", "a2.5", "a3"]),
                 ("10115,5", lambda x: x.str.len(), ["007"], [3]), ("true,aTrue", lambda x: "a" + x.map(str), [0, None], ["aFalse", "anan"]),
-                ("2024-01-01T10:00:00+02:00,10", lambda x: x.dt.hour, ["2024-01-01T10:00:00Z", "2024-01-01 07:00"], [12, 7]),
+                ("2024-01-01T10:00:00+02:00,10", lambda x: x.dt.hour, ["2024-01-01T12:00:00+02:00", "2024-01-01 07:00"], [12, 7]),
                 ("2024-01-01,10", lambda x: x.str.len(), ["soon"], [4]), ("a,0\nb,1", lambda x: x.astype("category").cat.codes, ["b"], [1])):
-            first = proven(self.of(lambda rows: function(rows.x)), "x,expected\n" + example)
-            for server in (first, proven(self.of(lambda rows: function(rows.x)), schema=first.report["schema"])):
-                self.assertEqual(server.answers([{"x": value} for value in values]), answers, example)
-                self.assertEqual([server.answers([{"x": value}])[0] for value in values], answers, example)
-                self.assertEqual(server.report["schema"], first.report["schema"])
+            first = started(self.of(lambda rows: function(rows.x)), "x,expected\n" + example)
+            for server in (first, started(self.of(lambda rows: function(rows.x)), schema=first.findings().report["schema"])):
+                self.assertEqual(answers(server, [{"x": value} for value in values]), expected, example)
+                self.assertEqual([answers(server, [{"x": value}])[0] for value in values], expected, example)
+                self.assertEqual(server.findings().report["schema"], first.findings().report["schema"])
 
     def test_the_example_shows_what_a_first_step_takes(self):
         for function, example, row in ((lambda rows: rows[:, 1], "a,b,expected\n1,2,2", [0, 3]), (lambda texts: texts.str.len(), "t,expected\nab,2", "abc")):
-            recorded = proven(self.of(function, ""), example).report["schema"]
-            self.assertEqual(proven(self.of(function, ""), schema=recorded).answers([row]), [3])
+            recorded = started(self.of(function, ""), example).findings().report["schema"]
+            self.assertEqual(answers(started(self.of(function, ""), schema=recorded), [row]), [3])
 
     def test_an_unknown_type_asks_for_an_example(self):
         model = preprocessing.FunctionTransformer(lambda rows: rows).fit(pandas.DataFrame({"x": [1]}))
-        self.assertRaisesRegex(Refusal, "type of column 'x'.*--example", proven, models.of_estimator(model))
-        self.assertRaisesRegex(Refusal, "--example", proven, self.of(len))
+        self.assertRaisesRegex(Refusal, "type of column 'x'.*--example", started, estimator_files.model_of(model))
+        self.assertRaisesRegex(Refusal, "--example", started, self.of(len, ""))
 
     def test_an_image_is_scaled_only_as_the_schema_says(self):
-        inputs = Tensors({"x": (numpy.dtype("float32"), [-1, 3, 1, 1])})
-        self.assertRaisesRegex(BadInput, "divisor", inputs.from_rows, [images.sample(0)])
+        inputs = Tensors({"x": TensorType(numpy.dtype("float32"), [-1, 3, 1, 1])})
+        self.assertRaisesRegex(BadInput, "divisor", inputs.batches, [images.sample(0)])
         inputs = inputs.with_schema({"inputs": [{"name": "x", "type": "number", "image": {"divisor": 2, "mean": [1, 0, 0]}}]})
-        self.assertEqual(inputs.from_rows([images.sample(4)])["x"].ravel().tolist(), [1, 125.5, 64])
-        self.assertRaisesRegex(BadInput, "whole PNG", inputs.from_rows, [b"\x89PNG"])
+        self.assertEqual(inputs.batches([images.sample(4)])[0].data["x"].ravel().tolist(), [1, 125.5, 64])
+        self.assertRaisesRegex(BadInput, "whole PNG", inputs.batches, [b"\x89PNG"])
 
     def test_a_parameter_or_a_setting_is_used_or_named(self):
-        model = models.Model(Inputs("list"), {"predict": lambda rows, by=1: [row * by for row in rows]}, parameters=["by"])
-        self.assertEqual(protocols.predict(model, {"instances": [2], "parameters": {"by": 3}}, False)["predictions"], [6])
-        self.assertRaisesRegex(BadInput, "'times'", protocols.predict, model, {"instances": [2], "params": {"times": 3}}, False)
+        model = models.Model(Undeclared(Argument.LIST), {"predict": lambda rows, by=1: [row * by for row in rows]}, parameters=["by"])
+        self.assertEqual(answers(started(model), {"instances": [2], "parameters": {"by": 3}}), [6])
+        self.assertRaisesRegex(BadInput, "'times'", answers, started(model), {"instances": [2], "params": {"times": 3}})
         with mock.patch.dict(os.environ, MLSERVER_PARALLEL_WORKERS="3", MLSERVER_MODEL_EXTRA="{}", MLSERVER_SERVICE_HOST="a", MLSERVER_PORT="b"):
             self.assertEqual(settings.workers(), 3)
             self.assertRaisesRegex(Refusal, r"support MLSERVER_MODEL_EXTRA\.", settings.check, [])
@@ -151,13 +142,13 @@ class Workers(unittest.IsolatedAsyncioTestCase):
             # The connection works only on the thread that has opened it.
             file.write(b"import os, sqlite3\ndb, seen = sqlite3.connect(':memory:'), []\n"
                        b"def predict(rows):\n db.execute('select 1'); seen.extend(rows); return [seen] if rows[0] else os._exit(7)")
-            workers = pool.Pool({"example": {}, "schema": {}, "baseline": {}, "is_proven": False, "versions": ""})
+            workers = pool.Pool(settings.Settings.from_environment(""))
             await workers.start(1)
-            requests = [workers.submit(pool.Request("", b"[%d]" % number)) for number in (1, 2, 3, 0, 4)]
+            requests = [workers.submit(pool.Request("/", b"[%d]" % number)) for number in (1, 2, 3, 0, 4)]
             requests.pop(1).cancel()
             _, third, crash, last = await asyncio.gather(*requests)
-        self.assertEqual([json.loads(body)["predictions"] for _, body in (third, last)], [[[1, 3]], [[4]]])
-        self.assertEqual((crash, workers.queued_bytes), ((500, "the model's process ended with exit code 7"), 0))
+        self.assertEqual([json.loads(body)["predictions"] for _, body, *_ in (third, last)], [[[1, 3]], [[4]]])
+        self.assertEqual((crash[:2], workers.queued_bytes), ((500, "the model's process ended with exit code 7"), 0))
 
 
 class Indexes(unittest.TestCase):

@@ -18,6 +18,11 @@ struct ModelServingTests {
     @Test func `one command uploads, serves and rolls back a local model`() throws {
         try Scenario.run("Models/run", "process", "serve")
     }
+
+    @Test func `a Python model keeps its contract with stock clients and files`() throws {
+        try Scenario.run(
+            "Models/run", "process", "contracts", "each_client", "unit_tests", "scored")
+    }
 }
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
@@ -106,6 +111,16 @@ struct FullModelServingTests {
 
     @Test func `models of three releases of each library answer as in training`() throws {
         try Scenario.run("Models/online", "predictions")
+    }
+
+    @Test(.enabled(if: areInstalled("model-libraries"), "needs `make model-servers`"))
+    func `each objective and task of a library answers as the library does`() throws {
+        try Scenario.run("Models/libraries")
+    }
+
+    @Test func `contracts hold on containerd and on a stock Kubernetes`() throws {
+        try Scenario.run("Models/run", "containerd", "contracts")
+        try Scenario.run("Models/stock", "contracts", "each_client", "adapted", "scored")
     }
 
     @Test func `Python models work alike on containerd and on a stock Kubernetes`() throws {

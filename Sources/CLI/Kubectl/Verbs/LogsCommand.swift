@@ -11,6 +11,7 @@ package struct LogsCommand: ClusterCommand {
         discussion: """
             keelson logs web-7d4 -f
             keelson logs deployment/web --since=5m
+            keelson logs modeldeployment/iris
             keelson logs -l app=web --prefix
             """)
     @Argument(

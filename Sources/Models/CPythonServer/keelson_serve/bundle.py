@@ -1,4 +1,5 @@
-"""For `keelson model bundle`, which runs this in a replica: writes a tar archive of the model's files and its lock's wheels."""
+"""For `keelson model bundle`, which runs this in a replica: writes a tar archive of the model's
+files and its lock's wheels."""
 
 from __future__ import annotations
 
@@ -10,8 +11,9 @@ import sys
 import tarfile
 from pathlib import Path
 
-from .environment import Installer, obtain_uv
+from .environment import Installer
 from .errors import Refusal
+from .package_tools import obtain_uv
 from .requirements import SUFFIXES, files_of, first
 
 
@@ -23,12 +25,25 @@ def write(installer: Installer) -> None:
     wheels, path = installer.scratch / "wheels", Path(os.environ["MODEL_PATH"])
 
     def download(file: str, way: list[str]) -> None:
-        installer.pip("download", "--no-deps", "--only-binary=:all:", "--python-version", first(r"^# python (\S+)", lock), "--dest", str(wheels),
-                      *(re.sub(r"^--index=([\w.-]+=)?", "--index-url=", option) for option in way), "-r", file)
+        installer.pip(
+            "download",
+            "--no-deps",
+            "--only-binary=:all:",
+            "--python-version",
+            first(r"^# python (\S+)", lock),
+            "--dest",
+            str(wheels),
+            *(re.sub(r"^--index=([\w.-]+=)?", "--index-url=", option) for option in way),
+            "-r",
+            file,
+        )
 
     try:
         if direct := first(r"^(\S+) @ (?!file:)", lock):
-            raise Refusal(f"{direct} is required by its URL. Put its wheel in wheels/ beside the model, and require it by name")
+            raise Refusal(
+                f"{direct} is required by its URL. Put its wheel in wheels/ beside the model, and"
+                " require it by name"
+            )
         installer.fetch(lock, download)
         # A blank node of the process runtime has no uv.
         obtain_uv(lambda uv: installer.fetch(uv, download))
@@ -36,7 +51,11 @@ def write(installer: Installer) -> None:
         sys.exit(str(error))
     # In the node's cache a single file has lost its name.
     suffix = SUFFIXES[os.environ["KEELSON_FORMAT"]][0]
-    files = {"model" + suffix if suffix[0] == "." else suffix: path} if path.is_file() else {str(file.relative_to(path)): file for file in files_of(path)}
+    files = (
+        {"model" + suffix if suffix[0] == "." else suffix: path}
+        if path.is_file()
+        else {str(file.relative_to(path)): file for file in files_of(path)}
+    )
     files.update({"wheels/" + file.name: file for file in wheels.iterdir()})
     with tarfile.open(fileobj=sys.stdout.buffer, mode="w|") as archive:
         for name, file in sorted(files.items()):

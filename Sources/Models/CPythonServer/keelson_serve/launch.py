@@ -1,4 +1,7 @@
-"""Starts the server in the revision's environment. Where the Model has no lock yet, the first pod looks for one that loads it."""
+"""Starts the server in the revision's environment.
+
+Where the Model has no lock yet, the first pod looks for one that loads it.
+"""
 
 from __future__ import annotations
 
@@ -23,16 +26,34 @@ INDEX_PREFIX = "KEELSON_INDEX_"
 
 def check_bytecode(needs: Requirements, python: str) -> None:
     """`python` is empty if the model names no release."""
-    if needs.runs_on and (python not in needs.runs_on and python in PYTHONS or not python and needs.runs_on & bytecode.EARLY):
-        fail(f"the model holds functions as bytecode of Python {' or '.join(sorted(needs.runs_on))}"
-             + (f", which Python {python} cannot run" if python else ", and does not record which")
-             + ". Name the release that saved it in a .python-version file beside it, or in the Model's spec.python.version", REFUSED)
+    if needs.runs_on and (
+        python not in needs.runs_on
+        and python in PYTHONS
+        or not python
+        and needs.runs_on & bytecode.EARLY
+    ):
+        fail(
+            f"the model holds functions as bytecode of Python {' or '.join(sorted(needs.runs_on))}"
+            + (f", which Python {python} cannot run" if python else ", and does not record which")
+            + ". Name the release that saved it in a .python-version file beside it, or in the"
+            " Model's spec.python.version",
+            REFUSED,
+        )
 
 
 def deployment_mark() -> str:
-    """A line of the lock for what a deployment adds to its Model's requirements; empty if it adds nothing."""
-    added = [os.environ.get("MODEL_REQUIREMENTS"), os.environ.get("MODEL_PYTHON"), "KEELSON_GPUS" in os.environ]
-    return f"# deployment {hashlib.sha256(repr(added).encode()).hexdigest()[:24]}\n" if any(added) else ""
+    """A line of the lock for what a deployment adds to its Model's requirements; empty if it adds
+    nothing."""
+    added = [
+        os.environ.get("MODEL_REQUIREMENTS"),
+        os.environ.get("MODEL_PYTHON"),
+        "KEELSON_GPUS" in os.environ,
+    ]
+    return (
+        f"# deployment {hashlib.sha256(repr(added).encode()).hexdigest()[:24]}\n"
+        if any(added)
+        else ""
+    )
 
 
 def lock_of_model(needs: Requirements) -> str:
@@ -42,11 +63,21 @@ def lock_of_model(needs: Requirements) -> str:
     is_overridden = digest or os.environ.keys() & {"MODEL_REQUIREMENTS", "MODEL_PYTHON"}
     if lock and is_overridden and deployment_mark() not in lock:
         # An earlier release wrote no mark.
-        if digest == Requirements(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"]).digest:
+        if (
+            digest
+            == Requirements(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"]).digest
+        ):
             return lock
-        os.environ["KEELSON_WARNINGS"] = "the Model's lock is not used, because it lacks this deployment's GPUs, MODEL_REQUIREMENTS or MODEL_PYTHON\n"
+        os.environ["KEELSON_WARNINGS"] = (
+            "the Model's lock is not used, because it lacks this deployment's GPUs,"
+            " MODEL_REQUIREMENTS or MODEL_PYTHON\n"
+        )
         return ""
-    return lock if not lock or first(r"^# python (\S+)", lock) == needs.spec["version"] else f"# python {needs.spec['version']}\n{lock}"
+    return (
+        lock
+        if not lock or first(r"^# python (\S+)", lock) == needs.spec["version"]
+        else f"# python {needs.spec['version']}\n{lock}"
+    )
 
 
 def pythons(installer: Installer) -> list[str]:
@@ -54,7 +85,9 @@ def pythons(installer: Installer) -> list[str]:
     # Bytecode says more than a range of releases does.
     if runs_on and not installer.needs.python[:1].isdigit():
         check_bytecode(installer.needs, "")
-        python = next(python for python in ["{}.{}".format(*sys.version_info), *PYTHONS] if python in runs_on)
+        python = next(
+            python for python in ["{}.{}".format(*sys.version_info), *PYTHONS] if python in runs_on
+        )
         try:
             return [installer.version_of(python)]
         except Refusal as error:
@@ -71,13 +104,27 @@ def pythons(installer: Installer) -> list[str]:
 def newest_lock(installer: Installer) -> tuple[str, str, bool]:
     needs, problems = installer.needs, []
     for python in pythons(installer):
-        for slim in (True, False) if needs.lines(True) != needs.lines(False) and "KEELSON_GPUS" not in os.environ else (False,):
+        for slim in (
+            (True, False)
+            if needs.lines(True) != needs.lines(False) and "KEELSON_GPUS" not in os.environ
+            else (False,)
+        ):
             try:
                 lock = installer.resolve(python, slim)
             except Refusal as error:
-                saved = "".join(f"\nThe model was saved with {name} {version}." for name, version in needs.saved.items())
-                saved += f"\nIt holds bytecode of Python {python}, so it needs that release and packages for it." if needs.runs_on else ""
-                problem = f"cannot resolve the model's packages for Python {python}:\n{error}{saved}"
+                saved = "".join(
+                    f"\nThe model was saved with {name} {version}."
+                    for name, version in needs.saved.items()
+                )
+                saved += (
+                    f"\nIt holds bytecode of Python {python}, so it needs that release and packages"
+                    " for it."
+                    if needs.runs_on
+                    else ""
+                )
+                problem = (
+                    f"cannot resolve the model's packages for Python {python}:\n{error}{saved}"
+                )
                 if "No solution found" not in problem:
                     raise Refusal(problem) from None
                 problems += [] if slim else [problem]
@@ -94,7 +141,8 @@ def candidates(installer: Installer, previous: str) -> Iterator[str]:
     if first(r"^# requirements (\S+)", previous) == installer.needs.digest:
         yield previous
     newest, python, slim = newest_lock(installer)
-    # A library alone works best with the packages of its time. The user's code was more likely written for today's.
+    # A library alone works best with the packages of its time. The user's code was more likely
+    # written for today's.
     if installer.needs.has_own_code:
         yield newest
     with contextlib.suppress(Refusal):
@@ -109,11 +157,20 @@ def prepare(installer: Installer, lock: str) -> tuple[list[str], dict[str, str],
     python, use = installer.install(lock)
     os.set_inheritable(use, True)
     variables = {
-        "MLFLOW_DISABLE_TELEMETRY": "true", "USER": "model", "PYTHONUTF8": "1", **os.environ, "KEELSON_LOCK": lock,
-        "KEELSON_OVERRIDES": "; ".join(installer.needs.overrides), "PYTHONPATH": str(Path(__file__).parent.parent),
-        "PATH": f"{python.parent}:{os.environ.get('PATH', os.defpath)}"}
+        "MLFLOW_DISABLE_TELEMETRY": "true",
+        "USER": "model",
+        "PYTHONUTF8": "1",
+        **os.environ,
+        "KEELSON_LOCK": lock,
+        "KEELSON_OVERRIDES": "; ".join(installer.needs.overrides),
+        "PYTHONPATH": str(Path(__file__).parent.parent),
+        "PATH": f"{python.parent}:{os.environ.get('PATH', os.defpath)}",
+    }
     if not needs.needs_that_python and needs.python not in ("", release):
-        warning = f"the model was saved with Python {needs.python}, which is not available; it runs on {release}"
+        warning = (
+            f"the model was saved with Python {needs.python}, which is not available; it runs on"
+            f" {release}"
+        )
         variables["KEELSON_WARNINGS"] = variables.get("KEELSON_WARNINGS", "") + warning
     return [str(python), "-u", "-m", "keelson_serve.server"], variables, use
 
@@ -122,12 +179,26 @@ def main(cache: Path, of_node: dict[str, str]) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     is_bundling = sys.argv[1:] == ["--bundle"]
     lock, previous = os.environ.pop("KEELSON_LOCK", ""), os.environ.pop("KEELSON_PREVIOUS_LOCK", "")
-    index = {name[len(INDEX_PREFIX):]: os.environ.pop(name).strip() for name in list(os.environ) if name.startswith(INDEX_PREFIX)}
+    index = {
+        name[len(INDEX_PREFIX) :]: os.environ.pop(name).strip()
+        for name in list(os.environ)
+        if name.startswith(INDEX_PREFIX)
+    }
     try:
         settings.check([] if is_bundling else sys.argv[1:])
         if "MODEL_PATH" not in os.environ:
             raise Refusal("this runtime needs a model: give spec.model a name or a uri")
-        needs = Requirements(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"], settings.document("PYTHON"))
+        needs = Requirements(
+            Path(os.environ["MODEL_PATH"]),
+            os.environ["KEELSON_FORMAT"],
+            settings.document("PYTHON"),
+        )
+        # pandas converts a column that is stated to be a datetime.
+        documents = ("KEELSON_EXAMPLE_", "KEELSON_SCHEMA_", "KEELSON_CONTRACT_")
+        if '"type":"datetime"' in "".join(
+            os.environ[name] for name in sorted(os.environ) if name.startswith(documents)
+        ):
+            needs.packages.add("pandas")
     except (Refusal, OSError) as error:
         fail(str(error), REFUSED)
     try:
@@ -145,14 +216,17 @@ def main(cache: Path, of_node: dict[str, str]) -> None:
 
 
 def try_each(installer: Installer, previous: str) -> int:
-    """Returns the exit code of the first server that has loaded the model, or of the last that has not."""
+    """Returns the exit code of the first server that has loaded the model, or of the last that has
+    not."""
     tried: set[str] = set()
     code = 0
     try:
         for lock in candidates(installer, previous):
             if lock in tried:
                 continue
-            command, variables, use = prepare(installer, lock if deployment_mark() in lock else lock + deployment_mark())
+            command, variables, use = prepare(
+                installer, lock if deployment_mark() in lock else lock + deployment_mark()
+            )
             tried.add(lock)
             server = subprocess.Popen(command, env=variables, pass_fds=[use])
             before = signal.signal(signal.SIGTERM, lambda *_: server.terminate())

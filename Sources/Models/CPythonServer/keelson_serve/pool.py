@@ -7,11 +7,17 @@ import collections
 import dataclasses
 import os
 import pickle
+import signal
 import socket
 import subprocess
 import sys
 import time
-from typing import Any
+from pathlib import Path
+from typing import cast
+
+from .messages import Findings, Request, Response, framed
+from .requirements import first, text_of
+from .settings import Settings
 
 QUEUED_REQUESTS_MAX = 10_000
 QUEUED_BYTES_MAX = 256 << 20
@@ -19,44 +25,59 @@ QUEUED_BYTES_MAX = 256 << 20
 GRACE_SECONDS = 10
 
 
-@dataclasses.dataclass
-class Request:
-    path: str
-    content: bytes
-    query: str = ""
-    content_type: str = "application/json"
-
-
-# The status, with the body of a response or the message of an error.
-Response = tuple[int, Any]
-
-
-def framed(message: Any) -> bytes:
-    content = pickle.dumps(message)
-    return len(content).to_bytes(8, "big") + content
+def memory_kills() -> int | None:
+    """How many processes of this cgroup the kernel has killed for memory; None if that cannot be
+    read."""
+    for line in text_of(Path("/proc/self/cgroup")).splitlines():
+        _, controllers, path = line.split(":", 2)
+        if controllers in ("", "memory"):
+            root, name = (
+                Path("/sys/fs/cgroup", controllers),
+                "memory.oom_control" if controllers else "memory.events",
+            )
+            # A container has its own cgroup mounted as the root.
+            for file in (root / path.lstrip("/") / name, root / name):
+                if os.access(file, os.R_OK) and (count := first(r"^oom_kill (\d+)", text_of(file))):
+                    return int(count)
+    return None
 
 
 class WorkerEnded(Exception):
-    def __init__(self, code: int) -> None:
-        self.code = code if code >= 0 else 128 - code
+    def __init__(self, status: int, earlier_kills: int | None) -> None:
+        self.code = status if status >= 0 else 128 - status
+        self.was_killed = status == -signal.SIGKILL
+        cause = f"ended with exit code {self.code}"
+        if self.was_killed and (earlier_kills is None or memory_kills() != earlier_kills):
+            cause = (
+                f"was killed, {'probably ' if earlier_kills is None else ''}because it ran out of"
+                " memory. Raise --memory (spec.resources), or use fewer workers or smaller"
+                " requests"
+            )
+        super().__init__("the model's process " + cause)
 
 
 class Worker(asyncio.Protocol):
     def __init__(self) -> None:
+        self.earlier_kills = memory_kills()
         self.socket, theirs = socket.socketpair()
         with theirs:
-            self.process = subprocess.Popen([sys.executable, "-u", "-m", "keelson_serve.worker", str(theirs.fileno())], pass_fds=[theirs.fileno()])
+            self.process = subprocess.Popen(
+                [sys.executable, "-u", "-m", "keelson_serve.worker", str(theirs.fileno())],
+                pass_fds=[theirs.fileno()],
+            )
         self.buffer = bytearray()
-        self.reply: asyncio.Future[Any] = asyncio.Future()
+        self.reply: asyncio.Future[object] = asyncio.Future()
 
-    async def start(self, settings: dict[str, Any]) -> Any:
+    async def start(self, settings: Settings) -> Findings:
         """Returns once the model is loaded and proven."""
-        self.transport, _ = await asyncio.get_running_loop().create_unix_connection(lambda: self, sock=self.socket)
-        return await self.ask(settings)
+        self.transport, _ = await asyncio.get_running_loop().create_unix_connection(
+            lambda: self, sock=self.socket
+        )
+        return cast(Findings, await self.ask(settings))
 
-    def ask(self, message: Any) -> asyncio.Future[Any]:
+    def ask(self, message: Settings | Request) -> asyncio.Future[object]:
         if self.transport.is_closing():
-            raise WorkerEnded(self.process.wait())
+            raise WorkerEnded(self.process.wait(), self.earlier_kills)
         self.reply = asyncio.Future()
         self.transport.write(framed(message))
         return self.reply
@@ -75,15 +96,18 @@ class Worker(asyncio.Protocol):
     def connection_lost(self, exc: Exception | None) -> None:
         self.process.kill()
         if not self.reply.done():
-            self.reply.set_exception(WorkerEnded(self.process.wait()))
+            self.reply.set_exception(WorkerEnded(self.process.wait(), self.earlier_kills))
 
 
 class Pool:
-    """A client that leaves, or whose deadline passes, cancels the future that `submit` has returned."""
+    """A client that leaves, or whose deadline passes, cancels the future that `submit` has
+    returned."""
 
-    def __init__(self, settings: dict[str, Any]) -> None:
+    def __init__(self, settings: Settings) -> None:
         self.settings = settings
-        self.queue: collections.OrderedDict[asyncio.Future[Response], Request] = collections.OrderedDict()
+        self.queue: collections.OrderedDict[asyncio.Future[Response], Request] = (
+            collections.OrderedDict()
+        )
         self.queued_bytes = 0
         self.has_work = asyncio.Event()
         self.running: dict[asyncio.Future[Response], Worker] = {}
@@ -94,20 +118,28 @@ class Pool:
         self.replacements = 0
         self.last_replacement: tuple[float, str] | None = None
 
-    async def start(self, count: int) -> Any:
-        """The first worker finds the schema, and all later ones get it. Returns what that worker has found."""
+    async def start(self, count: int) -> Findings:
+        """The first worker finds the schema, and all later ones get it.
+
+        Returns what that worker has found.
+        """
         workers = [Worker()]
         found = await workers[0].start(self.settings)
-        self.settings = {**self.settings, "schema": found["report"].get("schema", {}), "is_proven": True}
+        self.settings = dataclasses.replace(
+            self.settings, schema=found.report.get("schema", {}), is_proven=True
+        )
         workers += [Worker() for _ in range(count - 1)]
         await asyncio.gather(*(worker.start(self.settings) for worker in workers[1:]))
-        self.ready, self.tasks = count, [asyncio.ensure_future(self.feed(worker)) for worker in workers]
+        self.ready, self.tasks = (
+            count,
+            [asyncio.ensure_future(self.feed(worker)) for worker in workers],
+        )
         return found
 
     def submit(self, request: Request) -> asyncio.Future[Response]:
         future: asyncio.Future[Response] = asyncio.Future()
         if len(self.queue) >= QUEUED_REQUESTS_MAX or self.queued_bytes > QUEUED_BYTES_MAX:
-            future.set_result((503, "the replica's queue is full: try again later"))
+            future.set_result(Response(503, "the replica's queue is full: try again later"))
             return future
         self.queue[future] = request
         self.queued_bytes += len(request.content)
@@ -135,13 +167,17 @@ class Pool:
             self.queued_bytes -= len(request.content)
             self.running[future], start, problem = worker, time.monotonic(), ""
             try:
-                response = await worker.ask(request)
+                response = cast(Response, await worker.ask(request))
                 # An impatient client must not cost a slow model its worker.
                 self.grace = max(self.grace, 2 * (time.monotonic() - start))
             except WorkerEnded as end:
-                problem = (f"a prediction still ran {self.grace:.0f} s after its request had timed out or its client had left"
-                           if worker in self.overdue else f"the model's process ended with exit code {end.code}")
-                response = (500, problem)
+                problem = (
+                    f"a prediction still ran {self.grace:.0f} s after its request had timed out or"
+                    " its client had left"
+                    if worker in self.overdue
+                    else str(end)
+                )
+                response = Response(500, problem)
             del self.running[future]
             if not future.done():
                 future.set_result(response)

@@ -1,221 +1,330 @@
-"""The bodies of requests and responses: plain JSON rows, Open Inference tensors, OpenAI's embeddings and MLflow's invocations."""
+"""The HTTP protocols: plain rows, Open Inference, OpenAI's embeddings and MLflow's invocations."""
 
 from __future__ import annotations
 
 import base64
-import importlib
 import json
-import math
-import os
 import urllib.parse
 import uuid
-from typing import Any
 
 import numpy
-import orjson
 
-from . import images
+from . import bodies, csv_requests, images, scoring, tensor_codec
+from .answers import plain
+from .bodies import ROW_KEYS, dump_json
+from .endpoint import Endpoint
 from .errors import BadInput, listed, shown
-from .inputs import Inputs, Tensors, Untyped, as_array, datatype, rows_of
-from .models import Model, plain
-from .pool import Request, Response
-from .settings import NAME, VERSION
-
-IDENTITY = {"model_name": NAME, **({"model_version": VERSION} if VERSION else {})}
-ROW_KEYS = ("instances", "rows", "records", "dataframe_records", "dataframe_split", "inputs", "texts", "data")
-DTYPES = {datatype(dtype): dtype for dtype in map(numpy.dtype, "bool uint8 uint16 uint32 uint64 int8 int16 int32 int64 float16 float32 float64 object".split())}
-# Parameters with which the clients of MLServer and Triton describe their encoding. The schema decides that here.
-ENCODING_HINTS = ("content_type", "binary_data", "binary_data_output")
+from .inputs import Argument
+from .messages import Request, Response
+from .mlflow_models import MLflowModel, SignatureTable, Unsigned
+from .models import PROBABILITIES, Encoder, Network, Parameters
+from .rows import Rows, Values, as_list, names_in
+from .specs import Json
+from .tensors import Tensors
 
 
-def parse(content: bytes) -> Any:
-    try:
-        return orjson.loads(content)
-    except ValueError:
-        try:
-            # Python's clients write NaN, and Windows a byte order mark.
-            return json.loads(content)
-        except (ValueError, RecursionError) as error:
-            raise BadInput(f"the body is not valid JSON: {error}") from None
-
-
-def checked(model: Model, parameters: Any) -> dict[str, Any]:
-    """A request's parameters, if the model takes them all."""
+def checked(endpoint: Endpoint, parameters: Json) -> Parameters:
+    """Returns a request's parameters, if the model takes them all."""
     if not isinstance(parameters, dict):
         raise BadInput("the request's parameters must be an object")
-    given = {name: value for name, value in parameters.items() if value is not None and name not in ENCODING_HINTS}
-    if model.parameters is not None and (unknown := given.keys() - model.parameters):
-        raise BadInput(f"unknown parameter {listed(sorted(unknown))}; the model takes {listed(model.parameters) or 'none'}")
+    known = endpoint.model.parameters
+    given = {
+        name: value
+        for name, value in parameters.items()
+        if value is not None and name not in tensor_codec.ENCODING_HINTS
+    }
+    if known is not None and (unknown := given.keys() - known):
+        raise BadInput(
+            f"unknown parameter {listed(sorted(unknown))}; the model takes"
+            f" {listed(known) or 'none'}"
+        )
     return given
 
 
-def check_encoding(tensor: Any, parameters: Any) -> None:
-    if not isinstance(parameters, dict) or any(value is not None and name not in ENCODING_HINTS for name, value in parameters.items()):
-        raise BadInput(f"tensor {shown(tensor)} has the parameters {shown(parameters)}, but only {listed(ENCODING_HINTS)} are supported")
+def by_field(name: str, values: Values | dict[str, Json], fields: list[str]) -> dict[str, Values]:
+    """Each field of the answers is a tensor, in the contract's order."""
+    if (
+        isinstance(values, list)
+        and (fields or any(values))
+        and set(map(type, values)) <= {dict, type(None)}
+    ):
+        records = [record or {} for record in values]
+        return {
+            field: [record.get(field) for record in records]
+            for field in dict.fromkeys(fields + names_in(records))
+        }
+    return values if isinstance(values, dict) else {name: values}
 
 
-def has_tensors(body: Any) -> bool:
-    given = body.get("inputs") if isinstance(body, dict) else None
-    return isinstance(given, list) and any(isinstance(tensor, dict) and "data" in tensor and "shape" in tensor for tensor in given[:1])
+def infer(
+    endpoint: Endpoint, body: dict[str, Json], parameters: Parameters, binary: bytes = b""
+) -> dict[str, Values]:
+    """Answers a request of Open Inference with the outputs that it asks for."""
+    model, inputs, asked = endpoint.model, endpoint.model.inputs, body.get("outputs") or []
+    if not isinstance(asked, list) or not all(
+        isinstance(output, dict) and isinstance(output.get("name"), str) for output in asked
+    ):
+        raise BadInput("`outputs` must be a list of objects with a name")
+    wanted = list({output["name"]: tensor_codec.parameters_of(output) for output in asked})
+    tensors = tensor_codec.tensors_in(
+        body, binary, inputs.binary_names if isinstance(inputs, SignatureTable) else ()
+    )
+    feed = None
+    if isinstance(inputs, Tensors):
+        feed = (
+            inputs.feed(tensors)
+            if endpoint.passes_through
+            else inputs.batches(endpoint.adapted(endpoint.rows_of(tensors)))[0].data
+        )
+    found: dict[str, dict[str, Values]] = {}
+
+    def run(method: str) -> dict[str, Values]:
+        if method not in found:
+            if feed is None:
+                values = endpoint.answer(endpoint.rows_of(tensors), method, parameters).values
+            elif isinstance(model, Network) and not method:
+                values = model.run(feed)
+            else:
+                values = model.call(method, feed, parameters)
+                values = values if isinstance(values, numpy.ndarray) else plain(values)
+            found[method] = by_field(
+                method or next(iter(model.methods)),
+                values,
+                endpoint.fields if method in ("", "predict") else [],
+            )
+        return found[method]
+
+    outputs = {} if wanted else run("")
+    for name in wanted:
+        if name in model.methods:
+            outputs.update(run(name))
+        elif name in run(""):
+            outputs[name] = run("")[name]
+        else:
+            raise BadInput(
+                f"the model has no output {shown(name)}, only"
+                f" {listed(sorted({*run(''), *model.methods}))}"
+            )
+    return outputs
 
 
-def decode(name: Any, kind: Any, shape: Any, values: Any) -> Any:
-    what = f"input {shown(name)}"
-    if not isinstance(kind, str) or kind not in DTYPES:
-        raise BadInput(f"{what} has the datatype {shown(kind)}, not one of {listed(DTYPES)}")
-    array = numpy.array(values, dtype=object) if kind == "BYTES" else as_array(values, DTYPES[kind], what)
-    try:
-        if array.size and isinstance(shape, list):
-            return array.reshape(shape)
-    except (ValueError, TypeError):
-        pass
-    raise BadInput(f"{what} has the shape {shown(shape)}, but {array.size} values")
+def tensor_response(
+    endpoint: Endpoint, body: dict[str, Json], outputs: dict[str, Values], is_binary: bool
+) -> Response:
+    choices = {
+        output["name"]: tensor_codec.parameters_of(output).get("binary_data")
+        for output in body.get("outputs") or []
+    }
+    tensors, buffers = [], []
+    for name, values in outputs.items():
+        wants_binary = is_binary if choices.get(name) is None else bool(choices[name])
+        tensors.append(tensor_codec.encode(name, values, wants_binary, is_json=not wants_binary))
+        if wants_binary:
+            buffers.append(tensors[-1].pop("data"))
+            tensors[-1]["parameters"]["binary_data_size"] = len(buffers[-1])
+    head = dump_json(
+        {
+            **endpoint.identity.fields,
+            "id": body.get("id") or str(uuid.uuid4()),
+            "parameters": {},
+            "outputs": tensors,
+        }
+    )
+    return (
+        Response(200, b"".join([head, *buffers]), b"application/octet-stream", len(head))
+        if buffers
+        else Response(200, head)
+    )
 
 
-def tensors_in(body: dict[str, Any]) -> dict[str, Any]:
-    if not all(isinstance(tensor, dict) for tensor in body["inputs"]):
-        raise BadInput("each input must be an object with a name, a shape, a datatype and data")
-    for tensor in body["inputs"]:
-        check_encoding(tensor.get("name"), tensor.get("parameters") or {})
-    return {str(tensor.get("name")): decode(*map(tensor.get, ("name", "datatype", "shape", "data"))) for tensor in body["inputs"]}
-
-
-def rows_in(body: Any, inputs: Inputs) -> list[Any]:
-    """Takes a list of rows, one record, and the forms that KServe, MLflow and pandas write."""
-    if has_tensors(body):
-        tensors = tensors_in(body)
-        return rows_of(tensors) if len(tensors) > 1 else list(numpy.atleast_1d(tensors.popitem()[1]).tolist())
-    if not isinstance(body, dict):
-        return body if isinstance(body, list) else [body]
-    if isinstance(body.get("columns"), list) and isinstance(body.get("data"), list):
-        if not all(isinstance(row, list) and len(row) == len(body["columns"]) for row in body["data"]):
-            raise BadInput(f"each row of `data` must be a list of {len(body['columns'])} values")
-        return [dict(zip(map(str, body["columns"]), row)) for row in body["data"]]
-    for name in ROW_KEYS:
-        if isinstance(body.get(name), (list, dict)) and name not in inputs.order:
-            if unknown := body.keys() - {name, "id", "schema"}:
-                raise BadInput(f"unknown field {listed(sorted(unknown))} beside `{name}`")
-            return rows_in(body[name], inputs)
-    if body and all(isinstance(column, dict) and column and all(map(str.isdigit, column)) for column in body.values()):
-        return [{name: column.get(index) for name, column in body.items()} for index in next(iter(body.values()))]
-    if inputs.is_fixed and not isinstance(inputs, Tensors) and all(isinstance(column, list) for column in body.values()):
-        if len({len(column) for column in body.values()}) == 1:
-            return [dict(zip(body, row)) for row in zip(*body.values())]
-    return [body]
-
-
-def infer(model: Model, tensors: dict[str, Any], wanted: list[str], parameters: dict[str, Any]) -> dict[str, Any]:
-    """Arrays of at least two dimensions, by name."""
-    if model.tensors:
-        outputs = model.tensors(model.inputs.from_tensors(tensors))
-        if unknown := [name for name in wanted if name not in outputs]:
-            raise BadInput(f"the model has no output {listed(unknown)}, only {listed(outputs)}")
-        outputs = {name: outputs[name] for name in wanted or outputs}
-    else:
-        outputs = {}
-        for name in wanted or list(model.methods)[:1]:
-            # A transformer may change its batch in place.
-            own = {key: array.copy() for key, array in tensors.items()} if len(wanted) > 1 else tensors
-            result = model.call(name, model.inputs.from_tensors(own), parameters)
-            result = result if isinstance(result, numpy.ndarray) and result.dtype.kind != "O" else plain(result)
-            if isinstance(result, list) and result and isinstance(result[0], dict):
-                result = {column: [row[column] for row in result] for column in result[0]}
-            outputs.update(result if isinstance(result, dict) else {name: result})
-    arrays = {name: numpy.asarray(value) for name, value in outputs.items()}
-    return {name: array.reshape(-1, 1) if array.ndim < 2 else array for name, array in arrays.items()}
-
-
-def predict(model: Model, body: Any, wants_probabilities: bool) -> dict[str, Any]:
-    if isinstance(body, dict) and "probabilities" not in model.inputs.order:
-        wants_probabilities = body.pop("probabilities", wants_probabilities)
-        if not isinstance(wants_probabilities, bool):
-            raise BadInput("`probabilities` must be true or false")
-    parameters = {}
-    # In a bare record these would be the names of columns.
-    if isinstance(body, dict) and (model.inputs.is_fixed or body.keys() & ROW_KEYS):
-        for name in ("parameters", "params"):
-            if name in body and name not in model.inputs.order:
-                parameters.update(checked(model, body.pop(name) or {}))
-    if has_tensors(body):
-        asked = body.get("outputs") or []
-        if not isinstance(asked, list) or not all(isinstance(output, dict) and isinstance(output.get("name"), str) for output in asked):
-            raise BadInput("`outputs` must be a list of objects with a name")
-        for output in asked:
-            check_encoding(output["name"], output.get("parameters") or {})
-        default = ["predict", "predict_proba"] if wants_probabilities and not model.tensors else []
-        outputs = infer(model, tensors_in(body), [output["name"] for output in asked] or default, parameters)
-        return {**IDENTITY, "id": body.get("id") or str(uuid.uuid4()), "parameters": {}, "outputs": [
-            {"name": name, "shape": list(array.shape), "datatype": datatype(array.dtype),
-             "parameters": {"content_type": "np" if array.dtype.kind in "fiub" else "str"}, "data": array.ravel().tolist()}
-            for name, array in outputs.items()]}
-    rows = rows_in(body, model.inputs)
-    if not rows:
+def predictions(
+    endpoint: Endpoint, rows: Rows, parameters: Parameters, has_probabilities: bool
+) -> dict[str, Json]:
+    if not len(rows):
         raise BadInput("the request has no rows")
-    response: dict[str, Any] = {**IDENTITY, "predictions": model.answer(rows, "", parameters)}
-    if wants_probabilities:
-        # The rows are converted again, since a transformer may have changed the batch in place.
-        response["probabilities"] = model.answer(rows, "predict_proba", parameters)
-        if model.classes is not None:
-            response["classes"] = model.classes
+    response: dict[str, Json] = {
+        **endpoint.identity.fields,
+        "predictions": endpoint.answer(rows, "", parameters).json(),
+    }
+    if has_probabilities:
+        response["probabilities"] = endpoint.answer(rows, PROBABILITIES, parameters).json()
+        if endpoint.classes is not None:
+            response["classes"] = endpoint.classes
     return response
 
 
-def metadata(model: Model) -> dict[str, Any]:
-    return {"name": NAME, "versions": [VERSION] if VERSION else [], "platform": os.environ["KEELSON_FORMAT"],
-            "inputs": model.inputs.describe(), "outputs": [], "parameters": {}}
+def respond_to_json(
+    endpoint: Endpoint, body: Json, binary: bytes, has_probabilities: bool
+) -> Response:
+    inputs, parameters, is_binary = endpoint.model.inputs, {}, False
+    if isinstance(body, dict):
+        if "probabilities" not in endpoint.names:
+            has_probabilities = body.pop("probabilities", has_probabilities)
+            if not isinstance(has_probabilities, bool):
+                raise BadInput("`probabilities` must be true or false")
+        # In a bare record for the user's code, these would be the names of columns.
+        for name in ("parameters", "params"):
+            if (
+                name in body
+                and name not in endpoint.names
+                and (inputs.width or body.keys() & ROW_KEYS)
+            ):
+                given = body.pop(name) or {}
+                parameters.update(checked(endpoint, given))
+                is_binary = is_binary or bool(given.get("binary_data_output"))
+    if tensor_codec.has_tensors(body):
+        if (
+            has_probabilities
+            and not body.get("outputs")
+            and not isinstance(endpoint.model, Network)
+        ):
+            body["outputs"] = [{"name": "predict"}, {"name": PROBABILITIES}]
+        return tensor_response(endpoint, body, infer(endpoint, body, parameters, binary), is_binary)
+    if binary:
+        raise BadInput("binary data follows the JSON, but that has no tensors")
+    rows = bodies.rows_in(body, inputs)
+    if (
+        endpoint.maps_inputs
+        and len(rows) == len(endpoint.names) > 1
+        and not isinstance(rows[0], (list, dict))
+    ):
+        rows = [rows]
+    return Response(200, dump_json(predictions(endpoint, rows, parameters, has_probabilities)))
 
 
-def embed(model: Model, body: Any) -> dict[str, Any]:
+def embed(endpoint: Endpoint, encoder: Encoder, body: Json) -> dict[str, Json]:
     given = body.get("input") if isinstance(body, dict) else None
     if not given or not isinstance(given, (str, list)):
         raise BadInput("`input` must be a text or a list of texts")
-    checked(model, {name: body[name] for name in body.keys() - {"input", "model", "user", "encoding_format", "dimensions"}})
+    checked(
+        endpoint,
+        {
+            name: body[name]
+            for name in body.keys() - {"input", "model", "user", "encoding_format", "dimensions"}
+        },
+    )
     encoding = body.get("encoding_format") or "float"
     if encoding not in ("float", "base64"):
         raise BadInput("`encoding_format` must be float or base64")
-    texts = model.inputs.from_rows([given] if isinstance(given, str) else given)
-    vectors = model.call("", texts, {}).astype("<f4")
+    texts = encoder.inputs.batches([given] if isinstance(given, str) else given)[0].data
+    vectors = numpy.asarray(endpoint.answer(texts).values, "<f4")
     if body.get("dimensions") not in (None, vectors.shape[1]):
         raise BadInput(f"`dimensions` must be the model's {vectors.shape[1]}")
-    tokens = sum(min(len(ids), model.encoder.max_seq_length or math.inf) for ids in model.encoder.tokenizer(texts)["input_ids"])
-    data = [{"object": "embedding", "index": index, "embedding": vector.tolist() if encoding == "float" else base64.b64encode(vector).decode()}
-            for index, vector in enumerate(vectors)]
-    return {"object": "list", "data": data, "model": NAME, "usage": {"prompt_tokens": tokens, "total_tokens": tokens}}
+    tokens = encoder.count_tokens(texts)
+    data = [
+        {
+            "object": "embedding",
+            "index": index,
+            "embedding": (
+                vector.tolist() if encoding == "float" else base64.b64encode(vector).decode()
+            ),
+        }
+        for index, vector in enumerate(vectors)
+    ]
+    return {
+        "object": "list",
+        "data": data,
+        "model": endpoint.identity.name,
+        "usage": {"prompt_tokens": tokens, "total_tokens": tokens},
+    }
 
 
-def invoke(model: Model, content: bytes, content_type: str) -> tuple[int, bytes] | None:
-    """By MLflow's own code. None for a release that has it only inside its server."""
-    from mlflow.exceptions import MlflowException
-
-    scoring = importlib.import_module("mlflow.pyfunc.scoring_server")
-    if not hasattr(scoring, "invocations"):
+def invoke(
+    endpoint: Endpoint, request: Request, body: Json, rows: Rows | None = None
+) -> Response | None:
+    """Leaves MLflow's own formats to MLflow. `rows` are those of a CSV request."""
+    model = endpoint.model
+    if (
+        request.path != "/invocations"
+        or not isinstance(model, MLflowModel)
+        or not isinstance(body, dict)
+        or tensor_codec.has_tensors(body)
+    ):
         return None
-    try:
-        result = scoring.invocations(content.decode(), content_type, model.pyfunc, model.pyfunc.metadata.get_input_schema())
-        return result.status, result.response.encode()
-    except MlflowException as error:
-        return error.get_http_status_code(), error.serialize_as_json().encode()
+    # Without a signature MLflow infers the types from each request, so a schema comes first.
+    if model.signature is None and not isinstance(model.inputs, Unsigned):
+        return None
+    if body.keys() & {"probabilities", "parameters", "rows", *endpoint.names} - {
+        "inputs",
+        "input",
+        "messages",
+        "prompt",
+    }:
+        return None
+    checked(endpoint, body.get("params") or {})
+    if rows is None and not endpoint.passes_through and body.keys() & ROW_KEYS:
+        rows = bodies.rows_in({name: body[name] for name in body.keys() & ROW_KEYS}, model.inputs)
+    if rows is None:
+        text = bodies.text_of(request.content, bodies.media_type(request.content_type).charset)
+    elif model.inputs.argument is Argument.FRAME:
+        text = json.dumps(
+            {
+                "dataframe_records": as_list(endpoint.adapted(rows)),
+                **{name: body[name] for name in body.keys() & {"params"}},
+            }
+        )
+    else:
+        return None
+    found = model.invoke(text)
+    return Response(*found) if found else None
 
 
-def respond(model: Model, request: Request) -> Response:
-    """Every HTTP request to the model takes this path, and so does its example."""
-    flag = urllib.parse.parse_qs(request.query, keep_blank_values=True).get("probabilities", ["false"])[0] if request.query else "false"
-    wants_probabilities = flag.lower() not in ("false", "0")
-    # MLflow converts its own formats by the signature. Without one it guesses types from the request, so a schema comes first.
-    is_mlflow = (request.path == "/invocations" and model.pyfunc is not None and not wants_probabilities
-                 and (model.pyfunc.metadata.signature is not None or isinstance(model.inputs, Untyped)))
-    body: Any = {}
-    if images.is_image(request.content) or request.content_type.startswith("image/"):
-        body = [request.content]
-    elif "csv" not in request.content_type:
-        body = parse(request.content)
-    elif not is_mlflow:
-        from . import example_file
-
-        body = example_file.read(request.content.decode(errors="replace"), "none", model.inputs).rows
-    if is_mlflow and isinstance(body, dict) and not has_tensors(body):
-        if not body.keys() & {"probabilities", "parameters", "rows", *model.inputs.order} - {"inputs", "input", "messages", "prompt"}:
-            checked(model, body.get("params") or {})
-            if response := invoke(model, request.content, request.content_type):
-                return response
-    return 200, orjson.dumps(embed(model, body) if request.path == "/v1/embeddings" else predict(model, body, wants_probabilities))
+def respond(endpoint: Endpoint, request: Request) -> Response:
+    if request.content_encoding:
+        request = request._replace(
+            content=bodies.decompressed(request.content, request.content_encoding),
+            content_encoding="",
+        )
+    if request.path.endswith("/score"):
+        return scoring.respond(endpoint, request)
+    flag = (
+        urllib.parse.parse_qs(request.query, keep_blank_values=True).get(
+            "probabilities", ["false"]
+        )[0]
+        if request.query
+        else "false"
+    )
+    has_probabilities = flag.lower() not in ("false", "0")
+    media, content, more = bodies.media_type(request.content_type), request.content, {}
+    rows: Rows
+    if media.name == "multipart/form-data":
+        files = bodies.form_files(content, request.content_type)
+        if len(files) == 1:
+            return respond(
+                endpoint, request._replace(content_type=files[0][0], content=files[0][1])
+            )
+        rows = [file for _, file in files]
+        if not all(map(images.is_image, rows)):
+            raise BadInput("an upload must be one file, or several images")
+    elif images.is_image(content) or media.name.startswith("image/"):
+        rows = [content]
+    elif media.name in bodies.JSON_LINES:
+        rows = bodies.parse_json_lines(content, media.charset)
+    elif "csv" in media.name:
+        cells, others = csv_requests.split(
+            csv_requests.parse(bodies.text_of(content, media.charset), media.header, endpoint),
+            [],
+            endpoint,
+        )
+        rows = csv_requests.typed(cells, {}, endpoint)
+        if (
+            len(rows)
+            and not has_probabilities
+            and (response := invoke(endpoint, request, {}, rows))
+        ):
+            return response
+        if ignored := [name for name in others.names if name and name not in cells.names]:
+            more["ignored_columns"] = ignored
+    else:
+        length = request.json_length or str(len(content))
+        if not length.isdecimal() or int(length[:12]) > len(content):
+            raise BadInput(
+                f"Inference-Header-Content-Length is {shown(length)}, but the body has"
+                f" {len(content)} bytes"
+            )
+        body = bodies.parse_json(content[: int(length)], media.charset)
+        if request.path == "/v1/embeddings" and isinstance(endpoint.model, Encoder):
+            return Response(200, dump_json(embed(endpoint, endpoint.model, body)))
+        native = None if has_probabilities else invoke(endpoint, request, body)
+        return native or respond_to_json(endpoint, body, content[int(length) :], has_probabilities)
+    return Response(200, dump_json({**predictions(endpoint, rows, {}, has_probabilities), **more}))

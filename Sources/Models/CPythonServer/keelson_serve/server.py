@@ -1,4 +1,8 @@
-"""The front process. It speaks HTTP with uvicorn and gRPC with grpcio, and never loads the model, so probes do not wait for it."""
+"""The front process.
+
+It speaks HTTP with uvicorn and gRPC with grpcio, and never loads the model, so probes do not wait
+for it.
+"""
 
 from __future__ import annotations
 
@@ -11,6 +15,7 @@ import signal
 import sys
 import time
 import urllib.parse
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 import orjson
@@ -19,11 +24,17 @@ import uvicorn
 import uvloop
 
 from . import grpc_service, settings
-from .pool import Pool, Request, Response, WorkerEnded
-from .settings import NAME, VERSION
+from .errors import fail
+from .messages import BODY_BYTES_MAX, Findings, Request, Response
+from .pool import Pool, WorkerEnded
+from .settings import Settings
+from .specs import Json
 
-BODY_BYTES_MAX = 64 << 20
-HOST = os.environ["POD_IP"]
+# The messages of ASGI.
+Message = dict[str, Any]
+Receive = Callable[[], Awaitable[Message]]
+Send = Callable[[Message], Awaitable[None]]
+
 LIBRARIES = "scikit-learn|xgboost|xgboost-cpu|lightgbm|catboost|onnxruntime|mlflow|torch|sentence-transformers|transformers"
 # How long the replacement of a worker is reported to the controller.
 REPORTED_SECONDS = 600
@@ -34,43 +45,76 @@ UNWATCHED_SECONDS = 0.05
 class Application:
     """For ASGI."""
 
-    def __init__(self, pool: Pool, found: dict[str, Any], token: str) -> None:
+    def __init__(self, pool: Pool, found: Findings, token: str, grpc_address: str) -> None:
         self.pool, self.token = pool, token
+        self.metadata, self.grpc_address = found.metadata, grpc_address
+        name, version = pool.settings.identity.name, pool.settings.identity.version
         self.successes, self.failures, self.seconds = (
-            kind("model_infer_request_" + name, text, ["model", "version"]).labels(NAME, VERSION) for kind, name, text in (
+            kind("model_infer_request_" + suffix, text, ["model", "version"]).labels(name, version)
+            for kind, suffix, text in (
                 (prometheus_client.Counter, "success", "Requests that the model answered"),
-                (prometheus_client.Counter, "failure", "Requests that failed"), (prometheus_client.Summary, "duration", "Their seconds")))
-        self.pages: dict[str, Any] = dict.fromkeys(["/v2/health/live", "/v2/health/ready", "/ping", "/health"], {})
-        self.pages["/v2"] = {"name": "keelson", "version": "1", "extensions": []}
-        self.pages["/v1/models"] = {"object": "list", "data": [{"id": NAME, "object": "model"}], "models": [NAME]}
-        self.pages[f"/v1/models/{NAME}"] = {"name": NAME, "ready": True}
-        self.calls = {f"/v1/models/{NAME}:predict", "/invocations", "/keelson/baseline"}
-        for base in (f"/v2/models/{NAME}", f"/v2/models/{NAME}/versions/{VERSION}"):
-            self.pages.update({base: found["metadata"], base + "/openapi.json": found["openapi"], base + "/ready": {"name": NAME, "ready": True}})
-            self.calls.add(base + "/infer")
-        self.path = found["example"]["path"]
+                (prometheus_client.Counter, "failure", "Requests that failed"),
+                (prometheus_client.Summary, "duration", "Their seconds"),
+            )
+        )
+        self.pages: dict[str, Json] = dict.fromkeys(
+            ["/v2/health/live", "/v2/health/ready", "/ping", "/health"], {}
+        )
+        self.pages["/v2"] = {
+            "name": "keelson",
+            "version": "1",
+            "extensions": ["binary_tensor_data"],
+        }
+        self.pages["/v1/models"] = {
+            "object": "list",
+            "data": [{"id": name, "object": "model"}],
+            "models": [name],
+        }
+        self.pages[f"/v1/models/{name}"] = {"name": name, "ready": True}
+        self.calls = {f"/v1/models/{name}:predict", "/invocations", "/keelson/baseline"}
+        for base in (f"/v2/models/{name}", f"/v2/models/{name}/versions/{version}"):
+            self.pages.update(
+                {
+                    base: found.metadata,
+                    base + "/openapi.json": found.openapi,
+                    base + "/ready": {"name": name, "ready": True},
+                }
+            )
+            self.calls.update([base + "/infer", base + "/score"])
+        self.path = found.path
         self.calls.add(self.path)
         # The lock names packages and indexes, which the model's clients need not know.
-        self.pages.update({"/openapi.json": found["openapi"], "/keelson/example": found["example"], "/keelson/report/" + token: found["report"]})
+        self.pages.update(
+            {
+                "/openapi.json": found.openapi,
+                "/keelson/example": {
+                    "path": found.path,
+                    "request": found.request,
+                    "notes": found.notes,
+                    "version": version,
+                },
+                "/keelson/report/" + token: found.report,
+            }
+        )
 
-    async def run(self, request: Request, receive: Any = None) -> Response:
+    async def run(self, request: Request, receive: Receive | None = None) -> Response:
         start, future, watchers = time.monotonic(), self.pool.submit(request), []
 
-        def watch() -> None:
+        def watch(receive: Receive) -> None:
             # After the body, the only message is that of a disconnect.
             watchers.append(asyncio.ensure_future(receive()))
             watchers[0].add_done_callback(lambda _: future.cancel())
 
         if receive:
-            timer = asyncio.get_running_loop().call_later(UNWATCHED_SECONDS, watch)
+            timer = asyncio.get_running_loop().call_later(UNWATCHED_SECONDS, watch, receive)
         try:
             response = await future
         except asyncio.CancelledError:
-            response = (499, "the client has left")
+            response = Response(499, "the client has left")
         if receive:
             timer.cancel()
-        (self.successes if response[0] == 200 else self.failures).inc()
-        if response[0] == 200:
+        (self.successes if response.status == 200 else self.failures).inc()
+        if response.status == 200:
             self.seconds.observe(time.monotonic() - start)
         return response
 
@@ -78,82 +122,138 @@ class Application:
         last = self.pool.last_replacement
         if last is None or time.monotonic() - last[0] > REPORTED_SECONDS:
             return {}
-        return {"problem": f"a worker was replaced, because {last[1]} ({self.pool.replacements} so far)"}
+        return {
+            "problem": f"a worker was replaced, because {last[1]} ({self.pool.replacements} so far)"
+        }
 
-    def has_token(self, scope: dict[str, Any]) -> bool:
+    def has_token(self, scope: Message) -> bool:
         given = urllib.parse.parse_qs(scope["query_string"].decode("latin-1")).get("token", [""])[0]
         return bool(given) and hmac.compare_digest(given.encode(), self.token.encode())
 
-    async def respond(self, scope: dict[str, Any], receive: Any) -> Response:
+    async def respond(self, scope: Message, receive: Receive) -> Response:
         path, method = scope["path"], scope["method"]
-        # These two give rows of the example, which are training data. The first note has only the libraries' versions.
+        # These two give rows of the example, which are training data. The first note has only the
+        # libraries' versions.
         if path == "/keelson/baseline" and not self.has_token(scope):
-            return 403, "this route is not for the model's clients"
+            return Response(403, "this route is not for the model's clients")
         if path == "/keelson/example" and not self.has_token(scope):
-            return 200, orjson.dumps({**self.pages[path], "request": None, "notes": self.pages[path]["notes"][:1]})
+            return Response(
+                200,
+                orjson.dumps(
+                    {**self.pages[path], "request": None, "notes": self.pages[path]["notes"][:1]}
+                ),
+            )
         if method in ("GET", "HEAD") and path in self.pages:
-            return (503, "the worker is being replaced") if path.endswith("/ready") and not self.pool.ready else (200, orjson.dumps(self.pages[path]))
+            return (
+                Response(503, "the worker is being replaced")
+                if path.endswith("/ready") and not self.pool.ready
+                else Response(200, orjson.dumps(self.pages[path]))
+            )
         if path == "/keelson/health":
-            return 200, orjson.dumps(self.health())
+            return Response(200, orjson.dumps(self.health()))
         if method != "POST" or path not in self.calls:
-            return 405 if path in self.calls or path in self.pages else 404, f"no route for {method} {path}; the model takes POST {self.path}"
-        content, size, message = [], 0, {"more_body": True}
+            return Response(
+                405 if path in self.calls or path in self.pages else 404,
+                f"no route for {method} {path}; the model takes POST {self.path}",
+            )
+        content, size = [], 0
+        message: Message = {"more_body": True}
         while message.get("more_body"):
             message = await receive()
-            piece: Any = message.get("body", b"")
+            piece = message.get("body", b"")
             size += len(piece)
             if size <= BODY_BYTES_MAX:
                 content.append(piece)
         if size > BODY_BYTES_MAX:
-            return 413, f"the body has more than {BODY_BYTES_MAX >> 20} MiB"
+            return Response(413, f"the body has more than {BODY_BYTES_MAX >> 20} MiB")
         if "body" not in message:
-            return 499, "the client has left"
-        content_type = dict(scope["headers"]).get(b"content-type", b"application/json").decode("latin-1")
-        return await self.run(Request(path, b"".join(content), scope["query_string"].decode("latin-1"), content_type), receive)
+            return Response(499, "the client has left")
+        headers = dict(scope["headers"])
+        described = (
+            headers.get(name, b"").decode("latin-1")
+            for name in (b"content-type", b"content-encoding", b"inference-header-content-length")
+        )
+        return await self.run(
+            Request(path, b"".join(content), scope["query_string"].decode("latin-1"), *described),
+            receive,
+        )
 
-    async def __call__(self, scope: dict[str, Any], receive: Any, send: Any) -> None:
+    async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":
             await receive()
-            service = grpc_service.Service(self.pages[f"/v2/models/{NAME}"], self.run)
-            server = await service.start(f"[{HOST}]:8081" if ":" in HOST else f"{HOST}:8081", settings.grpc_bytes_max() or BODY_BYTES_MAX)
+            service = grpc_service.Service(self.metadata, self.run)
+            server = await service.start(
+                self.grpc_address, settings.grpc_bytes_max() or BODY_BYTES_MAX
+            )
             await send({"type": "lifespan.startup.complete"})
             await receive()
             await server.stop(grace=3600)
             await send({"type": "lifespan.shutdown.complete"})
             return
-        status, body = await self.respond(scope, receive)
+        status, body, content_type, json_length = await self.respond(scope, receive)
         if isinstance(body, str):
             # OpenAI's clients expect an object.
-            body = json.dumps({"error": {"message": body} if self.path == "/v1/embeddings" else body}).encode()
-        await send({"type": "http.response.start", "status": status,
-                    "headers": [(b"content-type", b"application/json"), (b"content-length", b"%d" % len(body))]})
+            body = json.dumps(
+                {"error": {"message": body} if self.path == "/v1/embeddings" else body}
+            ).encode()
+        headers = [(b"content-type", content_type), (b"content-length", b"%d" % len(body))]
+        if json_length:
+            headers.append((b"inference-header-content-length", b"%d" % json_length))
+        await send({"type": "http.response.start", "status": status, "headers": headers})
         await send({"type": "http.response.body", "body": body})
 
 
-async def serve() -> int:
-    lock, token = os.environ.pop("KEELSON_LOCK"), os.environ.pop("KEELSON_TOKEN", "")
-    pins = re.findall(rf"^(?:# )?(python|{LIBRARIES})(?: |==)(\S+)", lock, re.M)
-    pool = Pool({**{name: settings.document(name.upper()) for name in ("example", "schema", "baseline")},
-                 "is_proven": bool(os.environ.pop("KEELSON_COMPARISON", "")),
-                 "versions": ", ".join(f"{name.replace('python', 'Python')} {version}" for name, version in pins)})
+async def serve(given: Settings, host: str, port: int, lock: str, token: str) -> int:
+    pool = Pool(given)
     if settings.workers() > 1:
         # Each worker's numerical libraries would otherwise start a thread for every core.
-        os.environ.setdefault("OMP_NUM_THREADS", str(max(1, len(os.sched_getaffinity(0)) // settings.workers())))
+        os.environ.setdefault(
+            "OMP_NUM_THREADS", str(max(1, len(os.sched_getaffinity(0)) // settings.workers()))
+        )
     try:
         found = await pool.start(settings.workers())
     except WorkerEnded as end:
+        # In other cases the worker has reported the cause itself.
+        if end.was_killed:
+            fail(f"while it was loading, {end}", end.code)
         return end.code or 1
-    found["report"]["lock"] = lock
-    print("\n".join(found["example"]["notes"]))
-    prometheus_client.start_http_server(8082, HOST)
-    server = uvicorn.Server(uvicorn.Config(
-        Application(pool, found, token), host=HOST, port=8080, lifespan="on", ws="none", log_level="info" if settings.logs_requests() else "warning",
-        access_log=settings.logs_requests(), proxy_headers=False, timeout_keep_alive=3600))
+    found.report["lock"] = lock
+    print("\n".join(found.notes), flush=True)
+    prometheus_client.start_http_server(port + 2, host)
+    application = Application(
+        pool, found, token, f"[{host}]:{port + 1}" if ":" in host else f"{host}:{port + 1}"
+    )
+    server = uvicorn.Server(
+        uvicorn.Config(
+            application,
+            host=host,
+            port=port,
+            lifespan="on",
+            ws="none",
+            log_level="info" if settings.logs_requests() else "warning",
+            access_log=settings.logs_requests(),
+            proxy_headers=False,
+            timeout_keep_alive=3600,
+        )
+    )
     await server.serve()
     return 0 if server.started else 1
 
 
+def run(given: Settings, host: str, port: int, lock: str = "", token: str = "") -> int:
+    # As the first process of a container it has no default action for these signals.
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, lambda *_: os._exit(0))
+    return int(uvloop.new_event_loop().run_until_complete(serve(given, host, port, lock, token)))
+
+
+def main() -> int:
+    """Starts the server of a pod."""
+    lock, token = os.environ.pop("KEELSON_LOCK"), os.environ.pop("KEELSON_TOKEN", "")
+    pins = re.findall(rf"^(?:# )?(python|{LIBRARIES})(?: |==)(\S+)", lock, re.M)
+    versions = ", ".join(f"{name.replace('python', 'Python')} {version}" for name, version in pins)
+    return run(Settings.from_environment(versions), os.environ["POD_IP"], 8080, lock, token)
+
+
 if __name__ == "__main__":
-    # As the first process of a container it has no default action for the signal.
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
-    sys.exit(uvloop.new_event_loop().run_until_complete(serve()))
+    sys.exit(main())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import gc
 import os
 import pickle
 import re
@@ -10,89 +11,141 @@ import signal
 import socket
 import sys
 import traceback
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
-import orjson
-
-from . import models, protocols, schema
-from .errors import LOAD_FAILED, REFUSED, BadInput, Refusal, fail
-from .pool import Request, Response, framed
-from .settings import NAME, VERSION
+from . import bodies, estimator_files, networks, protocols, user_code
+from .errors import LOAD_FAILED, REFUSED, BadAnswer, BadInput, Refusal, fail
+from .messages import Findings, Request, Response, framed
+from .mlflow_models import MLflowModel
+from .models import Model
+from .replica import Replica
+from .requirements import main_file
+from .settings import Settings, checks_rows
 from .verification import Verification
 
 PR_SET_PDEATHSIG = 1
+LOADERS: dict[str, Callable[[Path], Model]] = {
+    "onnx": networks.load_onnx,
+    "mlflow": MLflowModel,
+    "python": user_code.load,
+    "embeddings": networks.load_encoder,
+    "torchscript": networks.load_torchscript,
+    "classifier": networks.load_classifier,
+}
 
 
-def start(settings: dict[str, Any]) -> Verification:
-    model, versions = None, settings["versions"]
+def load(path: Path, form: str) -> Model:
+    main = main_file(path, form)
+    os.chdir(main.parent)
+    sys.path[1:1] = [str(main.parent), str(path), str(path / "src")]
+    model = (
+        LOADERS[form](main)
+        if form in LOADERS
+        else estimator_files.model_of(estimator_files.read(main, form))
+    )
+    model.checks_order &= checks_rows()
+    return model
+
+
+def start(settings: Settings) -> tuple[Replica, Findings]:
+    """Exits with the cause if the model cannot be served."""
+    verification, versions = None, settings.versions
     try:
-        model = models.load(Path(os.environ["MODEL_PATH"]), os.environ["KEELSON_FORMAT"])
-        verification = Verification(model, settings)
-        verification.notes.insert(0, f"It runs on {versions}.")
-        return verification
+        verification = Verification(load(settings.path, settings.identity.format), settings)
+        verification.run()
+        replica = Replica(verification)
+        return replica, replica.findings()
     except Refusal as error:
         fail(str(error), REFUSED)
     except Exception as error:
         traceback.print_exc()
-        what = "does not load" if model is None else "fails its example" if settings["example"] else "fails"
-        message = f"the model {what} with {versions}: {type(error).__name__}: {str(error).split('Stack trace')[0].strip()[:800]}"
-        for frame in [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(os.environ["MODEL_PATH"])][-1:]:
-            message += f"\n  at line {frame.lineno} of {os.path.basename(frame.filename)}: {frame.line}"
-        if isinstance(error, AttributeError) and (name := re.search(r"(?:get attribute|'(?:__main__|predict)' has no attribute) '([\w.]+)'", str(error))):
+        what = (
+            "does not load"
+            if verification is None
+            else "fails its example"
+            if settings.example
+            else "fails"
+        )
+        message = (
+            f"the model {what} with {versions}: {type(error).__name__}:"
+            f" {str(error).split('Stack trace')[0].strip()[:800]}"
+        )
+        for frame in [
+            frame
+            for frame in traceback.extract_tb(error.__traceback__)
+            if frame.filename.startswith(str(settings.path))
+        ][-1:]:
+            message += (
+                f"\n  at line {frame.lineno} of {os.path.basename(frame.filename)}: {frame.line}"
+            )
+        if isinstance(error, AttributeError) and (
+            name := re.search(
+                r"(?:get attribute|'(?:__main__|predict)' has no attribute) '([\w.]+)'", str(error)
+            )
+        ):
             if re.search(r"module '(__main__|predict|keelson_serve.worker)'", str(error)):
-                fail(f"the pickle needs {name[1]} from the script or notebook that saved it. Move that into a module beside the file and "
-                     "save the model again, or define it in a predict.py before that loads the file", REFUSED)
+                fail(
+                    f"the pickle needs {name[1]} from the script or notebook that saved it. Move"
+                    " that into a module beside the file and save the model again, or define it in"
+                    " a predict.py before that loads the file",
+                    REFUSED,
+                )
         if isinstance(error, ModuleNotFoundError) and "." not in (error.name or "."):
-            message += f"\nPut {error.name}.py beside the model, or name its package in a requirements.txt there."
-        elif model is None:
+            message += (
+                f"\nPut {error.name}.py beside the model, or name its package in a requirements.txt"
+                " there."
+            )
+        elif verification is None:
             message += "\nIf it needs other versions, name them in a requirements.txt beside it."
-        elif any(column.is_opaque for column in model.inputs.columns):
-            message += "\nIf the example does not show a column's type or time zone, give that with --schema FILE (the Model's spec.schema)."
+        else:
+            message += verification.advice
         fail(message, LOAD_FAILED)
 
 
-def findings(verification: Verification) -> dict[str, Any]:
-    """What the front process serves without asking a worker."""
-    model = verification.model
-    path = "/v1/embeddings" if model.encoder is not None else "/invocations" if model.pyfunc is not None else f"/v2/models/{NAME}/infer"
-    return {"metadata": protocols.metadata(model), "openapi": schema.openapi(model.inputs, model.parameters, NAME, VERSION), "report": verification.report,
-            "example": {"path": path, "request": verification.request(), "notes": verification.notes, "version": VERSION}}
-
-
-def respond(verification: Verification, request: Request) -> Response:
+def respond(replica: Replica, request: Request) -> Response:
     try:
         if request.path == "/keelson/baseline":
-            return 200, orjson.dumps(verification.baseline(protocols.parse(request.content)))
-        if request.content_type == "application/grpc":
+            return Response(
+                200, bodies.dump_json(replica.baseline(bodies.parse_json(request.content)))
+            )
+        if not request.path:
             from . import grpc_tensors
 
-            return 200, grpc_tensors.infer(verification.model, request.content)
-        return protocols.respond(verification.model, request)
+            return Response(200, grpc_tensors.infer(replica.endpoint, request.content))
+        return protocols.respond(replica.endpoint, request)
     except BadInput as error:
-        return 400, str(error)
+        return Response(400, str(error))
+    except BadAnswer as error:
+        print(error, file=sys.stderr)
+        return Response(500, str(error))
     except Exception as error:
         traceback.print_exc()
-        return 500, f"{type(error).__name__}: {error}"[:1000]
+        return Response(500, f"{type(error).__name__}: {error}"[:1000])
 
 
 def serve(front: socket.socket) -> None:
     reader = front.makefile("rb")
 
-    def receive() -> Any:
+    def receive() -> bytes:
         size = int.from_bytes(reader.read(8), "big")
-        return pickle.loads(reader.read(size)) if size else sys.exit(0)
+        return reader.read(size) if size else sys.exit(0)
 
-    verification = start(receive())
-    front.sendall(framed(findings(verification)))
+    replica, found = start(pickle.loads(receive()))
+    # A large request starts many collections, which need not visit the libraries' objects.
+    gc.collect()
+    gc.freeze()
+    front.sendall(framed(found))
     while True:
-        front.sendall(framed(respond(verification, receive())))
+        front.sendall(framed(respond(replica, pickle.loads(receive()))))
 
 
 def main() -> None:
     # It ends with the front process, which first lets the requests finish.
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
     signal.signal(signal.SIGTERM, lambda *_: None)
+    signal.signal(signal.SIGINT, lambda *_: None)
     front = socket.socket(fileno=int(sys.argv.pop()))
     front.set_inheritable(False)
 

@@ -39,7 +39,7 @@ row("first start; the last release's", ours, theirs, "s")
 index.requests.clear()
 patch("modeldeployment/m", {"spec": {"rollout": {"verifySeconds": 0, "fallbackSeconds": 0}}})
 began = time.monotonic()
-k("model", "serve", str(MODELS / "linear/m.pkl"))
+k("model", "serve", str(MODELS / "linear/m.pkl"), "--no-check")
 took = time.monotonic() - began
 log = k("logs", "--tail=-1", "-l", "models.keelson.dev/revision=" + get("modeldeployment/m")["status"]["latestReadyRevision"])
 print(f"second version: {took:.1f} s, {len(index.requests)} requests to the index, {log.count('installing')} installations", flush=True)

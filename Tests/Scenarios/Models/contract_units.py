@@ -1,0 +1,207 @@
+"""Unit tests of the types, contracts, requests and answers of keelson_serve. They need what server_units.py needs."""
+
+import io
+import itertools
+import json
+import os
+import unittest
+from unittest import mock
+
+import numpy
+import pandas
+import PIL.Image
+from sklearn import compose, ensemble, linear_model, pipeline, preprocessing
+
+from in_process import answers, code, post, started
+from keelson_serve import images, tensor_codec
+from keelson_serve.errors import BadAnswer, BadInput, Refusal
+from keelson_serve.estimator_files import model_of
+
+HOUSES = pandas.DataFrame({"rooms": [1.0, 2, 3, 5, 4], "area": [30.0, 45, 90, 100, 20], "age": [3.0, 1, 4, 1, 5]})
+
+
+def each(expression, annotation="list"):
+    return code(f"def predict(rows: {annotation}): return [{expression} for row in rows]")
+
+
+def frame(expression):
+    return code(f"def predict(rows: pandas.DataFrame): return {expression}")
+
+
+def prices(*names, factor=1):
+    return model_of(linear_model.LinearRegression().fit(HOUSES[list(names)], factor * (10 * HOUSES.rooms + 2 * HOUSES.area)))
+
+
+def matrix(*row):
+    return {"inputs": [{"name": "input", "shape": [1, len(row)], "datatype": "FP64", "data": row}]}
+
+
+class Types(unittest.TestCase):
+    def test_a_column_that_fits_two_types_stays_as_it_was_sent(self):
+        for model in (lambda: each("1 + (row['zip'] == '96813') + 2 * (row['zip'] == 7)"), lambda: frame("1 + (rows.zip == '96813') + 2 * (rows.zip == 7)")):
+            first = started(model(), "zip,expected\n10001,1")
+            for replica in (first, started(model(), schema=first.findings().report["schema"]), started(model(), after=first), started(model())):
+                self.assertEqual(answers(replica, [{"zip": "96813"}, {"zip": 7}, {"zip": None}, {"zip": "7"}]), [2, 3, 1, 1])
+                self.assertRaisesRegex(BadInput, "--type zip=string", answers, replica, b"zip\n96813", "text/csv")
+
+    def test_rows_without_names_keep_their_form(self):
+        self.assertEqual(answers(started(each("len(row)"), "1,2\n3,5"), [[1, "2", 3]]), [3])
+        self.assertEqual(answers(started(each("row * 2")), b"input\n2", "text/csv"), [4])
+
+    def test_readings_with_different_answers_name_the_flag_and_the_next_version_keeps_it(self):
+        rule, example = "row['zip'] == '96813'", "zip\n96813\n10001"
+        self.assertRaisesRegex(Refusal, "--type zip=integer or --type zip=string", started, each(rule), example)
+        self.assertRaisesRegex(Refusal, "--type zip", started, each(f"'island' if {rule} else 0"), example)
+        first = started(each(rule), example, [{"name": "zip", "type": "string"}])
+        self.assertEqual(answers(started(each(rule), example, after=first), example.encode(), "text/csv"), [True, False])
+        self.assertRaisesRegex(Refusal, "'zap'", started, each(rule), example, [{"name": "zap", "type": "string"}])
+        self.assertEqual(answers(started(each("row['x'] * 2"), "x\n1\n2"), {"x": 4}), [8])
+
+    def test_an_offset_is_not_a_time_zone(self):
+        example, summer = "t,expected\n2024-01-05 07:00:00+01:00,7", {"t": "2024-07-05T07:00:00+02:00"}
+        self.assertRaisesRegex(BadInput, "--type t=datetime:ZONE", answers, started(frame("rows.t.dt.hour"), example), summer)
+        stated = {"name": "t", "type": "datetime", "timeZone": "Europe/Berlin"}
+        self.assertEqual(answers(started(frame("rows.t.dt.hour"), example, [stated]), summer), [7])
+        self.assertRaisesRegex(Refusal, "unknown time zone", started, frame("rows.t.dt.hour"), example, [{**stated, "timeZone": "Berlin"}])
+
+    def test_annotations_give_the_types(self):
+        for head, fields in (("class Row(typing.TypedDict)", "row.values()"), ("@dataclasses.dataclass\nclass Row", "vars(row).values()"), ("class Row(typing.NamedTuple)", "row")):
+            text = f"{head}:\n zip: str\n size: typing.Optional[float]\n day: datetime.date\nasync def predict(rows: list[Row]): return [repr([*{fields}]) for row in rows]"
+            for example in ("", "zip,size,day\n1,2,2024-01-01"):
+                replica = started(code(text), example)
+                self.assertEqual(answers(replica, b"day,zip,size\n2024-12-24,96813,2", "text/csv"), ["['96813', 2.0, datetime.date(2024, 12, 24)]"])
+                self.assertRaisesRegex(BadInput, "'zip'", answers, replica, {"zip": 1, "size": 1, "day": "2024-01-01"})
+        self.assertEqual(answers(started(each("repr(row)", "list[list[float]]"), "a,b\n1,2"), [[3, 4]]), ["[3.0, 4.0]"])
+
+    def test_each_way_to_select_or_encode_columns_is_understood(self):
+        rows = HOUSES.assign(rooms=list("ababa"))
+        models = [pipeline.make_pipeline(compose.make_column_transformer((preprocessing.OneHotEncoder(), selection), remainder="passthrough"), linear_model.Ridge())
+                  for selection in ([0], [-3], slice(0, 1), slice(None, "rooms"), [True, False, False], lambda _: ["rooms"])]
+        for model in [*models, ensemble.HistGradientBoostingRegressor(categorical_features=["rooms"], max_iter=1)]:
+            self.assertEqual([column.kind.value for column in model_of(model.fit(rows, rows.age)).inputs.columns], ["string", "number", "number"])
+
+
+class Contracts(unittest.TestCase):
+    def test_each_version_is_adapted_to_the_first_order(self):
+        replica = started(prices("rooms", "age", "area"))
+        metadata = replica.findings().metadata
+        for names in [*itertools.permutations(HOUSES), ("area", "rooms")]:
+            replica = started(prices(*names), after=replica)
+            self.assertEqual((replica.comparison["changed"], replica.comparison.get("breach"), replica.findings().metadata), (0, None, metadata))
+            found = [*post(replica, matrix(2, 9, 50))["outputs"][0]["data"], *answers(replica, [[2, 9, 50], {"area": 50, "age": 9, "rooms": 2}]),
+                     *answers(replica, [2, 9, 50]), *answers(replica, b"2,9,50", "text/csv")]
+            numpy.testing.assert_allclose(found, [120] * 5)
+
+    def test_what_cannot_be_adapted_is_a_breach(self):
+        first = started(prices("rooms", "area"))
+        for message, model, example in (("needs the input 'age'", prices(*HOUSES), ""), ("'predict' has the type number", each("'cheap'"), ""),
+                                        ("clients get the output 'predict'", each("{'price': 1}"), ""), ("'rooms' has the type number", each("1"), '[{"rooms": "a"}]'),
+                                        ("has 2 values in the contract, and 3", model_of(linear_model.Ridge().fit(HOUSES.values, HOUSES.age)), "")):
+            self.assertIn(message, started(model, example, after=first).comparison["breach"])
+        self.assertRaisesRegex(Refusal, "spec.contract", started, prices(*HOUSES), after=first, is_contract_stated=True)
+
+    def test_a_stated_contract_holds_for_every_value(self):
+        contract = {"inputs": [{"name": "x", "type": "integer"}], "outputs": [{"name": "predict", "type": "number", "nullable": False}]}
+        replica = started(each("{8: 'eight', 9: None}.get(row['x'], 1)"), contract=contract, is_contract_stated=True)
+        self.assertEqual(answers(replica, [[1]]), [1])
+        for error, value in ((BadInput, "1"), (BadAnswer, 8), (BadAnswer, 9)):
+            self.assertRaises(error, answers, replica, {"x": value})
+
+    def test_probabilities_are_compared_by_class(self):
+        def classifier(**shares):
+            model = each("'yes'")
+            model.classes, model.methods["predict_proba"] = list(shares), lambda rows: [list(shares.values())] * len(rows)
+            return model
+
+        first = started(classifier(no=0.07, yes=0.93), "[1]")
+        self.assertEqual([started(classifier(no=0.49, yes=0.51), after=first, tolerance_percent=percent).comparison["changed"] for percent in (41, 43)], [1, 0])
+        swapped = post(started(classifier(yes=0.93, no=0.07), after=first), [1], query="probabilities")
+        self.assertEqual((swapped["classes"], swapped["probabilities"]), (["no", "yes"], [[0.07, 0.93]]))
+        self.assertIn("the classes are", started(classifier(never=0.07, yes=0.93), after=first).comparison["breach"])
+
+    def test_a_number_may_move_within_the_tolerance(self):
+        first = started(prices(*HOUSES), HOUSES.to_csv())
+        self.assertEqual([started(prices(*HOUSES, factor=1.001), after=first, tolerance_percent=percent).comparison["changed"] for percent in (1, 0.05)], [0, 5])
+
+    def test_a_schema_of_release_cbfe913c_gives_the_same_answers(self):
+        schema = {"layout": "Records", "inputs": [{"name": "n", "type": "integer", "allowFractions": True}, {"name": "t", "type": "datetime", "timeZone": "+02:00"}]}
+        replica = started(frame("rows.n + rows.t.dt.hour"), "n,t,expected\n1,2024-01-01T10:00+02:00,11", schema=schema, contract=schema, baseline={"version": "1", "answers": [11]})
+        self.assertEqual((answers(replica, {"n": "5", "t": "2024-01-01T10:00Z"}), replica.comparison["changed"], replica.findings().report["schema"]), ([17], 0, schema))
+
+
+class Answers(unittest.TestCase):
+    def test_sorted_rows_get_their_own_answers(self):
+        for expression in ("rows.sort_values('x').x", "rows.sort_values('x').x.to_numpy()", "sorted(rows.x)", "rows.x.sort_values(ignore_index=True)",
+                           "rows.reset_index().sort_values('x', ignore_index=True).sort_values('index').x"):
+            for example in ("", "x,expected\n1,1\n2,2"):
+                replica = started(frame(expression), example)
+                for values in [[1, 2]] * 4 + list(map(list, itertools.product([1, 2, 3], repeat=3))):
+                    self.assertEqual(answers(replica, [{"x": value} for value in values]), values, expression)
+        self.assertRaisesRegex(BadAnswer, "order of its rows", answers, started(frame("sorted(rows.x)")), [{"x": -value} for value in range(1001)])
+        self.assertEqual(answers(started(frame("rows.x.cumsum()")), [{"x": 2}, {"x": 1}]), [2, 3])
+
+    def test_dropped_rows_are_an_error(self):
+        replica, rows = started(frame("rows.x[rows.x > 0]")), [{"x": 0}, {"x": 1}]
+        for count in (1, 2):
+            self.assertRaisesRegex(BadAnswer, f"gave {count - 1} for {count}", answers, replica, rows[:count])
+        with mock.patch.dict(os.environ, KEELSON_CHECK_ROWS="false"):
+            self.assertEqual(answers(replica, rows), [1])
+
+    def test_nulls_dates_and_late_fields_are_kept(self):
+        request = {"inputs": [{"name": "x", "shape": [2], "datatype": "INT64", "data": [1, 2]}]}
+        for result, expected in {"pandas.array([None, 2])": [None, 2], "pandas.Series([None, 'a'])": [None, "a"], "[numpy.nan, 'a']": [None, "a"], "[pandas.NA, 1.5]": [None, 1.5],
+                                 "numpy.array(['NaT', '2024-01-02'], 'M8[ns]')": [None, "2024-01-02T00:00:00"], "[{}, {'why': 'a'}]": [None, "a"]}.items():
+            model = code(f"def predict(rows): return {result}")
+            model.checks_order = False
+            self.assertEqual(post(started(model), request)["outputs"][0]["data"], expected, result)
+            self.assertEqual(tensor_codec.encode("x", expected, True)["parameters"]["null_indices"], "0")
+
+
+class Requests(unittest.TestCase):
+    def test_csv_is_read_strictly(self):
+        replica = started(each("row", "list[str]"))
+        self.assertEqual(answers(replica, 'text\r\n"5 €\n,"\r\n\r\ntext\r\n'.encode("cp1252"), "text/csv; charset=Windows-1252"), ["5 €\n,", "", "text"])
+        self.assertEqual([answers(replica, b"review\ngood", "text/csv; header=" + word) for word in ("present", "absent")], [["good"], ["review", "good"]])
+        for body, message in {b"review\ngood": "header or a row", b"text\n\x80": "is not utf-8", b'text\na\n"b': "row 2 is not valid", b"text\na,b": "row 1 has 2", b"text\n": "no rows"}.items():
+            self.assertRaisesRegex(BadInput, message, answers, replica, body, "text/csv")
+        self.assertEqual(answers(replica, json.dumps(["Ã©"], ensure_ascii=False).encode("latin-1"), "application/json; charset=latin-1"), ["Ã©"])
+
+    def test_uploads_are_rows(self):
+        files = [saved(PIL.Image.new("L", (width, 1)), "PNG") for width in (3, 2)]
+        body = b"".join(b'--x\r\nContent-Disposition: form-data; name="f"; filename="a"\r\n\r\n%s\r\n' % file for file in files)
+        replica = started(each("row.width", "'list[Image]'"))
+        self.assertEqual(answers(replica, body + b"--x--\r\n", "multipart/form-data; boundary=x"), [3, 2])
+        self.assertRaisesRegex(BadInput, "incomplete", answers, replica, body, "multipart/form-data; boundary=x")
+
+    def test_an_image_of_any_mode_arrives_as_it_is_displayed(self):
+        """The picture is a dark pixel beside a white one. With an alpha channel, the white one is transparent black."""
+        unsaved = set(PIL.Image.MODES)
+        for mode, form in itertools.product(PIL.Image.MODES, ("PNG", "TIFF", "BMP")):
+            gray = PIL.Image.frombytes("L", (2, 1), bytes([51 * (mode != "1"), 255]))
+            if mode.startswith("I;16") or (mode, form) == ("I", "PNG"):
+                image = PIL.Image.frombytes(mode, (2, 1), (numpy.array([51, 255], "i4" if mode == "I" else "u2") * 257).tobytes())
+            elif mode[-1] in "Aa" and form != "BMP":
+                image = PIL.Image.frombytes("LA", (2, 1), bytes([51, 255, 0, 0]))
+                alpha, image = image.getchannel("A"), image.convert(mode.upper())
+                image.putalpha(alpha)
+                image = image.convert(mode)
+            else:
+                image = gray.convert("RGB").convert(mode) if mode[-1] != "a" else PIL.Image.new(mode, (2, 1))
+            try:
+                file = saved(image, form)
+            except OSError:
+                continue
+            unsaved.discard(mode)
+            self.assertTrue(images.is_image(file))
+            # LAB has other steps of lightness.
+            numpy.testing.assert_allclose(numpy.array(images.decode(file, 0), int), gray.convert("RGB"), atol=mode == "LAB", err_msg=f"{mode} in {form}")
+        self.assertEqual(unsaved, {"HSV", "La", "RGBa", "I;16N"}, "no file holds these modes")
+
+
+def saved(image, form):
+    file = io.BytesIO()
+    image.save(file, form, **({"compression": "tiff_lzw"} if image.mode == "YCbCr" else {}))
+    return file.getvalue()
+
+
+unittest.main()
