@@ -37,6 +37,7 @@ public struct Observed: Sendable {
     package var refused: Set<ObjectReference> = []
     /// When nodes were heard of; whoever keeps the caches notes it.
     package var heartbeats = Heartbeats()
+    package var scheduleEdits = ScheduleEdits()
 
     /// Knows nothing yet.
     public init() {

@@ -121,6 +121,7 @@ extension ControllerLoop {
         let wallNow = clockwork.wall()
         for change in changes {
             observed.heartbeats.note(change, at: wallNow)
+            if kind == .cronJob { observed.scheduleEdits.note(change, at: wallNow) }
             enqueue(change)
         }
         if kind == .customResourceDefinition {

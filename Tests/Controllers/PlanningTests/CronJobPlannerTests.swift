@@ -62,6 +62,28 @@ import Testing
         loop.log.contains { $0.contains(text) }
     }
 
+    @Test(arguments: [
+        (["schedule": "0 9 * * *"], false), (["schedule": "0 9,14 * * *"], false),
+        (["timeZone": "Asia/Karachi"], false),
+        (["schedule": "0 10 * * *"], true),
+    ] as [(JSON, Bool)])
+    func `a time that passed before the schedule was edited is not caught up`(edit: JSON, runs: Bool) throws {
+        var loop = try loop(["schedule": "0 14 * * *"])
+        strike(&loop, hours: 2)
+        var observed = Observed()
+        _ = observed[.cronJob].apply(try #require(loop.cluster[.cronJob, "a", "tidy"]))
+        loop.cluster.edit(cronJob) { $0.merge(["spec": edit]) }
+        let change = observed[.cronJob].apply(try #require(loop.cluster[.cronJob, "a", "tidy"]))
+        observed.scheduleEdits.note(change, at: loop.cluster.now)
+        let plan = CronJobPlanner(zones: { ZoneDatabase.zone(named: $0) }).plan(cronJob, in: observed, at: loop.cluster.now)
+        #expect(plan.description.contains("Created job") == runs)
+        // The loop's controller has not seen the edit, as after a restart.
+        for case .patch(_, let patch) in plan.actions { loop.cluster.edit(cronJob) { $0.merge(patch) } }
+        #expect(loop.run() != nil && jobs(loop) == (runs ? [ten] : []))
+        strike(&loop, hours: 24)
+        #expect(jobs(loop).count == (runs ? 2 : 1))
+    }
+
     @Test func `when its time has come a job is made`() throws {
         var loop = try loop()
         #expect(loop.plans()[0].1.description == "requeue 3600s")

@@ -32,6 +32,7 @@ package struct CronJobPlanner: Planner {
         }
         var step = CronJobStep(
             cronJob: cronJob, jobs: jobs.map { Job($0.json) }, cache: observed[.job], now: now)
+        step.editedAt = observed.scheduleEdits.times[cronJob.uid]
         step.noteJobs()
         // What has happened is written down first: jobs that are deleted cannot tell it any more.
         guard step.plan.isSettled, !cronJob.isTerminating else { return step.plan }
@@ -52,6 +53,7 @@ private struct CronJobStep {
     let cache: ObjectCache
     let now: WallTime
     var plan = Plan()
+    var editedAt: WallTime?
 
     private mutating func tell(
         _ reason: String, _ message: String, _ type: EventNote.Kind = .normal
@@ -156,7 +158,7 @@ extension CronJobStep {
                 .warning)
         }
         plan.append(.requeue(afterSeconds: min(next - now.seconds, Self.waitSecondsMax)))
-        guard let time = last.map(WallTime.init(seconds:)), isInTime(time, by: schedule) else {
+        guard let time = last.map(WallTime.init(seconds:)), !precedesEdit(time), isInTime(time, by: schedule) else {
             return
         }
         // Somebody else's job, or that of a time in the same minute.
@@ -181,6 +183,15 @@ extension CronJobStep {
         // Not left to the next look at the job, which may be gone by then.
         status["lastScheduleTime"] = time.json
         plan.updateStatus(of: cronJob, to: status)
+    }
+
+    /// Whether a time passed before its schedule came into force.
+    private mutating func precedesEdit(_ time: WallTime) -> Bool {
+        let recorded = WallTime(cronJob.annotation(ScheduleEdits.annotation).map(JSON.string))
+        if let recorded, time < recorded, recorded <= now.adding(seconds: 60) { return true }
+        guard let editedAt, time < editedAt, editedAt <= now else { return false }
+        plan.append(cronJob.patchingMetadata { $0.annotations[ScheduleEdits.annotation] = Timestamp.text(seconds: editedAt.seconds) })
+        return true
     }
 
     /// Changes nothing, and is refused if the cron job is not as the cache has it: an old one does

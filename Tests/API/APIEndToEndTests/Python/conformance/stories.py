@@ -188,13 +188,19 @@ class Story:
             [stalled, image("Deployment", "broken"), {"do": "wait"}, self.resize("Deployment"), {"do": "wait"}, image("Deployment", "one")])
 
     def cron(self):
-        """Runs are due in the first minutes of this year, so moving the schedule by a minute starts one."""
+        """Runs are due in the first minutes of this year, so moving the schedule by a minute starts one.
+        Kubernetes catches it up at its next sync, and Keelson because the edit is backdated."""
         minutes = itertools.count(1)
+
+        def move():
+            minute = next(minutes)
+            return patch("CronJob", metadata={"annotations": {"keelson.dev/schedule-changed-at": f"2000-01-01T00:{minute:02}:00Z"}}, spec={"schedule": f"{minute} 0 1 1 *"})
+
         job = {"metadata": {"labels": LABELS}, "spec": {"template": template("a", restartPolicy="Never"), "backoffLimit": 0, "podReplacementPolicy": "Failed"}}
         first = create("CronJob", {"schedule": "0 0 1 1 *", "timeZone": self.pick("UTC", "Asia/Tokyo"), "jobTemplate": job, **self.some(
             startingDeadlineSeconds=[400 * 86400], concurrencyPolicy=["Forbid", "Replace"], successfulJobsHistoryLimit=[0, 1], failedJobsHistoryLimit=[0])})
         began = patch("CronJob", "w/status", status={"lastScheduleTime": f"{time.gmtime(time.time() - 3600).tm_year - 1}-12-31T00:00:00Z"})
-        return self.steps([first, began], *[lambda: patch("CronJob", spec={"schedule": f"{next(minutes)} 0 1 1 *"})] * 2,
+        return self.steps([first, began], move, move,
                           *[lambda: {"do": self.pick("fail", "succeed"), "index": self.chance.randrange(6)}] * 2,
                           lambda: patch("CronJob", spec={"suspend": self.pick(True, False)}), lambda: delete("Job", "")) + [delete("CronJob")]
 
