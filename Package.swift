@@ -119,6 +119,7 @@ let base: [Module] = [
     module(.base, "CYAML", .system, pkgConfig: "yaml-0.1"),
     module(.base, "CCurl", .system, pkgConfig: "libcurl"),
     module(.base, "CCrypto", .system, pkgConfig: "libcrypto"),
+    module(.base, "CCredentials", .system, pkgConfig: "libcrypto"),
     module(.base, "CTLS", .system, pkgConfig: "libssl"),
     module(.base, "CChecksum", .system),
     module(.base, "CPrefetch", .system),
@@ -156,7 +157,6 @@ let base: [Module] = [
 let store: [Module] = [
     module(.store, "StoreModel", .vocabulary, "Primitives"),
     module(.store, "Raft", .pure, "Primitives"),
-    module(.store, "CCredentials", .system, pkgConfig: "libcrypto"),
     module(.store, "MVCC", .pure, "Environment StoreModel"),
     module(.store, "Watching", .pure, "StoreModel"),
     module(.store, "WriteAheadLog", .library, "Environment Raft"),
@@ -258,7 +258,7 @@ let cluster: [Module] = [
 ]
 
 let controllers: [Module] = [
-    module(.controllers, "Planning", .pure, "Environment Kinds", release: "-Osize"),
+    module(.controllers, "Planning", .pure, "Environment Kinds RegularExpressions", release: "-Osize"),
     module(.controllers, "Reconciliation", .library, "APIClient Planning", release: "-Osize"),
     module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
     module(.controllers, "ControllerHost", .library, "APIClient NIOCore NIOHTTP1 NIOPosix"),
@@ -318,9 +318,9 @@ let network: [Module] = [
     module(.network, "HostNetwork", .library, "HostSystem ServiceRules", release: "-Osize"),
     module(.network, "NetworkAgentTests", .tests, "NetworkAgent"),
     module(.network, "ServiceRulesTests", .tests, "ServiceRules"),
-    module(.network, "GatewayModel", .pure, "JSONModel", release: "-enforce-exclusivity=unchecked"),
+    module(.network, "GatewayModel", .pure, "JSONModel RegularExpressions", release: "-enforce-exclusivity=unchecked"),
     module(
-        .network, "Gateway", .library, "GatewayModel HostSystem ResourceModel Transport",
+        .network, "Gateway", .library, "CCredentials GatewayModel HostSystem ResourceModel Transport",
         release: "-enforce-exclusivity=unchecked"),
     module(
         .network, "NetworkAgent", .library, "Gateway HostNetwork NameServer Reconciliation ServiceProxy",

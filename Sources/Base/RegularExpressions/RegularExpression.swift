@@ -14,9 +14,17 @@ internal import CRE2
     package let pattern: String
     private let handle: OpaquePointer
 
-    package init(_ pattern: String) throws(Failure) {
+    package convenience init(_ pattern: String) throws(Failure) {
+        try self.init(pattern, matchesBytes: false)
+    }
+
+    /// - Parameter matchesBytes: Treats each byte as a character, so the text need not be UTF-8.
+    package init(_ pattern: String, matchesBytes: Bool) throws(Failure) {
         let source: String = Self.withPythonGroupNames(pattern)
-        let compiled: OpaquePointer = unsafe keelson_re2_compile(source, source.utf8.count)
+        let compiled: OpaquePointer =
+            unsafe matchesBytes
+            ? keelson_re2_compile_bytes(source, source.utf8.count)
+            : keelson_re2_compile(source, source.utf8.count)
         if let problem = unsafe keelson_re2_error(compiled) {
             let message: String = unsafe String(cString: problem)
             unsafe keelson_re2_free(compiled)
@@ -44,6 +52,15 @@ internal import CRE2
             return nil
         }
         return start..<end
+    }
+
+    /// The leftmost match and its first groups, `count` in all and at most ten; nil without a match.
+    package func groups(in bytes: [UInt8], count: Int) -> [ArraySlice<UInt8>]? {
+        var offsets = [Int](repeating: 0, count: 2 * count)
+        guard unsafe keelson_re2_groups(handle, bytes, bytes.count, &offsets, Int32(count)) else {
+            return nil
+        }
+        return (0..<count).map { bytes[offsets[2 * $0]..<offsets[2 * $0 + 1]] }
     }
 
     /// Go accepts `(?<name>...)`; RE2 before 2023 knows only `(?P<name>...)`.

@@ -120,6 +120,7 @@ struct CachedDiagnosis: Sendable {
             where cached(id)?.resourceVersion == object.resourceVersion:
                 snapshot.answers[query] = answer
                 snapshot.certificates[id] = earlier?.certificates[id]
+                snapshot.secretFlaws[id] = earlier?.secretFlaws[id]
             case (.connection(let pod, _), .connection(isAccepted: true)) where cached(pod) != nil:
                 snapshot.answers[query] = answer
             default: break

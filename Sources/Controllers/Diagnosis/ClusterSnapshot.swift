@@ -1,3 +1,4 @@
+package import Kinds
 package import Objects
 internal import ResourceModel
 
@@ -57,6 +58,8 @@ package struct ClusterSnapshot: Sendable {
     package var answers: [Query: Answer] = [:]
     /// By Secret. One that holds no readable certificate has no entry.
     package var certificates: [ObjectID: Certificate] = [:]
+    /// By Secret: why an Ingress cannot use it in each way.
+    package var secretFlaws: [ObjectID: [IngressSecret.Use: String]] = [:]
     package var isStockKubernetes: Bool = false
     /// The error of a pod's dry run, if a webhook could not be called.
     package var admissionFailure: (namespace: String, message: String)?

@@ -55,7 +55,10 @@ extension SnapshotReader {
             return
         }
         var object: JSON = response
-        if id.kind == "Secret" { snapshot.certificates[id] = Self.certificate(in: response) }
+        if id.kind == "Secret" {
+            snapshot.certificates[id] = Self.certificate(in: response)
+            snapshot.secretFlaws[id] = IngressSecret.flaws(in: CoreV1.Secret(response))
+        }
         if ["Secret", "ConfigMap"].contains(id.kind) {
             // The controller keeps its answers, and the rules read only keys and the start of a setting.
             object["metadata"]["annotations"] = nil

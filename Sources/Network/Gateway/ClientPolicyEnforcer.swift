@@ -59,6 +59,7 @@ package struct RequestOrigin {
     let clients: ClientPolicyEnforcer
     /// The room of its body.
     package let body: BodyBudget.Share
+    var backend: IngressBackend?
 
     /// False if there are no NetworkPolicies, which spares a request the copy of its route.
     var hasPolicy: Bool { clients.policy != nil }

@@ -1,5 +1,6 @@
 internal import GatewayModel
 package import NIOCore
+internal import Transport
 
 /// One request on its way to a replica, and the response on its way back.
 ///
@@ -40,6 +41,7 @@ package final class Exchange {
     private var start: NIODeadline
     private var queueDeadline: NIODeadline?
     private var timer: Scheduled<Void>?
+    private var watchdog: BackendWatchdog?
     /// The response's body, while it is wanted for a comparison.
     private var response: ResponseCopy?
 
@@ -124,16 +126,27 @@ package final class Exchange {
     private func connect(to next: RouteBalancer.Choice) {
         attempts += 1
         if attempts == 1 { startClock() }
+        let backend: IngressBackend? = request.origin?.backend
         let usesHTTP2: Bool =
             request.isGRPC || (!request.isOpaque && route.balancer.route.http2Ports.contains(port))
+            || (backend?.options.usesHTTP2 == true && request.upgrade == nil)
         let hasOthers: Bool = route.balancer.route.replicas.count > avoided.count + 1
-        route.pool.open(next, usesHTTP2: usesHTTP2, isHurried: hasOthers) { result in
+        route.pool.open(next, usesHTTP2: usesHTTP2, isHurried: hasOthers, backend: backend) {
+            result in
             switch result {
             case .success(let stream): self.attach(stream)
+            case .failure(let error as TLSError):
+                self.fail(502, "TLS to the backend failed: \(error)")
             case .failure(let error):
                 self.route.balancer.noteUnreachable(next.address)
                 // Waiting again makes sense only after a quick refusal.
-                if case ChannelError.connectTimeout = error { self.rounds = Self.roundsMax }
+                if case ChannelError.connectTimeout = error {
+                    self.rounds = Self.roundsMax
+                    if !hasOthers, let seconds = backend?.options.connectSeconds {
+                        return self.fail(
+                            504, "the backend exceeded proxy-connect-timeout (\(seconds) s)")
+                    }
+                }
                 self.retry(avoiding: true, or: "cannot connect to the backend")
             }
         }
@@ -204,6 +217,16 @@ package final class Exchange {
         trimKept()
         if let requestTrailers { stream.finish(trailers: requestTrailers) }
         client.setReading(requestTrailers != nil || stream.isWritable)
+        if let backend = request.origin?.backend {
+            watchdog = BackendWatchdog(backend.options, on: route.loop)
+            watchdog?.watch({ self.awaited }, expire: { self.fail(504, $0) })
+        }
+    }
+
+    private var awaited: BackendWatchdog.Wait {
+        if client?.isWritable == false { return .client }
+        if upstream?.isWritable == false { return .backendToRead }
+        return requestTrailers == nil && status == nil ? .client : .backendToRespond
     }
 
     private func trimKept() {
@@ -224,6 +247,7 @@ package final class Exchange {
     }
 
     private func releaseReplica() {
+        watchdog?.cancel()
         upstream?.onEvent = nil
         upstream?.onInterim = nil
         upstream = nil
@@ -237,6 +261,7 @@ package final class Exchange {
     // MARK: Relaying
 
     private func fromClient(_ event: StreamEvent) {
+        watchdog?.noteProgress()
         switch event {
         case .head: break
         case .body(let piece):
@@ -262,6 +287,7 @@ package final class Exchange {
     }
 
     private func fromReplica(_ event: StreamEvent) {
+        watchdog?.noteProgress()
         guard let client else { return }
         switch event {
         case .head(var head):

@@ -76,6 +76,11 @@ package struct GatewayControl: Sendable {
         (try? TLSContext(server: TLSContext.Identity(certificate: path, key: path))) != nil
     }
 
+    /// Whether a PEM file has CA certificates.
+    package static func isAuthority(_ path: String) -> Bool {
+        (try? TLSContext(client: nil, authorities: path)) != nil
+    }
+
     package func send(_ command: GatewayCommand) { channel.writeLine(command) }
 
     package func close() { channel.close(promise: nil) }

@@ -42,13 +42,14 @@ final class GatewayServer: @unchecked Sendable {
     private var contexts: [String: TLSContext] = [:]
     private let clients: ClientPolicyEnforcer = ClientPolicyEnforcer()
     private let budget: BodyBudget = BodyBudget()
-    private var ingress: IngressMatcher?
+    private let ingress: IngressRouter
     private var isDraining: Bool = false
 
     init(loop: any EventLoop, extend: (Peers) -> any GatewayExtension) {
         self.loop = loop
         connections = ConnectionSet(loop: loop)
         pool = ReplicaPool(connections)
+        ingress = IngressRouter(loop: loop)
         peers = Peers(pool: pool, loop: loop)
         added = extend(peers)
         pool.onUnreachable = { [unowned self] address in
@@ -64,7 +65,7 @@ final class GatewayServer: @unchecked Sendable {
 
     func apply(_ new: GatewayConfiguration) {
         if new.ingress?.certificates != configuration.ingress?.certificates { contexts = [:] }
-        if new.ingress != configuration.ingress { ingress = new.ingress.map(IngressMatcher.init) }
+        ingress.update(new.ingress ?? IngressTable())
         configuration = new
         clients.policy = new.clients
         peers.network = new.peers
@@ -282,21 +283,18 @@ final class GatewayServer: @unchecked Sendable {
             var (target, ingressPort, host): (GatewayListener.Target, Int?, String) = (
                 entry, nil, ""
             )
+            var sender: IngressClient?
+            var ruleWithOptions: IngressTable.Rule?
             if case .ingress(let usesTLS) = entry {
                 host = request["host"] ?? ""
-                let rule: IngressTable.Rule = try ingressRule(for: request, host, from: peer)
-                if !usesTLS, let handling = rule.plainHTTP {
-                    guard handling == .redirected, !host.isEmpty, request.target != "*",
-                        !request.isGRPC
-                    else {
-                        throw Refusal(status: 403, message: "the Ingress is served only over HTTPS")
-                    }
-                    let location: String =
-                        "https://" + IngressTable.patterns(of: host)[0] + request.target
-                    return client.respond(
-                        status: 308, type: "text/plain", "",
-                        fields: [HeaderField("location", location)])
+                var found = IngressClient(address: peer, host: host, usesTLS: usesTLS)
+                if let proxies = configuration.trustedProxies, proxies.admits(peer) {
+                    found.readForwardedHeaders(of: request, proxies: proxies)
                 }
+                let rule: IngressTable.Rule = try ingress.rule(
+                    for: request, host: host, from: found)
+                if rule.options != nil { ruleWithOptions = rule }
+                sender = found
                 (target, ingressPort) = (rule.target, usesTLS ? 443 : 80)
             }
             let isPlain: Bool = request.fields.isEmpty && request.lines?.mayDescribeClient == false
@@ -306,10 +304,7 @@ final class GatewayServer: @unchecked Sendable {
                 request.fields.removeAll { $0.name == "x-real-ip" }
                 // Room for what the gateway adds, in one allocation.
                 request.fields.reserveCapacity(request.fields.count + 6)
-                if let ingressPort {
-                    request.setForwardedHeaders(
-                        client: peer, host: host, usesTLS: ingressPort == 443)
-                }
+                if let sender { request.setForwardedHeaders(sender) }
                 if !request.hasHost { request.fields.append(HeaderField("host", "localhost")) }
                 request.fields.append(.via(request))
                 if isPlain { addedFields.last = (host, request.fields) }
@@ -318,34 +313,25 @@ final class GatewayServer: @unchecked Sendable {
                 address: peer, ingressPort: ingressPort, clients: clients,
                 body: BodyBudget.Share(of: budget))
             request.origin = origin
-            try forward(request, of: origin, on: client, to: target)
+            guard let ruleWithOptions, let sender else {
+                return try forward(request, of: origin, on: client, to: target)
+            }
+            try ingress.serve(request, on: client, from: sender, by: ruleWithOptions) {
+                [target] request, client in
+                do throws(Refusal) {
+                    try self.forward(request, of: origin, on: client, to: target)
+                } catch {
+                    client.refuse(request, status: error.status, error.message)
+                }
+            }
         } catch {
-            client.refuse(request, status: error.status, error.message)
+            guard let location = error.location else {
+                return client.refuse(request, status: error.status, error.message)
+            }
+            client.respond(
+                status: error.status, type: "text/plain", "",
+                fields: [HeaderField("location", location)])
         }
-    }
-
-    private func ingressRule(for request: MessageHead, _ host: String, from peer: String)
-        throws(Refusal)
-        -> IngressTable.Rule
-    {
-        let path: RequestPath
-        do {
-            path = try RequestPath(request.target == "*" ? "/" : request.path)
-        } catch {
-            throw Refusal(message: error.rawValue)
-        }
-        guard let rule = ingress?.rule(host: host, path: path, client: peer) else {
-            throw Refusal(status: 404, message: "no Ingress rule matches")
-        }
-        guard rule.sources?.admits(peer) != false else {
-            throw Refusal(status: 403, message: "the Ingress does not admit this client's address")
-        }
-        guard rule.refusal == nil else {
-            throw Refusal(
-                status: 403,
-                message: "the Ingress restricts access in a way that cannot be enforced")
-        }
-        return rule
     }
 
     private func forward(

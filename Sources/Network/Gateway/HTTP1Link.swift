@@ -49,7 +49,15 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     private var framing: Framing = .none
     private var isHeadRequest: Bool = false
     private var hasFinishedSending: Bool = false
+    private var hasSentHead: Bool = false
+    private var isTunnel: Bool = false
+    /// The client has closed its side of the connection, and may still be reading.
+    private var isHalfClosed: Bool = false
+    private var hasProbed: Bool = false
+    /// The first byte of the next output was sent as a probe.
+    private var isByteAhead: Bool = false
     private var closesAfterMessage: Bool = false
+    private var isOutputClosed: Bool = false
     private var isDraining: Bool = false
     private var isClosing: Bool = false
     private var isDirty: Bool = false
@@ -79,6 +87,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     /// Passes all bytes through from now on.
     func becomeTunnel() {
         parser.state = .untilClose
+        isTunnel = true
         framing = .plain
         closesAfterMessage = true
         idleSince = nil
@@ -93,6 +102,35 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
         descriptor = try? context.pipeline.syncOperations.withUnsafeTransportIfAvailable(
             of: Int32.self
         ) { $0 }
+        // It fails only on a closed connection.
+        try? context.channel.syncOptions?.setOption(
+            .allowRemoteHalfClosure, value: parser.readsRequests)
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        guard event as? ChannelEvent == .inputClosed else { return }
+        isHalfClosed = true
+        flush()
+    }
+
+    /// A client that has left looks like one that has only finished sending, until it answers data
+    /// with a reset. So it gets one byte early: the H of the status line, or a leading zero of the
+    /// next chunk's size.
+    private func followHalfClose() {
+        guard isTunnel || parser.state == .done else {
+            // Pipelined requests wait until there is room for their responses.
+            guard mayBeginMessage else { return }
+            tellLast(.broken(wasRefused: false))
+            return closeOnceFlushed()
+        }
+        if isTunnel { onEvent?(.end(trailers: [])) }
+        guard !hasProbed, !hasFinishedSending, let context else { return }
+        hasProbed = true
+        ReplicaPool.probeOften(context.channel)
+        guard !isTunnel, !hasSentHead || framing == .chunked else { return }
+        output.writeString(hasSentHead ? "0" : "H")
+        flushOutput()
+        isByteAhead = !hasSentHead
     }
 
     func channelInactive(context: ChannelHandlerContext) {
@@ -215,6 +253,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
     private func reset() {
         parser.state = .head
         (framing, hasFinishedSending, isHeadRequest, isReused) = (.none, false, false, true)
+        hasSentHead = false
         idleSince = .now()
         setReading(true)
     }
@@ -237,6 +276,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     func send(head: MessageHead) {
         idleSince = nil
+        hasSentHead = true
         guard !head.isOpaque else { return becomeTunnel() }
         let hasLength: Bool = head.hasLength
         framing = !head.hasBody || isHeadRequest ? .none : hasLength ? .plain : .chunked
@@ -337,12 +377,25 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
             write(trailers)
         }
         hasFinishedSending = true
-        guard parser.readsRequests else { return }
+        guard parser.readsRequests else {
+            if isTunnel { closeOutput() }
+            return
+        }
         // The rest of a request that was answered early is read and dropped: closing now could
         // reset the connection before the client has read the response.
         onEvent = nil
         setReading(true)
         markDirty()
+    }
+
+    /// Passes a client's half-close on to the replica.
+    private func closeOutput() {
+        flushOutput()
+        guard let context, !isOutputClosed else { return }
+        isOutputClosed = true
+        context.writeAndFlush(wrapOutboundOut(ByteBuffer())).assumeIsolated().whenComplete { _ in
+            context.close(mode: self.usesTLS ? .all : .output, promise: nil)
+        }
     }
 
     func abort() {
@@ -367,6 +420,10 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
 
     private func flushOutput() {
         guard output.readableBytes > 0 else { return }
+        if isByteAhead {
+            output.moveReaderIndex(forwardBy: 1)
+            isByteAhead = false
+        }
         // The socket nearly always takes all at once, which is much cheaper than the channel's
         // queue. The channel gets what is left, and so also meets any error.
         // SAFETY: the descriptor is open while there is a context and no close was asked for.
@@ -412,6 +469,7 @@ final class HTTP1Link: ChannelDuplexHandler, MessageStream, GatewayConnection {
                 reset()
             }
             if input.readableBytes > 0 { parse() }
+            if isHalfClosed, !isClosing { followHalfClose() }
         }
         if wasBlocked, isWritable {
             wasBlocked = false

@@ -13,6 +13,8 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection, HTTP2SessionDel
 
     private static let replicaIdleTime: TimeAmount = .seconds(60)
 
+    /// That of the requests to a replica.
+    var scheme: String = "http"
     /// Nil on a connection to a replica.
     private let accept: ((any MessageStream, MessageHead) -> Void)?
     private let connections: ConnectionSet
@@ -122,7 +124,7 @@ final class HTTP2Link: ChannelInboundHandler, GatewayConnection, HTTP2SessionDel
         }
         let fields: [HeaderField] =
             [
-                HeaderField(":method", head.method), HeaderField(":scheme", "http"),
+                HeaderField(":method", head.method), HeaderField(":scheme", scheme),
                 HeaderField(":path", head.target), HeaderField(":authority", head["host"] ?? ""),
                 HeaderField("te", "trailers"),
             ] + head.allFields.filter { $0.name != "host" }

@@ -61,14 +61,15 @@ extension MessageHead {
     }
 
     /// Replaces what the client says of itself with what the Ingress knows.
-    mutating func setForwardedHeaders(client: String, host: String, usesTLS: Bool) {
+    mutating func setForwardedHeaders(_ client: IngressClient) {
         if lines?.mayDescribeClient == true { (fields, lines) = (allFields, nil) }
         fields.removeAll { $0.describesClient }
-        let address: ByteBuffer = ByteBuffer(string: client)
+        let address: ByteBuffer = ByteBuffer(string: client.address)
         fields.append(HeaderField(name: "x-forwarded-for", value: address))
         fields.append(HeaderField(name: "x-real-ip", value: address))
-        fields.append(HeaderField("x-forwarded-host", host))
-        fields.append(usesTLS ? .forwardedProtocols.https : .forwardedProtocols.http)
+        fields.append(HeaderField("x-forwarded-host", client.host))
+        fields += client.proxyFields
+        fields.append(client.usesTLS ? .forwardedProtocols.https : .forwardedProtocols.http)
     }
 }
 

@@ -70,6 +70,8 @@ extension MessageHead {
 struct Refusal: Error {
     var status: Int = 400
     var message: String
+    /// Set for a redirect.
+    var location: String?
 }
 
 package enum StreamEvent {
@@ -131,7 +133,9 @@ extension MessageStream {
 
 /// The gateway's own errors as gRPC's; UNAVAILABLE for those that may pass.
 func grpcStatus(_ status: Int, _ message: String) -> [HeaderField] {
-    let codes: [Int: String] = [400: "13", 401: "16", 403: "7", 404: "12", 429: "8", 504: "4"]
+    let codes: [Int: String] = [
+        400: "13", 401: "16", 403: "7", 404: "12", 413: "8", 429: "8", 504: "4",
+    ]
     return [
         HeaderField("grpc-status", codes[status] ?? "14"), HeaderField("grpc-message", message),
     ]

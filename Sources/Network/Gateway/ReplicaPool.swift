@@ -11,6 +11,7 @@ package final class ReplicaPool {
     private struct Place: Hashable {
         var address: String
         var port: Int
+        var tls: BackendTLS?
     }
 
     /// The idle connections to one place. Each returns itself here without a lookup.
@@ -49,14 +50,25 @@ package final class ReplicaPool {
         _ choice: RouteBalancer.Choice, usesHTTP2: Bool, isHurried: Bool = false,
         _ opened: @escaping Opened
     ) {
-        let time: TimeAmount = isHurried ? Self.hurriedConnectTime : Self.connectTime
-        let place: Place = Place(address: choice.address, port: choice.port)
+        open(choice, usesHTTP2: usesHTTP2, isHurried: isHurried, backend: nil, opened)
+    }
+
+    func open(
+        _ choice: RouteBalancer.Choice, usesHTTP2: Bool, isHurried: Bool, backend: IngressBackend?,
+        _ opened: @escaping Opened
+    ) {
+        let time: TimeAmount =
+            backend?.options.connectSeconds.map { .seconds(Int64($0)) }
+            ?? (isHurried ? Self.hurriedConnectTime : Self.connectTime)
+        let place = Place(address: choice.address, port: choice.port, tls: backend?.tls)
         guard !usesHTTP2 else { return openStream(at: place, time, opened) }
         let pool: IdleLinks = idleLinks(at: place)
         while let link = pool.links.popLast() {
             if link.canBeReused { return opened(.success(link)) }
         }
-        let link = HTTP1Link(.client { [weak pool] in pool?.links.append($0) }, in: connections)
+        let link = HTTP1Link(
+            .client { [weak pool] in pool?.links.append($0) }, in: connections,
+            usesTLS: place.tls != nil)
         connect(link, to: place, time) { error in
             opened(error.map { .failure($0) } ?? .success(link))
         }
@@ -77,6 +89,7 @@ package final class ReplicaPool {
         waiting[place, default: []].append(opened)
         guard waiting[place]?.count == 1 else { return }
         let link: HTTP2Link = HTTP2Link(in: connections, accept: nil)
+        if place.tls != nil { link.scheme = "https" }
         connect(link, to: place, time) { error in
             if error == nil { self.shared[place] = link }
             for opened in self.waiting.removeValue(forKey: place) ?? [] {
@@ -109,16 +122,30 @@ package final class ReplicaPool {
             .channelOption(.socketOption(.so_keepalive), value: 1)
             .channelOption(.recvAllocator, value: Self.allocator)
             .connect(to: address).assumeIsolated().whenComplete { result in
-                do {
-                    let channel: any Channel = try result.get()
-                    Self.probeOften(channel)
-                    try channel.pipeline.syncOperations.addHandler(handler)
-                    self.channels.append((place.address, channel))
-                } catch {
-                    return done(error)
+                switch result {
+                case .failure(let error): done(error)
+                case .success(let channel):
+                    guard let tls = place.tls else {
+                        return done(self.adopt(channel, with: handler, at: place))
+                    }
+                    tls.start(on: channel, usesHTTP2: handler is HTTP2Link, timeout: time) {
+                        done($0 ?? self.adopt(channel, with: handler, at: place))
+                    }
                 }
-                done(nil)
             }
+    }
+
+    private func adopt(_ channel: any Channel, with handler: any ChannelHandler, at place: Place)
+        -> (any Error)?
+    {
+        Self.probeOften(channel)
+        do {
+            try channel.pipeline.syncOperations.addHandler(handler)
+        } catch {
+            return error
+        }
+        channels.append((place.address, channel))
+        return nil
     }
 
     /// A connection on which both sides wait learns of a lost node within 11 s.
@@ -158,7 +185,8 @@ package final class ReplicaPool {
         // A pool stays while a busy connection may still return to it.
         let connected = Set(channels.lazy.map(\.address))
         idle = idle.filter {
-            addresses.contains($0.key.address) || connected.contains($0.key.address)
+            $0.key.tls == nil && addresses.contains($0.key.address)
+                || connected.contains($0.key.address)
         }
         recent = nil
         shared = shared.filter { $0.value.takesRequests }

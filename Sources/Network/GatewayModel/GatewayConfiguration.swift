@@ -13,6 +13,8 @@ package struct GatewayConfiguration: Codable, Equatable, Sendable {
     package var peers: PeerNetwork?
     /// Whether requests through the Ingress are logged.
     package var logsRequests: Bool?
+    /// The front proxies whose `X-Forwarded-` headers the Ingress believes.
+    package var trustedProxies: IngressSources?
 
     package init() {}
 }

@@ -1,3 +1,5 @@
+internal import RegularExpressions
+
 /// The rules of all Ingresses, matched as the Ingress API specifies.
 package struct IngressTable: Codable, Equatable, Sendable {
     package struct Rule: Codable, Equatable, Sendable {
@@ -15,6 +17,13 @@ package struct IngressTable: Codable, Equatable, Sendable {
         package var sources: IngressSources?
         /// Nil if requests without TLS are served.
         package var plainHTTP: PlainHTTP?
+        /// An index into `regexes`. The expression replaces `path`, which is then for older gateways.
+        package var regex: Int?
+        /// An index into `options`. A rule with a password also has a `refusal`, so that an older
+        /// gateway, which drops this field, serves nobody.
+        package var options: Int?
+
+        package var refuses: Bool { refusal != nil && options == nil }
 
         package init(host: String, path: String, isExact: Bool, target: GatewayListener.Target) {
             self.host = host
@@ -65,6 +74,13 @@ package struct IngressTable: Codable, Equatable, Sendable {
     package var certificates: [String: String] = [:]
     /// The namespaces whose rules may serve a host pattern; any, for one that is not listed.
     package var tenants: [String: [String]]?
+    /// Paths that match case-insensitively at the start of a request's path.
+    package var regexes: [String]?
+    package var options: [IngressOptions]?
+    /// The files of the Secrets that `options` name. A rule whose file is missing responds with 503.
+    package var secretFiles: [String: String]?
+    /// Where `/` is redirected to, by host pattern.
+    package var appRoots: [String: String]?
 
     package init() {}
 
@@ -88,13 +104,14 @@ package struct IngressTable: Codable, Equatable, Sendable {
 }
 
 /// An `IngressTable` prepared for requests.
-package struct IngressMatcher: Sendable {
+package final class IngressMatcher: Sendable {
     private struct Entry {
         var rule: IngressTable.Rule
         /// Normalised; for a prefix without its last slash.
         var path: [UInt8]
         /// The higher wins.
         var rank: (length: Int, kind: Int)
+        var regex: RegularExpression?
 
         init(_ rule: IngressTable.Rule) {
             self.rule = rule
@@ -115,6 +132,11 @@ package struct IngressMatcher: Sendable {
 
         /// A refusal must hold however the backend of a shorter rule reads the path.
         func matches(_ request: RequestPath) -> Bool {
+            if let regex {
+                return regex.groups(in: request.bytes, count: 0) != nil
+                    || rule.refusal != nil
+                        && regex.groups(in: request.lenientBytes, count: 0) != nil
+            }
             let given: [UInt8] = rule.refusal == nil ? request.bytes : request.lenientBytes
             if rule.isExact { return given == path }
             return given.starts(with: path)
@@ -125,12 +147,45 @@ package struct IngressMatcher: Sendable {
 
     private let entries: [String: [Entry]]
     private let tenants: [String: [String]]
+    private let regexes: [RegularExpression?]
+    private let appRoots: [String: String]?
 
     package init(_ table: IngressTable) {
+        let sources: [String] = table.regexes ?? []
+        // The agent has checked them. A rule whose expression fails here matches by its path.
+        let compiled: [RegularExpression?] = sources.map {
+            try? RegularExpression("(?is)^" + $0, matchesBytes: true)
+        }
+        let all: [Entry] = table.rules.map { rule in
+            var entry = Entry(rule)
+            if let index = rule.regex, sources.indices.contains(index) {
+                entry.regex = compiled[index]
+                entry.rank = (sources[index].utf8.count, rule.isExact ? 2 : 1)
+            }
+            return entry
+        }
         // The sort is stable.
-        entries = Dictionary(grouping: table.rules.map(Entry.init), by: \.rule.host)
-            .mapValues { $0.sorted { $0.rank > $1.rank } }
+        entries = Dictionary(grouping: all, by: \.rule.host).mapValues {
+            $0.sorted { $0.rank > $1.rank }
+        }
         tenants = table.tenants ?? [:]
+        regexes = compiled
+        appRoots = table.appRoots
+    }
+
+    /// `$0` to `$9` of a rule that has matched; nil if it has no regular expression.
+    package func groups(of rule: IngressTable.Rule, in path: RequestPath) -> [ArraySlice<UInt8>]? {
+        guard let index = rule.regex, regexes.indices.contains(index), let regex = regexes[index]
+        else { return nil }
+        return regex.groups(in: path.bytes, count: 10)
+            ?? regex.groups(in: path.lenientBytes, count: 10)
+    }
+
+    /// Only the most specific host pattern that is in use can redirect `/`.
+    package func appRoot(host: String) -> String? {
+        guard let appRoots else { return nil }
+        return IngressTable.patterns(of: host).first { entries[$0] != nil || tenants[$0] != nil }
+            .flatMap { appRoots[$0] }
     }
 
     /// What a host's own rules leave over goes to wider rules only of the namespaces that may
@@ -141,7 +196,7 @@ package struct IngressMatcher: Sendable {
             allowed = allowed ?? tenants[pattern]
             let found: Entry? = entries[pattern]?.first {
                 $0.matches(path) && allowed?.contains($0.rule.namespace ?? "") != false
-                    && ($0.rule.refusal == nil || $0.rule.sources?.admits(client) != true)
+                    && (!$0.rule.refuses || $0.rule.sources?.admits(client) != true)
             }
             if let found { return found.rule }
         }

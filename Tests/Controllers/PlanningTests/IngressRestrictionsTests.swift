@@ -1,4 +1,6 @@
+import Kinds
 import Planning
+import Primitives
 import ResourceModel
 import Testing
 
@@ -17,7 +19,17 @@ import Testing
         ("auth-url", "http://a", "closed"), ("auth-url", "", "served"),
         ("never-heard-of", "x", "closed"),
         ("enable-global-auth", "false", "served"), ("enable-modsecurity", "true", "closed"),
-        ("cors-allow-origin", "*", "ignored"), ("proxy-body-size", "8m", "ignored"),
+        ("cors-allow-origin", "*", "ignored"), ("proxy-body-size", "8m", "served"),
+        ("proxy-body-size", "8Mi", "ignored"),
+        ("proxy-body-size", "9223372036854775807g", "ignored"),
+        ("proxy-read-timeout", "-1", "ignored"), ("app-root", "/", "ignored"),
+        ("auth-type", "basic", "closed"), ("auth-type", "digest", "closed"),
+        ("auth-secret", "a", "closed"),
+        ("rewrite-target", "/$2", "served"), ("rewrite-target", "/$cookie_a", "closed"),
+        ("rewrite-target", "/a\r\nb", "closed"),
+        ("ingress.kubernetes.io/rewrite-target", "/", "ignored"),
+        ("backend-protocol", "https", "served"), ("backend-protocol", "FCGI", "closed"),
+        ("proxy-ssl-verify", "on", "ignored"),
         ("cert-manager.io/issuer", "a", "served"),
         ("server-snippet", "deny all;", "closed"),
         ("server-snippet", "location /a { return 403; }", "closed"),
@@ -45,6 +57,29 @@ import Testing
             ? "closed" : !found.ignored.isEmpty ? "ignored" : "\(found.plainHTTP)"
         #expect(outcome == expected)
         #expect(found.allowed == nil)
+    }
+
+    @Test(arguments: [
+        ("users", true), ("own/users", true), ("other/users", false), ("../users", false),
+    ])
+    func `an Ingress names only Secrets of its namespace`(name: String, isValid: Bool) {
+        let annotations: JSON = [IngressSecret.annotationPrefix + "auth-secret": .string(name)]
+        let ingress = NetworkingV1.Ingress([
+            "metadata": ["namespace": "own", "annotations": annotations]
+        ])
+        #expect(IngressSecret.all(of: ingress).map(\.name) == (isValid ? ["users"] : []))
+    }
+
+    @Test(arguments: [
+        ("$2y$17$" + String(repeating: "a", count: 53), true),
+        ("$2y$31$" + String(repeating: "a", count: 53), false),
+        ("$6$rounds=999999999$a$b", false), ("$6$a$b", true), ("$apr1$cut", false),
+        ("plain", false), ("", false),
+    ])
+    func `a password hash has a known form and a bounded cost`(hash: String, isUsable: Bool) {
+        let secret = CoreV1.Secret(["data": ["ann": .string(Base64.encode(hash.utf8))]])
+        #expect(IngressSecret.Use.passwordMap.fits(secret) == isUsable)
+        #expect((IngressSecret.Use.passwordMap.flaw(in: secret) == nil) == isUsable)
     }
 
     @Test func `source ranges are addresses or CIDRs`() {

@@ -191,7 +191,7 @@ struct Consumers {
             taken: [])
         for service in services.all where policy.serves(service) { routes.listen(for: service) }
         _ = IngressRules(
-            all("Ingress").map(Resource.init), services: services, certificates: [:],
+            all("Ingress").map(Resource.init), services: services, secretFiles: [:],
             routes: &routes)
         routes.addCallees(among: services, on: "n1")
         for route in routes.configuration.routes.values {

@@ -1,4 +1,5 @@
 internal import Authorization
+internal import Kinds
 internal import NIOCore
 internal import Objects
 internal import Primitives
@@ -207,7 +208,7 @@ extension RequestAuthorizer {
             if references.contains("\(attributes.resource)/\(attributes.name)") { return true }
         }
         guard attributes.resource == "secrets" else { return false }
-        if try await isIngressCertificate(attributes) { return true }
+        if try await isIngressSecret(attributes) { return true }
         let accounts: RegistryKeys = RegistryKeys(
             group: "", resource: "serviceaccounts", isNamespaced: true)
         for reference in references where reference.hasPrefix("serviceaccounts/") {
@@ -252,27 +253,24 @@ extension RequestAuthorizer {
         return false
     }
 
-    /// The gateway of every node terminates TLS for every Ingress.
-    private func isIngressCertificate(_ secret: AccessAttributes) async throws(APIFailure) -> Bool {
+    /// The gateway of every node serves every Ingress.
+    private func isIngressSecret(_ secret: AccessAttributes) async throws(APIFailure) -> Bool {
         let keys: RegistryKeys = RegistryKeys(
             group: "networking.k8s.io", resource: "ingresses", isNamespaced: true)
         let found: RangeResponse = try await store.range(
             RangeRequest(keys.range(namespace: secret.namespace))
         ).answer
-        let isNamed: Bool = found.keyValues.contains { entry in
-            (StoredObject(entry.value)?.value(at: "spec.tls").arrayValue ?? []).contains {
-                NetworkingV1.IngressTLS($0).secretName == secret.name
-            }
-        }
-        guard isNamed else { return false }
-        // Or an Ingress could expose any Secret of its namespace.
+        let uses: [IngressSecret.Use] = found.keyValues.flatMap {
+            IngressSecret.all(of: NetworkingV1.Ingress((try? JSON(parsing: $0.value)) ?? .null))
+        }.filter { $0.name == secret.name }.map(\.use)
+        guard !uses.isEmpty else { return false }
         let secrets: RegistryKeys = RegistryKeys(group: "", resource: "secrets", isNamespaced: true)
         guard
             let stored = try await store.object(
                 secrets.key(namespace: secret.namespace, name: secret.name))
         else { return true }
-        let data: JSON? = StoredObject(stored.bytes)?.value(at: "data")
-        return data["tls.crt"] != nil
+        let content = CoreV1.Secret((try? JSON(parsing: stored.bytes)) ?? .null)
+        return uses.contains { $0.fits(content) }
     }
 }
 

@@ -37,6 +37,9 @@ package final class TLSContext: @unchecked Sendable {
     let isServer: Bool
     /// Set by `restrict`, before there is any connection.
     private(set) var check: CertificateCheck?
+    /// Set by `configureAsProxy`, before there is any connection.
+    private(set) var acceptsCommonName: Bool = false
+    private(set) var sendsServerName: Bool = true
     /// As ALPN has them, with a zero behind.
     private let protocols: UnsafeMutableBufferPointer<UInt8>
 
@@ -149,6 +152,22 @@ package final class TLSContext: @unchecked Sendable {
         try unsafe policy.restrict(pointer)
         check = try CertificateCheck(policy)
         if isServer { unsafe check?.install(in: pointer) }
+    }
+
+    /// Applies a reverse proxy's settings for its backends; only before the context is used. As in
+    /// nginx, a certificate without alternative names is then verified by its common name.
+    /// - Parameter ciphers: An OpenSSL cipher list for TLS 1.2.
+    package func configureAsProxy(
+        _ policy: TLSPolicy, ciphers: String?, verifyDepth: Int?, sendsServerName: Bool
+    ) throws(TLSFileError) {
+        defer { ERR_clear_error() }
+        try restrict(policy)
+        if let ciphers, unsafe SSL_CTX_set_cipher_list(pointer, ciphers) != 1 {
+            throw TLSFileError(path: "the cipher list", problem: "names no usable cipher")
+        }
+        if let verifyDepth { unsafe SSL_CTX_set_verify_depth(pointer, Int32(clamping: verifyDepth)) }
+        acceptsCommonName = true
+        self.sendsServerName = sendsServerName
     }
 
     /// Resumes the sessions of any process in which these files had the same content; only before the context is used.

@@ -66,9 +66,8 @@ final class TLSSession {
     private func expect(_ host: String) throws(TLSError) {
         defer { ERR_clear_error() }
         let rules = unsafe SSL_get0_param(ssl)
-        unsafe X509_VERIFY_PARAM_set_hostflags(
-            rules,
-            UInt32(X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
+        let subject: Int32 = context.acceptsCommonName ? 0 : X509_CHECK_FLAG_NEVER_CHECK_SUBJECT
+        unsafe X509_VERIFY_PARAM_set_hostflags(rules, UInt32(subject | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
         var address = Bytes(repeating: 0, count: 16)
         // What follows `%` names a network interface of this machine.
         let withoutZone = String(host.prefix { $0 != "%" })
@@ -82,7 +81,7 @@ final class TLSSession {
         // An empty name would mean that any will do, and a dot before it that any below it will.
         guard !name.isEmpty, !name.hasPrefix("."),
             unsafe X509_VERIFY_PARAM_set1_host(rules, name, name.utf8.count) == 1,
-            unsafe keelson_tls_set_server_name(ssl, name) == 1
+            unsafe !context.sendsServerName || keelson_tls_set_server_name(ssl, name) == 1
         else { throw .badHost(host) }
     }
 

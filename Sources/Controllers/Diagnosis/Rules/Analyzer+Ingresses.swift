@@ -1,3 +1,4 @@
+internal import Kinds
 internal import Objects
 internal import Planning
 internal import ResourceModel
@@ -22,7 +23,11 @@ extension Analyzer {
             checkClass(of: ingress)
             checkCertificates(of: ingress)
             checkConflictEvents(of: ingress)
-            if isBuiltIn { checkRestrictions(of: resource) }
+            // A tenant may not read IngressClasses, and knows the built-in one only by its name.
+            let hasBuiltInName: Bool =
+                !hasRead("IngressClass", in: "")
+                && IngressContract.className(of: resource) == "keelson"
+            if isBuiltIn || hasBuiltInName { checkRestrictions(of: resource) }
             if let backend = ingress.spec.defaultBackend {
                 check(backend, of: id, isBuiltIn: isBuiltIn)
             }
@@ -187,9 +192,27 @@ extension Analyzer {
     }
 
     private func checkRestrictions(of ingress: Resource) {
-        guard let refusal = IngressRestrictions(of: ingress).refusal else { return }
+        let restrictions = IngressRestrictions(of: ingress)
+        for secret in [restrictions.settings.passwords, restrictions.settings.backendSecret] {
+            if let secret { check(secret, of: ObjectID(ingress)) }
+        }
+        guard let refusal = restrictions.refusal ?? restrictions.invalidPath else { return }
         var finding = Finding(ObjectID(ingress), .notServed, refusal)
-        finding.suspects = [Suspect(finding.object, ["annotations"])]
+        finding.suspects = [Suspect(finding.object, ["annotations", "rules"])]
+        report(finding)
+    }
+
+    private func check(_ secret: IngressSecret, of ingress: ObjectID) {
+        let id: ObjectID = ingress.sibling("Secret", secret.name)
+        guard let found = require(id, for: ingress, fields: ["annotations"]) else { return }
+        let hasClientCertificate: Bool =
+            secret.use == .backend && CoreV1.Secret(found.json).data["tls.key"] != nil
+        let flaw: Finding? = snapshot.secretFlaws[id]?[secret.use].map {
+            Finding(id, .notServed, $0)
+        }
+        guard var finding = flaw ?? (hasClientCertificate ? certificateFinding(id, hosts: []) : nil)
+        else { return }
+        finding.suspects = [Suspect(id, ["data"]), Suspect(ingress, ["annotations"])]
         report(finding)
     }
 

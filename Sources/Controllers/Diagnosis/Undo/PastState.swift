@@ -1,3 +1,4 @@
+internal import Kinds
 package import Objects
 internal import Planning
 internal import ResourceModel
@@ -52,6 +53,9 @@ package struct PastState: Sendable {
         snapshot.pods = (byKind["Pod"] ?? []).map { PodGroup(Pod($0)) }
         // A certificate that has expired since then repairs nothing.
         snapshot.certificates = certificates.filter { present.now < $0.value.notAfter }
+        snapshot.secretFlaws = objects.filter { $0.key.kind == "Secret" }.mapValues {
+            IngressSecret.flaws(in: CoreV1.Secret($0.json))
+        }
         // History has no traffic. Assuming the present failures shows whether their cause was there.
         let failure = BackendFailure(status: 0, since: time, lastFailure: time, lastSuccess: nil)
         for report in present.backendReports where BackendFailure(report, at: present.now) != nil {

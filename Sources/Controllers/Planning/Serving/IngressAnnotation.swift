@@ -1,4 +1,5 @@
-/// What an annotation for another Ingress controller means (docs/reference/INGRESS.md).
+/// What an annotation for another Ingress controller means (docs/reference/INGRESS.md), unless
+/// `IngressSettings` implements it.
 enum IngressAnnotation: Sendable {
     case allowedSources
     case deniedSources

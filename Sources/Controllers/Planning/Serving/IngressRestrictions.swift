@@ -15,11 +15,17 @@ package struct IngressRestrictions: Sendable {
     package private(set) var ignored: [String] = []
     /// The annotations that may restrict access in a way that the gateway lacks. With any, no client is served.
     package private(set) var unenforceable: [String] = []
+    package private(set) var settings = IngressSettings()
+    /// Why a path that is meant as a regular expression cannot be matched as one.
+    package private(set) var invalidPath: String?
+    /// What each unenforceable setting should have been.
+    private var expectations: [String: String] = [:]
 
     /// Why no client is served; nil if all annotations can be enforced.
     package var refusal: String? {
-        unenforceable.first.map {
-            "The gateway cannot enforce the annotation \($0), so the rules respond with 403"
+        unenforceable.first.map { key in
+            "The gateway cannot enforce the annotation \(key), so the rules respond with 403"
+                + (expectations[key].map { ": expected \($0)" } ?? "")
         }
     }
 
@@ -38,12 +44,28 @@ package struct IngressRestrictions: Sendable {
         "proxy_send_timeout", "proxy_set_header", "server_tokens", "underscores_in_headers",
     ]
 
-    package init(of ingress: Resource) {
+    package init(of resource: Resource) {
+        let ingress = NetworkingV1.Ingress(resource.json)
         for key in ingress.metadata.annotations.entries.map(\.key).sorted() {
             guard let meaning = IngressAnnotation(key: key) else { continue }
-            if !read(ingress.annotation(key) ?? "", as: meaning, key: key) {
+            switch settings.read(key, of: ingress) {
+            case .honoured: break
+            case .ignored: ignored.append(key)
+            case .unenforceable(let expected):
                 unenforceable.append(key)
+                expectations[key] = expected
+            case nil:
+                if !read(ingress.annotation(key) ?? "", as: meaning, key: key) {
+                    unenforceable.append(key)
+                }
             }
+        }
+        for path in ingress.spec.rules.flatMap({ $0.http?.paths ?? [] }).map(\.path)
+        where settings.isRegex(path) {
+            guard let flaw = IngressSettings.flaw(inRegex: path) else { continue }
+            invalidPath =
+                "The path \(GoText.quoted(String(path.prefix(100)))) is not served, because it is not a usable RE2 expression: \(flaw)"
+            break
         }
     }
 

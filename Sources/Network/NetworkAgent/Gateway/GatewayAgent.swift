@@ -3,11 +3,12 @@ internal import Environment
 internal import Gateway
 internal import GatewayModel
 internal import HostSystem
+internal import Kinds
 package import Logging
 internal import Planning
 internal import Reconciliation
 internal import ResourceModel
-internal import ServiceModel
+package import ServiceModel
 internal import ServiceRules
 internal import Synchronization
 
@@ -15,7 +16,7 @@ internal import Synchronization
 /// sends it the routes, and writes what it reports to the API.
 package actor GatewayAgent {
     private static let publishMilliseconds: Int64 = 2_000
-    private static let certificateMilliseconds: Int64 = 5_000
+    private static let secretMilliseconds: Int64 = 5_000
 
     private let client: ObjectClient
     nonisolated let policy: any RoutePolicy
@@ -27,6 +28,7 @@ package actor GatewayAgent {
 
     private(set) var caches: [GroupVersionKind: ObjectCache] = [:]
     private var bridge: String?
+    private var trustedProxies: IngressSources?
     private var networkPolicies: NetworkPolicies = NetworkPolicies()
     private(set) var configuration: GatewayConfiguration
     private var control: GatewayControl?
@@ -41,9 +43,9 @@ package actor GatewayAgent {
     /// The listeners on the bridge. Those of the last run count from the start, so that the rules
     /// of a restarted server lead to the gateway without a gap.
     private let fronts: Mutex<[GatewayListener.Target: GatewayListener]>
-    private let secrets: IngressCertificates
-    private var certificates: [ObjectKey: IngressCertificates.Entry] = [:]
-    private var certificatesDue: MonotonicInstant?
+    private let secrets: IngressSecretFiles
+    private var secretFiles: [IngressSecret: IngressSecretFiles.Entry] = [:]
+    private var secretsDue: MonotonicInstant?
     private var problems: Set<IngressRules.Problem> = []
     private var toldProblems: Set<IngressRules.Problem> = []
     private let recorder: EventRecorder
@@ -67,8 +69,9 @@ package actor GatewayAgent {
         let stored: GatewayConfiguration =
             GatewayControl.storedConfiguration(in: directory) ?? GatewayConfiguration()
         configuration = stored
+        trustedProxies = stored.trustedProxies
         fronts = Mutex(Self.fronts(of: stored))
-        secrets = IngressCertificates(client: client, directory: directory + "/certificates")
+        secrets = IngressSecretFiles(client: client, directory: directory + "/certificates")
         recorder = EventRecorder(client: client, instance: node, clockwork: clockwork, log: log)
     }
 
@@ -165,6 +168,16 @@ package actor GatewayAgent {
         if !configuration.listeners.isEmpty { await refresh(services) }
     }
 
+    /// Sets the front proxies whose `X-Forwarded-` headers the Ingress believes.
+    package func trust(proxies: [IPv4Range], beside services: ServiceAgent) async {
+        let ranges: [ClosedRange<UInt32>] = proxies.map { $0.first.bits...$0.last.bits }
+        let new: IngressSources? =
+            ranges.isEmpty ? nil : IngressSources(allowed: ranges, denied: [])
+        guard new != trustedProxies else { return }
+        trustedProxies = new
+        await refresh(services)
+    }
+
     /// Most Services and EndpointSlices have nothing to do with the gateway.
     private func matters(_ change: ObjectCache.Change) -> Bool {
         let object: Resource
@@ -186,7 +199,7 @@ package actor GatewayAgent {
     private func tick(_ services: ServiceAgent) async {
         reports.send()
         let address: String? = await services.bridgeAddress?.description
-        let isRenewed: Bool = await renewCertificates()
+        let isRenewed: Bool = await renewSecrets()
         let others: [String: ClosedRange<UInt32>] = await Self.gateways(of: services.otherSubnets)
         let hasNewPeers: Bool = configuration.peers.map { $0.others != others } ?? false
         if address != bridge || status?.problems.isEmpty == false || isRenewed || hasNewPeers {
@@ -208,25 +221,27 @@ package actor GatewayAgent {
     }
 
     /// - Returns: whether any has changed.
-    private func renewCertificates() async -> Bool {
-        guard isListed, certificatesDue.map({ $0 <= clockwork.monotonic() }) ?? true else {
+    private func renewSecrets() async -> Bool {
+        guard isListed, secretsDue.map({ $0 <= clockwork.monotonic() }) ?? true else {
             return false
         }
-        certificatesDue = clockwork.monotonic().adding(milliseconds: Self.certificateMilliseconds)
-        let wanted: Set<ObjectKey> = IngressCertificates.secrets(of: ingresses)
-        certificates = certificates.filter { wanted.contains($0.key) }
+        secretsDue = clockwork.monotonic().adding(milliseconds: Self.secretMilliseconds)
+        let wanted: Set<IngressSecret> = IngressSecretFiles.secrets(of: ingresses)
+        secretFiles = secretFiles.filter { wanted.contains($0.key) }
         // Nothing is on its way to the disk while all are known.
-        if certificates.count == wanted.count {
-            let known: [String] = certificates.values.compactMap {
+        if secretFiles.count == wanted.count {
+            let known: [String] = secretFiles.values.compactMap {
                 if case .file(let path) = $0 { path } else { nil }
             }
             let served: [String: String] = configuration.ingress?.certificates ?? [:]
-            secrets.removeFiles(except: Set(known).union(served.values))
+            secrets.removeFiles(
+                except: Set(known).union(served.values).union(
+                    (configuration.ingress?.secretFiles ?? [:]).values))
         }
         var hasChanged: Bool = false
         for key in wanted {
-            guard let entry = await secrets.fetch(key), entry != certificates[key] else { continue }
-            certificates[key] = entry
+            guard let entry = await secrets.fetch(key), entry != secretFiles[key] else { continue }
+            secretFiles[key] = entry
             hasChanged = true
         }
         return hasChanged
@@ -247,8 +262,8 @@ package actor GatewayAgent {
     // MARK: The configuration
 
     package func refresh(_ services: ServiceAgent) async {
-        for key in IngressCertificates.secrets(of: ingresses) where certificates[key] == nil {
-            if let entry = await secrets.fetch(key) { certificates[key] = entry }
+        for key in IngressSecretFiles.secrets(of: ingresses) where secretFiles[key] == nil {
+            if let entry = await secrets.fetch(key) { secretFiles[key] = entry }
         }
         let subnets: [IPv4Range] = await services.otherSubnets
         let network: NodeNetwork? = await services.nodeNetwork
@@ -268,17 +283,18 @@ package actor GatewayAgent {
         for service in served { routes.listen(for: service) }
         let ours: [Resource] = ingresses
         let rules: IngressRules = IngressRules(
-            ours, services: all, certificates: certificates, routes: &routes)
+            ours, services: all, secretFiles: secretFiles, routes: &routes)
         problems = rules.problems
         if !ours.isEmpty { routes.configuration.ingress = rules.table }
         // Until a Secret can be read, its hosts keep the certificate that they have.
-        if IngressCertificates.secrets(of: ours).contains(where: { certificates[$0] == nil }) {
+        if IngressSecretFiles.secrets(of: ours).contains(where: { secretFiles[$0] == nil }) {
             let old: [String: String] = configuration.ingress?.certificates ?? [:]
             routes.configuration.ingress?.certificates.merge(old) { new, _ in new }
         }
         if all[IngressContract.service]?.annotation("keelson.dev/access-log") == "true" {
             routes.configuration.logsRequests = true
         }
+        routes.configuration.trustedProxies = trustedProxies
         routes.addCallees(among: all, on: node)
         if let network, !served.isEmpty {
             routes.configuration.peers = PeerNetwork(

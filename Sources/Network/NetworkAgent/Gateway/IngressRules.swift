@@ -1,4 +1,5 @@
 internal import GatewayModel
+internal import Kinds
 internal import Planning
 internal import ResourceModel
 
@@ -11,39 +12,72 @@ struct IngressRules {
         var message: String
     }
 
+    private static let challengePath: String = "/.well-known/acme-challenge/"
     private static let nowhere: GatewayListener.Target = .route(key: "", port: "")
 
     private(set) var table: IngressTable = IngressTable()
     private(set) var problems: Set<Problem> = []
 
+    private var regexes: [String] = []
+    private var options: [IngressOptions] = []
+    private var files: [String: String] = [:]
+    private var appRoots: [String: String] = [:]
     private let hosts: IngressHosts
     /// The host patterns that some Ingress lists under `tls`.
     private let tlsHosts: Set<String>
+    /// The namespaces and hosts for which some Ingress uses regular expressions.
+    private var regexHosts: Set<[String]> = []
     /// The target of the first rule for each host, path and way of matching.
     private var targets: [[String]: GatewayListener.Target] = [:]
 
     /// Of two Ingresses with the same rule, the older wins.
     init(
         _ ingresses: [Resource], services: ObjectCache,
-        certificates: [ObjectKey: IngressCertificates.Entry], routes: inout GatewayRoutes
+        secretFiles: [IngressSecret: IngressSecretFiles.Entry], routes: inout GatewayRoutes
     ) {
         hosts = IngressHosts(ingresses, entry: services[IngressContract.service])
         tlsHosts = Set(
             ingresses.flatMap { NetworkingV1.Ingress($0.json).spec.tls.flatMap(\.hosts) })
         table.tenants = hosts.tenants
-        for ingress in ingresses.sorted(by: { ($0.creation, $0.key) < ($1.creation, $1.key) }) {
-            addRules(of: ingress, services, &routes)
-            addCertificates(of: ingress, certificates)
+        let ordered: [(ingress: Resource, restrictions: IngressRestrictions)] =
+            ingresses.sorted { ($0.creation, $0.key) < ($1.creation, $1.key) }.map {
+                ($0, IngressRestrictions(of: $0))
+            }
+        for (ingress, restrictions) in ordered
+        where restrictions.settings.usesRegex || restrictions.settings.rewriteTarget != nil {
+            regexHosts.formUnion(
+                NetworkingV1.Ingress(ingress.json).spec.rules.map { [ingress.namespace, $0.host] })
         }
+        for (ingress, restrictions) in ordered {
+            report(restrictions, of: ingress)
+            addRules(of: ingress, restrictions, services, &routes)
+            addCertificates(of: ingress, secretFiles)
+            for case let secret? in [
+                restrictions.settings.passwords, restrictions.settings.backendSecret,
+            ] {
+                switch secretFiles[secret] {
+                case .file(let path): files[secret.id] = path
+                case .unusable(let why):
+                    note(
+                        "InvalidSecret",
+                        "The rules respond with 503, because Secret \(secret.name) \(why)", ingress)
+                // Until the Secret can be read, the gateway keeps the file that it has.
+                case nil: files[secret.id] = routes.previous.ingress?.secretFiles?[secret.id]
+                }
+            }
+        }
+        table.secretFiles = files.isEmpty ? nil : files
+        table.appRoots = appRoots.isEmpty ? nil : appRoots
+        table.regexes = regexes.isEmpty ? nil : regexes
+        table.options = options.isEmpty ? nil : options
     }
 
     /// An Ingress that is withheld keeps its rules, which refuse: its requests must not fall
     /// through to a shorter path.
     private mutating func addRules(
-        of ingress: Resource, _ services: ObjectCache, _ routes: inout GatewayRoutes
+        of ingress: Resource, _ restrictions: IngressRestrictions, _ services: ObjectCache,
+        _ routes: inout GatewayRoutes
     ) {
-        let restrictions = IngressRestrictions(of: ingress)
-        report(restrictions, of: ingress)
         let isServed: Bool = restrictions.unenforceable.isEmpty
         let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
         var wanted: [(String, NetworkingV1.HTTPIngressPath?, NetworkingV1.IngressBackend)] = []
@@ -52,6 +86,7 @@ struct IngressRules {
             guard mayServe(host, ingress) else { continue }
             wanted += (rule.http?.paths ?? []).map { (host, $0, $0.backend) }
             if let backend = spec.defaultBackend { wanted.append((host, nil, backend)) }
+            if isServed { appRoots[host] = appRoots[host] ?? restrictions.settings.appRoot }
         }
         if let backend = spec.defaultBackend { wanted.append(("", nil, backend)) }
         for (host, path, backend) in wanted {
@@ -67,27 +102,80 @@ struct IngressRules {
                     allowed: restrictions.allowed, denied: restrictions.denied)
                 rule.plainHTTP = handling(
                     restrictions.plainHTTP, of: rule, hasTLS: !spec.tls.isEmpty)
+                guard apply(restrictions, to: &rule) else { continue }
             } else {
+                // Its expression keeps it ahead of the shorter expressions of other Ingresses.
+                if IngressSettings.looksLikeRegex(text) {
+                    var exact: IngressTable.Rule = rule
+                    exact.refusal = .path
+                    if addRegex(to: &exact) { table.rules.append(exact) }
+                }
                 rule.withhold(isPattern: isPattern)
             }
-            guard path == nil || claim(rule, for: ingress) else { continue }
-            if rule.sources != nil {
-                // Other clients are refused under every spelling of the path. The gateway of an
-                // earlier release does not know `sources`, and so refuses all.
-                var (literal, pattern): (IngressTable.Rule, IngressTable.Rule) = (rule, rule)
-                literal.refusal = .path
-                pattern.withhold(isPattern: isPattern)
-                table.rules += pattern == literal ? [literal] : [literal, pattern]
-            }
-            table.rules.append(rule)
+            if path == nil || claim(rule, for: ingress) { append(rule, isPattern: isPattern) }
         }
+    }
+
+    /// Gives a rule its regular expression and options.
+    /// - Returns: false if it is left out, because its path is no usable expression.
+    private mutating func apply(
+        _ restrictions: IngressRestrictions, to rule: inout IngressTable.Rule
+    ) -> Bool {
+        let looksLikeRegex: Bool = IngressSettings.looksLikeRegex(rule.path)
+        // cert-manager can add its solver to the site's own Ingress, whose options are not meant for it.
+        guard looksLikeRegex || !rule.path.hasPrefix(Self.challengePath) else { return true }
+        var wanted = IngressOptions(restrictions)
+        if !rule.path.isEmpty, restrictions.settings.isRegex(rule.path) {
+            guard addRegex(to: &rule) else {
+                let isProtected: Bool = wanted.authentication != nil || rule.sources != nil
+                (rule.sources, rule.target) = (nil, Self.nowhere)
+                rule.withhold(isPattern: true)
+                return isProtected
+            }
+        } else if looksLikeRegex, regexHosts.contains([rule.namespace ?? "", rule.host]) {
+            // In ingress-nginx, one Ingress turns expressions on for all paths of its host.
+            _ = addRegex(to: &rule)
+        }
+        if rule.regex == nil || wanted.rewriteTarget == rule.path { wanted.rewriteTarget = nil }
+        if wanted.authentication?.exempt != nil {
+            rule.sources = IngressSources(allowed: nil, denied: restrictions.denied)
+        }
+        guard wanted != IngressOptions() else { return true }
+        if options.last != wanted { options.append(wanted) }
+        rule.options = options.count - 1
+        return true
+    }
+
+    private mutating func addRegex(to rule: inout IngressTable.Rule) -> Bool {
+        guard IngressSettings.flaw(inRegex: rule.path) == nil else { return false }
+        rule.regex = regexes.count
+        regexes.append(rule.path + (rule.isExact ? "$" : ""))
+        return true
+    }
+
+    /// A protected rule covers every spelling of its path. The gateway of an earlier release knows
+    /// only `refusal`, and so refuses all its clients.
+    private mutating func append(_ given: IngressTable.Rule, isPattern: Bool) {
+        var rule: IngressTable.Rule = given
+        if let index = rule.options, options[index].authentication != nil {
+            rule.refusal = isPattern ? .pattern : .path
+            if rule.regex != nil { rule.withhold(isPattern: true) }
+        } else if rule.sources != nil {
+            var literal: IngressTable.Rule = rule
+            literal.options = nil
+            var pattern: IngressTable.Rule = literal
+            literal.refusal = .path
+            pattern.withhold(isPattern: isPattern)
+            table.rules += pattern == literal ? [literal] : [literal, pattern]
+        }
+        table.rules.append(rule)
     }
 
     private func handling(
         _ wanted: IngressRestrictions.PlainHTTP, of rule: IngressTable.Rule, hasTLS: Bool
     ) -> IngressTable.PlainHTTP? {
         // A host has no certificate until its HTTP-01 challenge is answered.
-        guard wanted == .refused || !rule.path.hasPrefix("/.well-known/acme-challenge/") else {
+        guard wanted == .refused || !rule.path.hasPrefix(Self.challengePath) else {
             return nil
         }
         return switch wanted {
@@ -101,13 +189,15 @@ struct IngressRules {
     }
 
     private mutating func addCertificates(
-        of ingress: Resource, _ certificates: [ObjectKey: IngressCertificates.Entry]
+        of ingress: Resource, _ secretFiles: [IngressSecret: IngressSecretFiles.Entry]
     ) {
         let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
         let served: [String] = spec.rules.map(\.host)
         for entry in spec.tls where !entry.secretName.isEmpty {
             let name: String = entry.secretName
-            switch certificates[ObjectKey(ingress.namespace, name)] {
+            switch secretFiles[
+                IngressSecret(namespace: ingress.namespace, name: name, use: .certificate)]
+            {
             case .file(let path):
                 let named: [String] = entry.hosts
                 for host in !named.isEmpty ? named : !served.isEmpty ? served : [""] {
@@ -136,7 +226,10 @@ struct IngressRules {
             targets[key] = rule.target
             return true
         }
-        guard rival != rule.target || rule.sources != nil || rule.plainHTTP != nil else {
+        guard
+            rival != rule.target || rule.sources != nil || rule.plainHTTP != nil
+                || rule.options != nil
+        else {
             return false
         }
         note("RuleConflict", "An earlier rule serves \(rule.host)\(rule.path)", ingress)
@@ -186,7 +279,7 @@ struct IngressRules {
     }
 
     private mutating func report(_ restrictions: IngressRestrictions, of ingress: Resource) {
-        if let refusal = restrictions.refusal {
+        if let refusal = restrictions.refusal ?? restrictions.invalidPath {
             note("NotServed", refusal, ingress)
         } else if !restrictions.ignored.isEmpty {
             note(

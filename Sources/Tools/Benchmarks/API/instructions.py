@@ -102,12 +102,13 @@ class Backend(http.server.BaseHTTPRequestHandler):
 
 def measure_gateway(program: str, counter: Counter) -> None:
     port: int = servers.free_port()
+    ingress_port: int = servers.free_port()
 
-    def call() -> bool:
+    def call(port: int) -> bool:
         return f"{COUNT} 2xx" in subprocess.run(["h2load", "--h1", f"-n{COUNT}", f"http://127.0.0.1:{port}/"], capture_output=True, text=True).stdout
 
-    def demand() -> None:
-        if not call():
+    def demand(port: int) -> None:
+        if not call(port):
             raise RuntimeError("a request through the gateway failed")
 
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Backend) as backend:
@@ -116,10 +117,13 @@ def measure_gateway(program: str, counter: Counter) -> None:
         route: dict[str, object] = {"namespace": "n", "name": "web", "model": "", "mainPort": "http", "http2Ports": [], "shares": {"": 100},
                                     "replicas": [replica], "queueLimit": 0, "queueSeconds": 120}
         listener: dict[str, object] = {"address": "127.0.0.1", "port": port, "target": {"route": {"key": "n/web", "port": "http"}}}
-        (counter.directory / "routes.json").write_text(json.dumps({"routes": {"n/web": route}, "listeners": [listener]}))
+        entry: dict[str, object] = {"address": "127.0.0.1", "port": ingress_port, "target": {"ingress": {"usesTLS": False}}}
+        ingress: dict[str, object] = {"certificates": {}, "rules": [{"host": "", "path": "/", "isExact": False, "target": listener["target"]}]}
+        (counter.directory / "routes.json").write_text(json.dumps({"routes": {"n/web": route}, "listeners": [listener, entry], "ingress": ingress}))
         with counter.running(program, "model-gateway", str(counter.directory)) as child:
-            child.until("a response", call, patience=300)
-            counter.count("gateway request", COUNT, demand)
+            for what, each in ("gateway request", port), ("Ingress request", ingress_port):
+                child.until("a response", partial(call, each), patience=300)
+                counter.count(what, COUNT, partial(demand, each))
         backend.shutdown()
 
 

@@ -393,6 +393,48 @@ class Framing(Case):
                 response.begin()
                 self.assertEqual(response.read(), b"A: 1\nHost: h\nContent-Length: 1\nvia: 1.1 keelson\n\n")
 
+    def connect_through(self, request):
+        """Both ends of a request that has reached its replica."""
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        self.route({}, replicas=[{"address": "127.0.0.1", "revision": "", "ports": {"http": server.getsockname()[1]}}])
+        client = self.enterContext(socket.create_connection(("127.0.0.1", self.port)))
+        client.sendall(request)
+        replica = self.enterContext(server.accept()[0])
+        replica.recv(65536)
+        return client, replica
+
+    def test_a_half_closed_client_gets_a_late_response_and_one_that_left_ends_its_request(self):
+        head, rest = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", b"4\r\nlate\r\n0\r\n\r\n"
+        for has_begun, leaves in (False, False), (False, True), (True, False), (True, True):
+            client, replica = self.connect_through(b"GET / HTTP/1.1\r\nHost: h\r\n\r\n")
+            response = http.client.HTTPResponse(client)
+            if has_begun:
+                replica.sendall(head)
+                response.begin()
+            if leaves:
+                response.close()
+                client.close()
+                self.assertEqual(replica.recv(1), b"")
+                continue
+            client.shutdown(socket.SHUT_WR)
+            # The probe shows that the gateway has seen the end of the input.
+            client.recv(1, socket.MSG_PEEK)
+            replica.sendall(rest if has_begun else head + rest)
+            response.begin()
+            self.assertEqual((response.status, response.read(), client.recv(1)), (200, b"late", b""))
+
+    def test_a_half_close_passes_through_a_tunnel(self):
+        upgrade = b"Connection: Upgrade\r\nUpgrade: x\r\n\r\n"
+        for request in b"\x16hello", b"GET / HTTP/1.1\r\nHost: h\r\n" + upgrade:
+            client, replica = self.connect_through(request)
+            replica.sendall(b"HTTP/1.1 101 OK\r\n" + upgrade)
+            client.recv(65536)
+            client.shutdown(socket.SHUT_WR)
+            self.assertEqual(replica.recv(1), b"")
+            replica.sendall(b"late")
+            replica.close()
+            self.assertEqual((client.recv(9), client.recv(1)), (b"late", b""))
+
     def test_other_protocols_pass_through(self):
         with socket.create_server(("127.0.0.1", 0)) as server:
             replica = {"address": "127.0.0.1", "revision": "", "ports": {"http": server.getsockname()[1]}}

@@ -110,6 +110,7 @@ let unsafeFiles: [String] = [
     "Sources/Network/Gateway/GatewayServer.swift",
     "Sources/Network/Gateway/HTTP1Link.swift",
     "Sources/Network/Gateway/HTTP2Link.swift",
+    "Sources/Network/Gateway/Ingress/HtpasswdHash.swift",
     "Sources/Network/Gateway/ListenerHandover.swift",
     "Sources/Network/Gateway/MessageHead+Editing.swift",
     "Sources/Network/Gateway/MessageHead+Forwarding.swift",

@@ -37,7 +37,7 @@ enum IngressTraffic {
     static func log(_ request: MessageHead, to route: Route, status: Int?, microseconds: Int64) {
         let line: JSON = [
             "time": .string(Timestamp.text(seconds: HostClock.unixSeconds)),
-            "client": .string(request.origin?.address ?? ""), "method": .string(request.method),
+            "client": .string(request["x-real-ip"] ?? ""), "method": .string(request.method),
             "host": .string(request["host"] ?? ""),
             "path": .string(String(request.path.prefix(1_000))),
             "status": .integer(Int64(status ?? 0)), "microseconds": .integer(microseconds),

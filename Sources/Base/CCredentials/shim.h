@@ -37,6 +37,20 @@ static inline int keelson_bcrypt(
     return is_hash;
 }
 
+/* Whether a password has a hash in any format of crypt(3). 0 also without libxcrypt. */
+static inline int keelson_crypt_matches(const char *password, const char *hash) {
+    enum { scratch_size = 32768 };
+    char *(*make_hash)(const char *, const char *, void *, int) = keelson_crypt_function("crypt_rn");
+    void *scratch = make_hash == NULL ? NULL : calloc(1, scratch_size);
+    if (scratch == NULL) return 0;
+    const char *found = make_hash(password, hash, scratch, scratch_size);
+    size_t size = strlen(hash);
+    int matches = found != NULL && strlen(found) == size && CRYPTO_memcmp(found, hash, size) == 0;
+    OPENSSL_cleanse(scratch, scratch_size);
+    free(scratch);
+    return matches;
+}
+
 static inline int keelson_no_passphrase(char *buffer, int size, int writes, void *context) {
     (void)buffer, (void)size, (void)writes, (void)context;
     return -1;
