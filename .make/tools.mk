@@ -52,6 +52,9 @@ PLAYWRIGHT := 'playwright~=1.66.0' 'axe-playwright-python~=0.1.8'
 # ManifestSets fetch over SSH, and decrypt with age keys.
 TEST_PACKAGES += age openssh-client
 
+# htpasswd, and the libraries of rsyslog and nginx.
+TEST_PACKAGES += apache2-utils libestr0 libfastjson4 libpcre2-8-0
+
 # `make faults` slows a disk down with strace.
 TEST_PACKAGES += strace
 
@@ -92,6 +95,7 @@ tools: test-deps clients seaweedfs ## Fetches etcd, Kubernetes and their clients
 	    && dpkg-deb -x prom*.deb promtool && rm prom*.deb)
 	@[ -d $(TOOLS)/alertmanager ] || (cd $(TOOLS) && apt-get download prometheus-alertmanager \
 	    && dpkg-deb -x prometheus-alertmanager*.deb alertmanager && rm prometheus-alertmanager*.deb)
+	@$(foreach package,lego nginx pebble rsyslog,$(call unpack,$(package)) &&) true
 	@[ -d $(TOOLS)/playwright ] || $(PINNED_PIP) --target $(TOOLS)/playwright $(PLAYWRIGHT)
 	@[ -s $(TOOLS)/cri.proto ] || $(MACHINE)/debian.py trixie golang-github-kubernetes-cri-api \
 	    $(TOOLS)/cri.proto '*/pkg/apis/runtime/v1/api.proto'
@@ -115,12 +119,13 @@ define conda
 	else echo "micromamba is not installed: tests that need $(1) will be skipped"; fi
 endef
 
-# nginx is only unpacked: installing it would start a web server on this machine.
-application-tools: tools ## Fetches nginx, Redis, PostgreSQL and Patroni for the suites named Full...
+# Shell that only unpacks a Debian package in $(TOOLS): installing it could start a server on this machine.
+unpack = { [ -d $(TOOLS)/$(1) ] || (cd $(TOOLS) && apt-get download $(1) && dpkg-deb -x $(1)_*.deb $(1) && rm $(1)_*.deb); }
+
+application-tools: tools ## Fetches Redis, PostgreSQL and Patroni for the suites named Full...
 	@[ -d $(TOOLS)/patroni ] || $(PINNED_PIP) --target $(TOOLS)/patroni 'patroni[etcd3]~=4.0' psycopg2-binary
 	@$(call conda,postgresql,postgresql=17)
 	@$(call install,redis-tools)
-	@[ -d $(TOOLS)/nginx ] || (cd $(TOOLS) && apt-get download nginx && dpkg-deb -x nginx_*.deb nginx && rm nginx_*.deb)
 
 SMOLLM := https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/main
 model-servers: tools ## Fetches MLServer, MLflow, ONNX Runtime and llama.cpp for the suites named Full...

@@ -145,9 +145,9 @@ int keelson_bind_mount(const char *source, const char *target) {
 }
 
 int keelson_mount_tmpfs(const char *target, int64_t size_bytes) {
-    char options[64] = "mode=0777";
+    char options[64] = "mode=1777";
     if (size_bytes > 0) {
-        snprintf(options, sizeof options, "mode=0777,size=%lld", (long long)size_bytes);
+        snprintf(options, sizeof options, "mode=1777,size=%lld", (long long)size_bytes);
     }
     return mount("tmpfs", target, "tmpfs", MS_NOSUID | MS_NODEV, options);
 }

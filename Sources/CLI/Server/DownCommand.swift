@@ -84,6 +84,7 @@ struct DownCommand: ParsableCommand {
             if purges { try await ContainerdHost.purge(nodeDirectory: directory) }
         }
         guard purges else { return }
+        try KubeletLogPaths(nodeDirectory: directory).purge()
         try await runBlocking { try PodNetworkHost(nodeDirectory: directory).purge() }
     }
 

@@ -64,6 +64,7 @@ struct ImageCommand: ParsableCommand {
         private func respondingClient() async throws -> CRIClient? {
             var sockets: [String] = HostFiles.names(in: ContainerdPaths.runRoot)
                 .map { "\(ContainerdPaths.runRoot)/\($0)/containerd.sock" }
+                .filter { HostFiles.status($0) != nil }
             if let endpoint {
                 sockets = [try RuntimeFlags.socket(endpoint)]
             } else if let dataDirectory {

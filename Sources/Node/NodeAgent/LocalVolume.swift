@@ -63,6 +63,7 @@ extension ContainerFactory {
             else { return nil }
             throw delay(await node.mounts.obstacle(toStarting: uid) ?? obstacle)
         }
+        if volume.spec.local != nil { localClaims.insert(name) }
         guard let local = LocalVolume(volume, settings) else { return try storage(of: volume) }
         if let obstacle = await node.volumes.obstacle(toUsing: volume.json) ?? local.obstacle {
             throw delay(obstacle)

@@ -29,6 +29,7 @@ package actor NodeService {
     private let services: ServiceAgent?
     private let driver: (any VolumeDriver)?
     private let devices: DeviceManager
+    private let logPaths: KubeletLogPaths?
     let recorder: EventRecorder
     let volumes: VolumeAgent
     let mounts: MountManager
@@ -69,6 +70,9 @@ package actor NodeService {
         self.log = log
         self.services = services
         self.driver = driver
+        logPaths =
+            settings.showsKubeletLogPaths && runtime.images != nil
+            ? KubeletLogPaths(nodeDirectory: settings.dataFolder) : nil
         devices = DeviceManager(settings: settings, client: client, clockwork: clockwork, log: log)
         recorder = EventRecorder(
             client: client, instance: settings.name, clockwork: clockwork, log: log)
@@ -102,6 +106,8 @@ package actor NodeService {
             setAside: volumes.keepDeleted, notice: { [mounts] in await mounts.notice($0) })
         let usage = UsageReporter(meter: settings.meter, runtime: runtime, clockwork: clockwork)
         await driver?.open()
+        // Each pod whose log cannot be linked gets an Event.
+        try? logPaths?.prepare()
         await withDiscardingTaskGroup { group in
             group.addTask { [heart] in await heart.run(taking: usage.outbox) }
             group.addTask { await pressure.run { Array(await self.workers.values) } }
@@ -113,7 +119,10 @@ package actor NodeService {
             group.addTask { await self.followNodeAddress() }
             group.addTask { await usage.run() }
             group.addTask { await self.driver?.run() }
-            if settings.hasDevicePlugins { group.addTask { await self.devices.run() } }
+            if settings.hasDevicePlugins {
+                group.addTask { await self.devices.run() }
+                group.addTask { await self.devices.servePodResources { await self.activePods() } }
+            }
             group.addTask { await self.mounts.run() }
             group.addTask { await informer.run { await self.learn($0) } }
             group.addTask { await self.passOnChanges() }
@@ -276,6 +285,7 @@ package actor NodeService {
             devices: devices, volumes: volumes, mounts: mounts, recorder: recorder,
             clockwork: clockwork, log: log)
         parts.activePods = { [weak self] in await self?.activePods() ?? [] }
+        parts.logPaths = logPaths
         let worker = PodWorker(pod, address: address, on: parts, pace: pace)
         let rejection: (reason: String, message: String)? = await rejection(of: pod)
         guard workers[uid] == nil else { return await hand(pod) }
@@ -362,6 +372,8 @@ package actor NodeService {
                 }
             }
         }
+        // It is tried again when a pod is deleted.
+        try? logPaths?.prune()
     }
 
     private func passOnChanges() async {

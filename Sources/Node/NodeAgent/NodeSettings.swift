@@ -25,6 +25,10 @@ package struct NodeSettings: Sendable {
     package var addedMetrics: [@Sendable () async -> String] = []
     /// Whether the node listens for device plugins.
     package var hasDevicePlugins: Bool = true
+    /// Whether a node with a container engine links its pods' logs into the machine's /var/log.
+    package var showsKubeletLogPaths: Bool = false
+    /// Names that the nodes of one machine share, and where each leads for this node's pods.
+    package var hostPathAliases: [String: String] = [:]
     let meter: NodeMetricsRecorder = NodeMetricsRecorder()
     /// The name of the built-in pause image.
     package var pauseImage: String = ""

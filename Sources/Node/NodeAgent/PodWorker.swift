@@ -27,6 +27,7 @@ struct NodeParts: Sendable {
     let log: Logger
     /// The node's pods that have not ended, with the resources that they have.
     var activePods: @Sendable () async -> [JSON] = { [] }
+    var logPaths: KubeletLogPaths?
 
     var now: Duration { .nanoseconds(clockwork.monotonic().nanoseconds) }
 }
@@ -121,7 +122,10 @@ actor PodWorker {
             InjectedFault.strike(life.pod, in: "node")
         #endif
         switch effect {
-        case .observe: return .observed(try await observe())
+        case .observe:
+            let view: RuntimeView = try await observe()
+            await factory.linkLogs(of: view.containers)
+            return .observed(view)
         case .record(let note):
             var event = EventNote(
                 about: Resource(life.pod).reference, uid: uid,
@@ -154,6 +158,8 @@ actor PodWorker {
         case .allocate(let wanted): return .allocated(wanted, refusal: await refusal(of: wanted))
         case .resize(let run, let resources): try await resize(run, to: resources)
         case .removeContainer(let run):
+            // A read-only /var/log must not hold up the pod; the next `prune` tries again.
+            try? node.logPaths?.unlink(run.logPath, containerID: run.id)
             // An attempt that is created anew writes to the same file.
             try PodFolders.removeLog(LogPolicy(path: run.logPath))
             try await runtime.removeContainer(run.id)
@@ -178,6 +184,7 @@ actor PodWorker {
             }
             try PodFolders.remove(factory.folder)
             try PodFolders.remove(factory.logFolder)
+            try? node.logPaths?.prune()
         case .pull(let name, let image):
             group.addTask { await self.take(.pulled(container: name, image: image, self.pull(image))) }
         case .stop(let stop): group.addTask { await self.stop(stop) }

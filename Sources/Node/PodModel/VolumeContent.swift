@@ -10,6 +10,9 @@ package struct VolumeFile: Sendable, Equatable {
     package var bytes: Bytes
     /// The permission bits.
     package var mode: UInt32
+    /// Its owner and group; nil for those of the node.
+    package var user: UInt32?
+    package var group: UInt32?
 
     /// A file.
     package init(path: String, bytes: Bytes, mode: UInt32 = 0o644) {
@@ -125,6 +128,7 @@ package enum VolumeContent: Sendable, Equatable {
         _ projected: JSON, of pod: JSON, _ sources: VolumeSources, _ surroundings: PodSurroundings
     ) throws(ConfigurationFailure) -> [VolumeFile] {
         var all: FileList = FileList()
+        let credentials = CredentialFiles(of: Pod(pod), defaultMode: mode(projected["defaultMode"]) ?? 0o644)
         for source in projected["sources"].arrayValue ?? [] {
             guard let member = source.objectValue?.members.first(where: { !$0.value.isNull })
             else { continue }
@@ -137,29 +141,20 @@ package enum VolumeContent: Sendable, Equatable {
             case "secret": try all.append(files(part, sources.secrets[name], "secret", name, "secret"))
             case "downwardAPI": try all.append(files(part, of: pod, surroundings))
             case "clusterTrustBundle":
-                try all.append(
-                    VolumeFile(
-                        path: try path(part), bytes: try TrustBundles.file(part, among: sources.trustBundles),
-                        mode: mode(part["defaultMode"]) ?? 0o644))
+                try all.append(credentials.file(at: path(part), TrustBundles.file(part, among: sources.trustBundles)))
             case "podCertificate":
                 let source = CoreV1.PodCertificateProjection(member.value)
                 guard let credential = sources.credentials[PodCredential.id(of: source)] else {
                     throw ConfigurationFailure("no pod certificate was issued")
                 }
                 for file in credential.files(for: source) {
-                    try all.append(
-                        VolumeFile(
-                            path: try path(["path": .string(file.path)]), bytes: Bytes(file.text.utf8),
-                            mode: mode(part["defaultMode"]) ?? 0o644))
+                    try all.append(credentials.file(at: path(["path": .string(file.path)]), Bytes(file.text.utf8)))
                 }
             case "serviceAccountToken":
                 guard let token = sources.tokens[TokenProjection(part)] else {
                     throw ConfigurationFailure("no ServiceAccount token was issued")
                 }
-                try all.append(
-                    VolumeFile(
-                        path: try path(part), bytes: Bytes(token.utf8),
-                        mode: mode(part["defaultMode"]) ?? 0o644))
+                try all.append(credentials.file(at: path(part), Bytes(token.utf8)))
             default:
                 throw ConfigurationFailure("projected volume source \(member.name) is not supported")
             }
@@ -240,6 +235,28 @@ package enum VolumeContent: Sendable, Equatable {
 
     private static func mode(_ value: JSON?) -> UInt32? {
         value.integerValue.map { UInt32(truncatingIfNeeded: $0) & 0o777 }
+    }
+}
+
+/// As under the kubelet, tokens, keys and trust bundles are private if it is known who reads them:
+/// the pod's `fsGroup`, or the one user that all its containers run as.
+private struct CredentialFiles {
+    private let user: UInt32?
+    private let mode: UInt32
+
+    init(of pod: Pod, defaultMode: UInt32) {
+        let shared: CoreV1.PodSecurityContext? = pod.spec.securityContext
+        let users: [UInt32?] = (pod.spec.initContainers + pod.spec.containers).map {
+            ($0.securityContext?.runAsUser ?? shared?.runAsUser).flatMap { UInt32(exactly: $0) }
+        }
+        user = Set(users).count == 1 ? users[0] : nil
+        mode = user != nil || shared?.fsGroup != nil ? 0o600 : defaultMode
+    }
+
+    func file(at path: String, _ bytes: Bytes) -> VolumeFile {
+        var file = VolumeFile(path: path, bytes: bytes, mode: mode)
+        file.user = user
+        return file
     }
 }
 

@@ -55,6 +55,23 @@ import Testing
         #expect(failure?.description == message)
     }
 
+    @Test(arguments: [
+        (#""containers": [{}]"#, "644 -"),
+        (#""securityContext": {"fsGroup": 2}, "containers": [{}]"#, "600 -"),
+        (#""securityContext": {"runAsUser": 7}, "containers": [{}, {}]"#, "600 7"),
+        (#""initContainers": [{}], "containers": [{"securityContext": {"runAsUser": 7}}]"#, "644 -"),
+    ])
+    func `a token is private if its reader is known`(_ spec: String, _ expected: String) throws {
+        let token: JSON = ["path": "token"]
+        var sources = VolumeSources()
+        sources.tokens[TokenProjection(token)] = "text"
+        let content = try VolumeContent(
+            ["projected": ["sources": [["serviceAccountToken": token]]]],
+            of: JSON(parsing: "{\"spec\": {\(spec)}}"), sources, PodSurroundings())
+        let files: [VolumeFile] = if case .files(let files) = content { files } else { [] }
+        #expect(files.map { "\(String($0.mode, radix: 8)) \($0.user?.description ?? "-")" } == [expected])
+    }
+
     @Test func `folders are the pod's or the machine's`() throws {
         #expect(try content(#"{"emptyDir": {}}"#) == .empty)
         let host = try content(#"{"hostPath": {"path": "/data", "type": "Directory"}}"#)

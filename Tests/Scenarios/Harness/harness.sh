@@ -21,6 +21,7 @@ DATA=$T/.keelson/server
 declare -A PIDS=()
 if [ -z "${HOST_NETWORK:-}" ]; then
     mount -t tmpfs tmpfs /run
+    mount -t tmpfs -o mode=755 tmpfs /var/log
     mkdir -p /var/lib/cni && mount -t tmpfs tmpfs /var/lib/cni
     ip link set lo up
 fi

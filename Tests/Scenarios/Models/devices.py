@@ -61,6 +61,10 @@ def devices_are_counted_allocated_and_released():
     until(lambda: "Insufficient " + WIDGET in json.dumps(get("pod", "third")["status"]))
     k("delete", model.what)
     says("third", "w2")
+    command = ["/usr/bin/python3", "-B", HERE + "/pod_resources.py", SOCKETS + "/kubelet.sock"]
+    pod("exporter", {"name": "main", "image": "host", "command": command, "volumeMounts": [{"name": "sockets", "mountPath": SOCKETS}]},
+        volumes=[{"name": "sockets", "hostPath": {"path": "/var/lib/kubelet/pod-resources", "type": "Directory"}}], restartPolicy="Never")
+    says("exporter", f"second/main {WIDGET} w0 third/main {WIDGET} w2 allocatable w0 w2")
 
     if HAS_IMAGES:
         subprocess.run([ROOT + "/manifests/quickstart/containers/build-image", SCRATCH + "/image.tar"], check=True)

@@ -9,6 +9,10 @@ import Testing
         if: FileManager.default.fileExists(atPath: BuiltPrograms.tools + "/kubernetes/bin/kubelet"),
         "Kubernetes is not installed"))
 struct FullKubeletTests {
+    @Test func `the volumes and security contexts of charts look as under a kubelet`() throws {
+        try Scenario.run("Node/kubelet-mounts")
+    }
+
     @Test func `seeded pods live and end as under a kubelet`() throws {
         try Scenario.run("Node/kubelet-comparison", "1", "128")
     }

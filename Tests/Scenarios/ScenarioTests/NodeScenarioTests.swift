@@ -10,6 +10,10 @@ struct NodeScenarioTests {
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `rsyslog collects every line across a rotation`() throws {
+        try Scenario.run("Node/logs")
+    }
+
     @Test func `a pod gets its token, names, restrictions and probes`() throws {
         try Scenario.run("Node/pods", "containerd")
     }

@@ -84,6 +84,10 @@ package struct LinuxHost: HostEnvironment {
             architecture: Machine.architecture, machineID: Machine.id,
             bootID: Machine.line(of: "/proc/sys/kernel/random/boot_id"))
         settings.osImage = Machine.osImage
+        settings.showsKubeletLogPaths = true
+        settings.hostPathAliases = [
+            ContainerdPaths.stableSocket: ContainerdHost.endpointLink(directory)
+        ]
         return settings
     }
 }

@@ -83,6 +83,11 @@ package enum ContainerdHost {
         let socket: String = endpoint ?? own.paths.socket
         try HostFiles.remove(endpointLink(directory))
         try HostFiles.makeLink(endpointLink(directory), to: socket)
+        do {
+            try daemon?.paths.claimStableSocket()
+        } catch {
+            log.warning("failed to link the containerd socket", metadata: ["reason": "\(error)"])
+        }
         let runtime: CRIRuntime = CRIRuntime(
             socket: socket, daemon: daemon, hosts: hosts, nodeDirectory: directory, log: log)
         return (runtime, daemon)
@@ -122,6 +127,7 @@ package enum ContainerdHost {
         if isOwn {
             try await daemon.stopWithContainers()
             try PodFolders.remove(daemon.paths.run)
+            try daemon.paths.releaseStableSocket()
             try HostMounts.detachAll(below: daemon.paths.root)
         }
         removeCgroupParents()

@@ -12,7 +12,7 @@ package enum OrphanedPods {
     package static func remove(nodeDirectory: String) async throws(RuntimeFailure) -> Bool {
         // A node creates it at its first start, on either runtime.
         guard HostFiles.status(nodeDirectory + "/containers") == nil else { return false }
-        let directory: String = resolved(nodeDirectory)
+        let directory: String = HostMounts.resolved(nodeDirectory)
         return try await runBlocking { () throws(RuntimeFailure) in
             let count: Int = OrphanedProcesses.endAll(ofNode: [nodeDirectory, directory])
             guard try removeContainers(ContainerdPaths(nodeDirectory: directory)) else {
@@ -25,13 +25,6 @@ package enum OrphanedPods {
             }
             return true
         }
-    }
-
-    /// The path without symlinks, as far as it exists.
-    private static func resolved(_ path: String) -> String {
-        if let whole = HostMounts.canonical(path) { return whole }
-        guard let parent = BytePath(path).parent, !parent.isEmpty else { return path }
-        return resolved(parent) + "/" + BytePath(path).name
     }
 
     /// containerd's database is gone, but each running container has a bundle below /run.
@@ -55,6 +48,7 @@ package enum OrphanedPods {
             }
         }
         try PodFolders.remove(paths.run)
+        try host { () throws(HostFailure) in try paths.releaseStableSocket() }
         return !daemons.isEmpty || !ids.isEmpty
     }
 

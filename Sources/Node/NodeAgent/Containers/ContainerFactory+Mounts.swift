@@ -119,6 +119,10 @@ extension ContainerFactory {
         if BytePath(path).isSame(as: DeviceManager.standardDirectory) {
             return node.devices.directory
         }
+        if let alias = settings.hostPathAliases.first(where: { BytePath(path).isSame(as: $0.key) })
+        {
+            return HostMounts.resolved(alias.value)
+        }
         guard let suffix = KubeletDirectory.suffix(of: path) else { return path }
         let directory: KubeletDirectory = node.mounts.directory
         if !hasKubeletDirectory {

@@ -45,10 +45,16 @@ extension ContainerFactory {
             let pins: String = "\(folder)/subpaths/\(name)"
             let readOnly: Set<String> = Set(drivenDirectories.values)
                 .union(foreign.values.filter(\.isImage).map(\.path))
+            let configMaps: [String] = podSpec.volumes.filter { $0.configMap != nil }.compactMap {
+                volumes[$0.name]
+            }
             ground.resolveSubPath = { (index, volume, subPath) throws(HostFailure) in
                 // No container writes to a driver's volume or to an image.
                 if readOnly.contains(volume) { return volume + "/" + subPath }
-                try HostMounts.pin(subPath, of: volume, at: "\(pins)/\(index)")
+                // A missing key becomes a directory, with the mode that the kubelet gives it.
+                try HostMounts.pin(
+                    subPath, of: volume, at: "\(pins)/\(index)",
+                    addingMode: configMaps.contains(volume) ? 0o777 : 0)
                 return "\(pins)/\(index)"
             }
         }
@@ -94,6 +100,7 @@ extension ContainerFactory {
         try addVolumeDevices(of: container, to: &spec)
         for index in own.indices { own[index].mayRelabel = true }
         own += grant.mounts
+        if image != nil { own += mountPodLogs(of: Container(container), in: &spec) }
         if !spec.security.seLinux.isEmpty, let obstacle = SELinux.obstacle {
             warnOnce("SELinuxNotApplied", "seLinuxOptions has no effect: \(obstacle)")
         }
@@ -179,7 +186,7 @@ extension ContainerFactory {
     }
 
     private func prepareVolumes(
-        _ sources: VolumeSources, _ surroundings: PodSurroundings
+        _ sources: VolumeSources, _ surroundings: PodSurroundings, isRefresh: Bool = false
     ) async throws -> [String: String] {
         let disk: PodVolumes = PodVolumes(podFolder: folder)
         let security: CoreV1.PodSecurityContext? = podSpec.securityContext
@@ -205,10 +212,13 @@ extension ContainerFactory {
                 content = .host(path: try nodePath(forHostPath: path), type: type)
             }
             var isProjected: Bool = false
-            if case .files(let files) = content, group != nil {
+            if case .files(var files) = content, let group {
                 isProjected = true
-                content = .files(
-                    files.map { VolumeFile(path: $0.path, bytes: $0.bytes, mode: $0.mode | 0o440) })
+                for index in files.indices {
+                    files[index].mode |= 0o440
+                    files[index].group = UInt32(clamping: group)
+                }
+                content = .files(files)
             }
             if case .memory(let limit) = content {
                 content = .memory(sizeBytes: tmpfsBytes(sizeLimit: limit))
@@ -218,7 +228,13 @@ extension ContainerFactory {
             }
             let path: String = try disk.prepare(name, content)
             paths[name] = path
-            if case .host = content { continue }
+            if case .host = content,
+                !localClaims.contains(PodReferences.claim(of: volume.json, in: pod) ?? "")
+            {
+                continue
+            }
+            // After a restart of the node, the modes of a running database's files must not change.
+            if isRefresh, !isProjected { continue }
             guard let group, isProjected || !ownedVolumes.contains(name),
                 volume.persistentVolumeClaim?.readOnly != true
             else { continue }
@@ -227,7 +243,8 @@ extension ContainerFactory {
             try await runBlocking { [isProjected] () throws(RuntimeFailure) in
                 try host { () throws(HostFailure) in
                     try VolumeTree.own(
-                        path, group: group, isReadOnly: isProjected, isRootEnough: isRootEnough)
+                        HostMounts.resolved(path), group: group, isReadOnly: isProjected,
+                        isRootEnough: isRootEnough)
                 }
             }
             ownedVolumes.insert(name)
@@ -249,6 +266,6 @@ extension ContainerFactory {
         guard hasToken || hasMounts || PodStateMachine.hasVolumesFromAPI(pod) else { return }
         if hasToken { automounts = true }
         let (surroundings, sources): (PodSurroundings, VolumeSources) = try await surroundings()
-        _ = try await prepareVolumes(sources, surroundings)
+        _ = try await prepareVolumes(sources, surroundings, isRefresh: true)
     }
 }

@@ -22,11 +22,15 @@ actor ContainerFactory: VolumeInputs {
     var certificateRequests: [String: (name: String, key: String)] = [:]
     /// Volumes that were given to `fsGroup`.
     var ownedVolumes: Set<String> = []
+    /// The claims that have a `local` volume. `fsGroup` applies to those, but not to a `hostPath`.
+    var localClaims: Set<String> = []
     /// By volume name.
     var foreign: [String: ExternalVolume] = [:]
     /// By the image's name.
     var volumePulls: [String: VolumePull] = [:]
     var hasKubeletDirectory: Bool = false
+    /// The IDs of the containers whose logs are at the kubelet's paths.
+    var linkedLogs: Set<String> = []
     /// By container ID.
     var terminationMessages: [String: String] = [:]
     /// By container ID; nil for a container that is known to have none.

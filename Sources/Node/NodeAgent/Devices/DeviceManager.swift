@@ -17,6 +17,7 @@ actor DeviceManager {
 
     nonisolated let directory: String
     private let ledgerPath: String
+    private let podResourcesDirectory: String
     private let node: String
     private let client: ObjectClient
     private let clockwork: Clockwork
@@ -29,6 +30,8 @@ actor DeviceManager {
         directory = settings.dataFolder + "/device-plugins"
         let path: String = settings.dataFolder + "/devices.json"
         ledgerPath = path
+        podResourcesDirectory =
+            KubeletDirectory(nodeDirectory: settings.dataFolder).path + "/pod-resources"
         node = settings.name
         self.client = client
         self.clockwork = clockwork
@@ -64,6 +67,16 @@ actor DeviceManager {
                 }
             }
             for await plugin in registry.plugins { group.addTask { await self.follow(plugin) } }
+        }
+    }
+
+    func servePodResources(of pods: @Sendable () async -> [JSON]) async {
+        do {
+            try await PodResourcesServer.run(in: podResourcesDirectory) {
+                await (pods().map { Pod($0) }, self.ledger)
+            }
+        } catch {
+            log.warning("cannot serve the pod resources API", metadata: ["reason": "\(error)"])
         }
     }
 

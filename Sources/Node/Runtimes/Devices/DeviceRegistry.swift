@@ -10,7 +10,7 @@ internal import Wire
 ///
 /// SAFETY: `listener` is touched on `loop` alone.
 package final class DeviceRegistry: @unchecked Sendable {
-    private final class NoPages: HTTPResponder {
+    final class NoPages: HTTPResponder {
         func accept(_ stream: HTTPStream) { stream.finishWithoutBody(status: 404, headers: []) }
     }
 

@@ -15,6 +15,13 @@ package enum HostMounts {
         return unsafe String(cString: resolved)
     }
 
+    /// The path without symlinks, as far as it exists.
+    package static func resolved(_ path: String) -> String {
+        if let whole = canonical(path) { return whole }
+        guard let parent = BytePath(path).parent, !parent.isEmpty else { return path }
+        return resolved(parent) + "/" + BytePath(path).name
+    }
+
     /// The mount points at or below a path, in the order in which they were mounted.
     package static func points(below path: String) throws(HostFailure) -> [String] {
         guard let root = canonical(path) else { return [] }
@@ -86,11 +93,12 @@ package enum HostMounts {
 
     /// Binds `subPath` of a volume at `target`, creating missing directories. Containers write to
     /// the volume, so the path is resolved once, within the volume, and the result is pinned.
+    /// - Parameter added: Permissions of a new directory beyond those of the volume.
     package static func pin(
-        _ subPath: String, of volume: String, at target: String
+        _ subPath: String, of volume: String, at target: String, addingMode added: UInt32 = 0
     ) throws(HostFailure) {
         let root: Descriptor = try HostFiles.open(volume, O_RDONLY | O_DIRECTORY)
-        let mode: mode_t = (HostFiles.status(of: root.number)?.st_mode ?? 0o755) & 0o7777
+        let mode: mode_t = (HostFiles.status(of: root.number)?.st_mode ?? 0o755) & 0o7777 | added
         func open(_ path: String) throws(HostFailure) -> Descriptor {
             Descriptor(
                 try HostCalls.check("open subPath", subPath) {

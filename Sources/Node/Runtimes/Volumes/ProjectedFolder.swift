@@ -41,6 +41,12 @@ package struct ProjectedFolder: Sendable {
                 try HostFiles.makeFolder(folder + "/" + parent, mode: 0o755)
             }
             try HostFiles.write(file.bytes, at: place, mode: mode_t(file.mode))
+            // Before the file is published, or a container could not read its renewed token for a moment.
+            if geteuid() == 0, file.user != nil || file.group != nil {
+                let written: Descriptor = try HostFiles.open(place, O_RDONLY)
+                defer { withExtendedLifetime(written) {} }
+                try HostCalls.check("chown", place) { fchown(written.number, file.user ?? .max, file.group ?? .max) }
+            }
         }
         let draft = path + "/..data_tmp"
         try HostFiles.remove(draft)
@@ -99,8 +105,9 @@ package struct ProjectedFolder: Sendable {
         return files.allSatisfy { file in
             // What cannot be read is written anew.
             let bytes = try? HostFiles.read(folder + "/" + file.path, bytesMax: .max)
-            let mode = HostFiles.status(folder + "/" + file.path).map { $0.st_mode & 0o777 }
-            return bytes == file.bytes && mode == mode_t(file.mode)
+            guard let status = HostFiles.status(folder + "/" + file.path) else { return false }
+            return bytes == file.bytes && status.st_mode & 0o777 == mode_t(file.mode)
+                && (geteuid() != 0 || status.st_uid == file.user ?? 0)
         }
     }
 

@@ -50,6 +50,15 @@ def load_compiled(path: str) -> FileDescriptor:
     return descriptor_pool.Default().FindFileByName(file.name)
 
 
+def load_embedded(program: str, name: str) -> FileDescriptor:
+    """The descriptor of a .proto file inside a Go program."""
+    data: bytes = Path(program).read_bytes()
+    start: int = data.index(bytes([0x0A, len(name)]) + name.encode() + b"\x12")
+    end: int = data.index(b"b\x06proto3", start) + 8
+    descriptor_pool.Default().Add(descriptor_pb2.FileDescriptorProto.FromString(data[start:end]))
+    return descriptor_pool.Default().FindFileByName(name)
+
+
 def all_messages(messages: Iterable[Descriptor]) -> Iterator[Descriptor]:
     for message in sorted(messages, key=lambda each: each.name):
         yield from all_messages(message.nested_types)
