@@ -58,6 +58,10 @@ extension IPv4Range {
         self = range
     }
 
+    package init?(addressOrCIDR text: String) {
+        self.init(cidr: IPv4Address(text) == nil ? text : text + "/32")
+    }
+
     /// Clamps `prefixBits` to 0...32.
     package init(containing address: IPv4Address, prefixBits: Int) {
         self = IPv4Range(address, prefixBits: min(max(prefixBits, 0), 32)) ?? .local

@@ -12,6 +12,8 @@ package struct ServiceExposure: Hashable, Sendable {
     package var isInternalLocal: Bool = false
     /// The endpoints that `trafficDistribution` prefers for this node's traffic; empty for all alike.
     package var preferred: Set<IPv4Address> = []
+    /// The terminating endpoints that still serve, where a port or this node may lack a ready one.
+    package var terminating: [Endpoint] = []
 
     package init() {}
 }

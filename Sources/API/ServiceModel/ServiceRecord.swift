@@ -104,6 +104,8 @@ package struct Endpoint: Hashable, Sendable {
     package var ports: [String: UInt16]
     /// To which of the service's shares of traffic the pod belongs.
     package var group: String
+    /// Whether its slice places it on this node; nil if that names no node.
+    package var isLocal: Bool?
 
     /// An endpoint of the given parts.
     package init(

@@ -79,6 +79,13 @@ package struct Rehearsal: Sendable {
             var cronJob = CronJob(object)
             cronJob.spec.suspend = true
             return cronJob.json
+        // Only the built-in network confines pods, and only the built-in storage has their data.
+        case "clustersettings.keelson.dev":
+            object["spec"]["disable"] = nil
+            return object
+        case "namespaces" where Resource(object).annotation(PublishedSettings.annotation) != nil:
+            object[as: Resource.self].metadata.annotations[PublishedSettings.annotation] = nil
+            return object
         case "configmaps" where Self.authorities.contains(name.name): return nil
         case "secrets"
         where name.namespace == "kube-system" && name.name.hasPrefix("keelson-restore-"):

@@ -31,6 +31,7 @@ package struct ControllerConfiguration: Sendable {
         case .pod:
             return common + [
                 NodeSubnetPlanner(network: network), LoadBalancerPlanner(apiPort: apiPort),
+                DNSServicePlanner(), IngressEndpointsPlanner(),
             ]
         }
     }

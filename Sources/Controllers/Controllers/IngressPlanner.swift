@@ -1,3 +1,4 @@
+internal import Kinds
 internal import Planning
 internal import ResourceModel
 
@@ -7,11 +8,11 @@ internal import ResourceModel
 struct IngressPlanner: Planner {
     static let name: String = "ingress-controller"
     static let reads: [GroupVersionKind] = [
-        IngressContract.ingress, IngressContract.ingressClass, .service,
+        IngressContract.ingress, IngressContract.ingressClass, .service, .coreNamespace,
     ]
 
     private static let managerLabel: String = "app.kubernetes.io/managed-by"
-    private static let className: String = "keelson"
+    private static let className: String = IngressContract.builtInClass
     private static let entry: ObjectReference = ObjectReference(
         .service, IngressContract.service.namespace, IngressContract.service.name)
 
@@ -20,6 +21,7 @@ struct IngressPlanner: Planner {
 
     func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         if object.kind == IngressContract.ingress { return [object.reference, Self.entry] }
+        guard object.kind != .coreNamespace || object.holdsSettings else { return [] }
         guard object.kind != .service || object.key == IngressContract.service else { return [] }
         return observed[IngressContract.ingress].all.map(\.reference) + [Self.entry]
     }
@@ -28,6 +30,9 @@ struct IngressPlanner: Planner {
         var plan: Plan = Plan()
         let classes: ObjectCache = observed[IngressContract.ingressClass]
         let service: Resource? = observed.object(Self.entry)
+        guard !observed.isDisabled(.ingress) else {
+            return reference == Self.entry ? Self.removal(in: observed) : plan
+        }
         guard reference != Self.entry else {
             if let missing = Self.missingClass(in: observed) { plan.append(.create(missing)) }
             let ours: [Resource] = observed[IngressContract.ingress].all {
@@ -73,6 +78,30 @@ struct IngressPlanner: Planner {
         return plan
     }
 
+    /// The Ingresses lose their address first, since without the class it is unknown which ones were served.
+    private static func removal(in observed: Observed) -> Plan {
+        var plan = Plan()
+        let classes: ObjectCache = observed[IngressContract.ingressClass]
+        for ingress in observed[IngressContract.ingress].all
+        where IngressContract.isOurs(ingress, classes: classes)
+            && !NetworkingV1.Ingress(ingress.json).status.loadBalancer.ingress.isEmpty
+        {
+            plan.append(
+                .updateStatus(
+                    ingress.reference, status: ["loadBalancer": .emptyObject],
+                    resourceVersion: ingress.resourceVersion))
+        }
+        let builtIn: [Resource] = classes.all {
+            $0.name == className
+                && NetworkingV1.IngressClass($0.json).spec.controller == IngressContract.controller
+        }
+        for object in observed[.service].all(where: IngressContract.isEntry) + builtIn
+        where !object.isTerminating {
+            plan.append(.delete(object.reference, uid: object.uid, .background))
+        }
+        return plan
+    }
+
     /// It does not take the default from a controller that was installed before.
     private static func missingClass(in observed: Observed) -> JSON? {
         let classes: ObjectCache = observed[IngressContract.ingressClass]
@@ -108,7 +137,10 @@ struct IngressPlanner: Planner {
     private var newService: JSON {
         let metadata: JSON = [
             "name": .string(Self.entry.name), "namespace": .string(Self.entry.namespace),
-            "labels": [Self.managerLabel: .string(Self.name)],
+            "labels": [
+                Self.managerLabel: .string(Self.name),
+                BuiltInService.proxyLabel: .string(BuiltInService.proxyName),
+            ],
             "annotations": [ReleasedNames.endpointAnnotation: "ingress"],
         ]
         let ports: JSON = [["name": "http", "port": 80], ["name": "https", "port": 443]]

@@ -49,24 +49,27 @@ package enum ServiceFieldSupport {
 /// Tells users, by events, which fields of a Service have no effect.
 struct ServiceFieldPlanner: Planner {
     static let name: String = "service-controller"
-    static let reads: [GroupVersionKind] = [.service]
+    static let reads: [GroupVersionKind] = [.service, .coreNamespace]
 
     let mode: ClusterNetwork.Mode
 
     func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
-        warnings(about: object).isEmpty ? [] : [object.reference]
+        object.kind != .service || warnings(about: object, in: observed).isEmpty
+            ? [] : [object.reference]
     }
 
     func plan(_ reference: ObjectReference, in observed: Observed, at now: WallTime) -> Plan {
         var plan: Plan = Plan()
         guard let service = observed.object(reference) else { return plan }
-        for (reason, message) in warnings(about: service) {
+        for (reason, message) in warnings(about: service, in: observed) {
             plan.append(.warning(reason, message, about: service, by: Self.name))
         }
         return plan
     }
 
-    private func warnings(about service: Resource) -> [(reason: String, message: String)] {
+    private func warnings(about service: Resource, in observed: Observed) -> [(
+        reason: String, message: String
+    )] {
         let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
         // Such a Service is only a name in DNS, which is the same in both modes.
         let isNameOnly: Bool = spec.type == "ExternalName" || spec.clusterIP == "None"
@@ -81,8 +84,12 @@ struct ServiceFieldPlanner: Planner {
             let unset: [JSON] = row.neutral + [.null, "", [], 0]
             guard let value = values.first(where: { !unset.contains($0) }) else { continue }
             if !row.isHonouredInPodNetwork {
-                // The controller of a class may read it.
-                if row.path == "loadBalancerIP", spec.loadBalancerClass != nil { continue }
+                // Another load balancer may read it.
+                if row.path == "loadBalancerIP",
+                    spec.loadBalancerClass != nil || observed.isDisabled(.loadBalancer)
+                {
+                    continue
+                }
                 warnings.append(("FieldIgnored", "spec.\(row.path) is ignored"))
             } else if mode == .loopback, !isNameOnly {
                 unserved.append(row.path + (value.stringValue.map { " " + $0 } ?? ""))

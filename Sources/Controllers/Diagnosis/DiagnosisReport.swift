@@ -27,6 +27,7 @@ package struct DiagnosisReport: Sendable {
         analyzer.checkBudgets()
         analyzer.checkAPIExtensions()
         analyzer.checkNamespaces()
+        analyzer.checkDisabledParts()
         graph = analyzer.graph
         queries = analyzer.queries
         findings = Self.causes(among: snapshot.reported + analyzer.findings, analyzer.graph)

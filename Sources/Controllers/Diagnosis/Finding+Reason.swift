@@ -5,6 +5,7 @@ extension Finding {
         // Any object.
         case notFound = "NotFound"
         case notReady = "NotReady"
+        case partDisabled = "PartDisabled"
         case stuckTerminating = "StuckTerminating"
 
         // Pods and containers.

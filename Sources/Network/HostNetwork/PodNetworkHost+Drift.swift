@@ -14,6 +14,9 @@ extension PodNetworkHost {
             (HostFiles.text(path, bytesMax: 16 << 20) ?? "").utf8.split(separator: 0x0A)
                 .map { String(decoding: $0, as: UTF8.self) }
         }
+        guard !node.hasExternalCNI else {
+            return lines(Self.forwardingSysctl) + ["\(StaleAddress.isMissing(node.gateway))"]
+        }
         let routes: [String] = lines("/proc/net/route").filter { line in
             let field: Substring? = line.split(separator: "\t", maxSplits: 2).dropFirst().first
             guard let bits = UInt32(field ?? "", radix: 16) else { return false }

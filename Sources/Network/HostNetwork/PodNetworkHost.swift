@@ -116,20 +116,25 @@ package struct PodNetworkHost: Sendable {
             try HostCommand.run(["ip", "link", "add", bridge, "address", mac, "type", "bridge"])
         }
         try HostCommand.run(["ip", "link", "set", bridge, "up", "alias", alias])
-        let address: String = "\(node.gateway)/\(node.subnet.prefixBits)"
+        let address: String = "\(node.gateway)/\(node.hasExternalCNI ? 32 : node.subnet.prefixBits)"
         var batch: [String] = []
         let present: String = try HostCommand.run(["ip", "-4", "-o", "address", "show", bridge])
         if HostListings.value(of: "inet", in: present) != address {
-            batch += ["address flush dev \(bridge)", "address add \(address) dev \(bridge)"]
+            if node.hasExternalCNI { try removePodNetwork() }
+            let scope: String = node.hasExternalCNI ? "host" : "global"
+            batch += [
+                "address flush dev \(bridge)",
+                "address add \(address) dev \(bridge) scope \(scope)",
+            ]
         }
-        batch.append(
-            "route replace \(node.subnet) dev \(bridge) src \(node.gateway) proto kernel scope link"
-        )
-        // Neither range may fall through to the default route.
-        batch += [
-            "route replace \(node.cluster.services) dev \(bridge) src \(node.gateway) proto \(proto)",
-            "route replace unreachable \(node.cluster.pods) metric 4096 proto \(proto)",
-        ]
+        if !node.hasExternalCNI {
+            batch += [
+                "route replace \(node.subnet) dev \(bridge) src \(node.gateway) proto kernel scope link",
+                // Neither range may fall through to the default route.
+                "route replace \(node.cluster.services) dev \(bridge) src \(node.gateway) proto \(proto)",
+                "route replace unreachable \(node.cluster.pods) metric 4096 proto \(proto)",
+            ]
+        }
         try HostCommand.run(
             ["ip", "-4", "-batch", "-"], input: batch.joined(separator: "\n") + "\n")
         guard Self.enable(Self.forwardingSysctl) else {
@@ -143,6 +148,8 @@ package struct PodNetworkHost: Sendable {
 
     /// Writes the CNI configuration, which lets the runtime start pods.
     package func publish(_ node: NodeNetwork) throws {
+        try ExternalCNI.set(isInUse: node.hasExternalCNI, nodeDirectory: nodeDirectory)
+        guard !node.hasExternalCNI else { return }
         let link: String? = Self.defaultDevice().flatMap {
             try? HostCommand.run(["ip", "-o", "link", "show", "dev", $0])
         }
@@ -175,23 +182,35 @@ package struct PodNetworkHost: Sendable {
         if !script.isEmpty { try HostCommand.run(["nft", "-f", "-"], input: script) }
     }
 
-    /// Deletes the conntrack entries that would keep UDP clients on an endpoint that left, or
-    /// away from a node port that has just got its first endpoint.
-    package func resetFlows(from old: Set<ServiceRules.UDPFlow>, to new: Set<ServiceRules.UDPFlow>)
-    {
-        var filters: [[String]] = old.subtracting(new).map {
-            [
-                "--orig-port-dst", "\($0.port)", "--reply-src", "\($0.endpoint)",
-                "--reply-port-src", "\($0.endpointPort)", "--dst-nat",
-            ]
+    /// Raises conntrack's limits to those of kube-proxy. By default a half-closed connection is forgotten after a
+    /// minute, and a later answer is lost. The files exist once a rule uses conntrack.
+    package static func raiseConntrackLimits() {
+        for (name, least) in [("tcp_timeout_close_wait", 3_600), ("max", 131_072)] {
+            let path: String = "/proc/sys/net/netfilter/nf_conntrack_" + name
+            guard let value = Int(read(path).dropLast()), (1..<least).contains(value) else {
+                continue
+            }
+            // In a container the size of the table is the host's, and cannot be written.
+            try? HostFiles.append("\(least)", to: path)
         }
-        for port in Set(new.map(\.port)).subtracting(old.map(\.port))
-        where ClusterNetwork.nodePorts.contains(port) {
-            filters.append(["--orig-port-dst", "\(port)"])
-        }
-        // conntrack fails when nothing matches.
-        for filter in filters {
-            _ = try? HostCommand.run(["conntrack", "-D", "-p", "udp"] + filter)
+    }
+
+    /// Deletes the conntrack entries that would keep UDP clients away from their Service's endpoints.
+    package func resetFlows(from old: Set<UDPFlow>, to new: Set<UDPFlow>) {
+        // Without a listing the entries stay until their clients pause for two minutes.
+        guard old != new,
+            let listing = try? HostCommand.run(["conntrack", "-L", "-f", "ipv4", "-p", "udp"])
+        else { return }
+        for flow in UDPFlow.stale(
+            in: listing, from: old, to: new, isOwn: { !StaleAddress.isMissing($0) })
+        {
+            guard let address = flow.destination.address else { continue }
+            // conntrack fails if the entries have expired meanwhile.
+            _ = try? HostCommand.run([
+                "conntrack", "-D", "-p", "udp", "--orig-dst", "\(address)", "--orig-port-dst",
+                "\(flow.destination.port)",
+                "--reply-src", "\(flow.endpoint)", "--reply-port-src", "\(flow.endpointPort)",
+            ])
         }
     }
 
@@ -216,16 +235,24 @@ package struct PodNetworkHost: Sendable {
             try HostCommand.run(["nft", "delete table \(Ruleset.table)"])
             try EgressFilter.set(isBlocking: false)
         }
+        try removePodNetwork()
+        try removeLink(bridge)
+    }
+
+    private func removeLink(_ name: String) throws(HostNetworkError) {
+        guard (try? HostCommand.run(["ip", "link", "show", name])) != nil else { return }
+        try HostCommand.run(["ip", "link", "delete", name])
+    }
+
+    /// Removes all that connects pods, but for the bridge.
+    private func removePodNetwork() throws(HostNetworkError) {
         if (try? HostCommand.run(["ip", "route", "show", "proto", proto]))?.isEmpty == false {
             try HostCommand.run(["ip", "route", "flush", "proto", proto])
         }
         try removePodLinks()
         try removeProbeRoutes()
         try removeWireGuard()
-        for link in [bridge, NodeNetwork.tunnel]
-        where (try? HostCommand.run(["ip", "link", "show", link])) != nil {
-            try HostCommand.run(["ip", "link", "delete", link])
-        }
+        try removeLink(NodeNetwork.tunnel)
         // A machine without iptables has no such chains.
         let listing: String = (try? HostCommand.run(["iptables", "-t", "nat", "-S"])) ?? ""
         if let script = HostListings.hostPortCleanup(in: listing) {

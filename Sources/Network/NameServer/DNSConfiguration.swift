@@ -5,6 +5,8 @@ package import ServiceModel
 /// Service. Changes are appended, and a Service's last line counts.
 package struct DNSConfiguration: Sendable {
     package static let fileName: String = "zone.jsonl"
+    /// The file beside it with `spec.dns` of ClusterSettings.
+    package static let additionsName: String = "additions.json"
 
     package struct Settings: Codable, Equatable, Sendable {
         package var host: String

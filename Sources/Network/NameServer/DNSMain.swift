@@ -4,6 +4,7 @@ internal import HostSystem
 internal import NIOCore
 internal import NIOPosix
 internal import NameService
+internal import ResourceModel
 internal import ServiceModel
 
 /// The DNS process of the pod network. It serves the `DNSConfiguration` in its directory, so pods
@@ -22,7 +23,9 @@ package struct DNSMain {
 
     private let settings: DNSConfiguration.Settings
     private let server: DNSServer
-    private let emptyZone: Zone
+    /// The zone without its Services.
+    private var emptyZone: Zone
+    private var additionsText: String?
     /// The file that is followed. While it is open, no other can have its inode.
     private var file: (descriptor: Int32, inode: ino_t) = (-1, 0)
     /// What was read behind its last whole line.
@@ -130,6 +133,15 @@ package struct DNSMain {
         return lines.dropLast()
     }
 
+    private mutating func reloadAdditions() {
+        let text: String? = HostFiles.text(DNSConfiguration.additionsName)
+        guard exchange(&additionsText, with: text) != text else { return }
+        // After a power cut the node agent writes the file again before it starts this process.
+        let additions = DNSAdditions(try? JSON(parsing: text ?? ""))
+        emptyZone.replaceAddedRecords(with: additions)
+        server.use(additions)
+    }
+
     /// - Returns: false if the process should exit.
     private mutating func reload() throws -> Bool {
         let decoder: JSONDecoder = JSONDecoder()
@@ -148,6 +160,7 @@ package struct DNSMain {
         let entries: [DNSEntry] = try lines.map {
             try decoder.decode(DNSEntry.self, from: Data($0))
         }
+        reloadAdditions()
         func apply(to zone: inout Zone) {
             for entry in entries {
                 let service: ServiceRecord = entry.record

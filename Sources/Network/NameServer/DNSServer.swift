@@ -3,6 +3,7 @@ package import NIOCore
 internal import NIOPosix
 package import NameService
 internal import Primitives
+package import ServiceModel
 internal import Synchronization
 
 /// Answers DNS queries over UDP and TCP from a zone that can be exchanged at any moment: each
@@ -29,6 +30,8 @@ package final class DNSServer: Sendable {
     private let sharesPort: Bool
     private let zone: Mutex<Zone>
     private let forwarder: DNSForwarder
+    /// Each domain has its own forwarder, so that a silent resolver holds up no other queries.
+    private let resolvers: Mutex<[DNSName: DNSForwarder]> = Mutex([:])
     private let open = Mutex(OpenChannels())
 
     /// A server of the given zone that does not listen yet.
@@ -42,6 +45,19 @@ package final class DNSServer: Sendable {
         self.loop = loop
         self.limits = limits
         self.zone = Mutex(zone)
+    }
+
+    /// Answers with these records and asks these resolvers from now on. Can be called from any thread.
+    package func use(_ additions: DNSAdditions) {
+        change { $0.replaceAddedRecords(with: additions) }
+        var forwarders: [DNSName: DNSForwarder] = [:]
+        for (domain, servers) in additions.resolvers {
+            guard let name = DNSName(domain)?.lowercased else { continue }
+            // An IPv4 address and a port always make a socket address.
+            forwarders[name] = DNSForwarder(
+                loop: loop, upstreams: servers.compactMap { try? SocketAddress(ipAddress: "\($0.address)", port: Int($0.port)) })
+        }
+        resolvers.withLock { [forwarders] in $0 = forwarders }
     }
 
     /// Answers from this zone from now on. Can be called from any thread.
@@ -124,10 +140,16 @@ package final class DNSServer: Sendable {
 
     private func response(to query: Bytes, over carrier: DNSCarrier) -> DNSReply {
         let zone: Zone = zone.withLock { $0 }
-        guard forwarder.hasUpstreams else { return .now(zone.response(to: query, over: carrier)) }
+        let resolvers: [DNSName: DNSForwarder] = resolvers.withLock { $0 }
+        guard forwarder.hasUpstreams || !resolvers.isEmpty || zone.hasAddedRecords else {
+            return .now(zone.response(to: query, over: carrier))
+        }
         switch zone.resolve(query, over: carrier) {
         case .response(let response): return .now(response)
         case .forward(let forwarded):
+            let domains: [DNSName] = resolvers.isEmpty ? [] : forwarded.name.lowercased.domains
+            let forwarder: DNSForwarder = domains.compactMap { resolvers[$0] }.first ?? forwarder
+            guard forwarder.hasUpstreams else { return .now(zone.response(to: query, over: carrier)) }
             return .later(forwarder.ask(forwarded.query, over: carrier).map { forwarded.response(from: $0) })
         }
     }

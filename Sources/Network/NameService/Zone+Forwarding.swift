@@ -12,6 +12,8 @@ package enum DNSResolution: Sendable {
 package struct ForwardedQuery: Sendable {
     /// What to send upstream.
     package let query: Bytes
+    /// The name that `query` asks for.
+    package let name: DNSName
     /// The zone's part of the response: the question, and the CNAME records that led outside.
     fileprivate let partial: DNSMessage
     fileprivate let limitBytes: Int
@@ -49,7 +51,10 @@ extension Zone {
         else { return .response(bytes) }
         let limitBytes: Int = Self.limitBytes(of: asked, over: carrier)
         if partial.flags.result == .refused {
-            return .forward(ForwardedQuery(query: query, partial: partial, limitBytes: limitBytes))
+            return .forward(
+                ForwardedQuery(
+                    query: query, name: asked.questions[0].name, partial: partial,
+                    limitBytes: limitBytes))
         }
         guard asked.questions[0].type != .cname, partial.answers.last?.type == .cname else {
             return .response(bytes)
@@ -61,7 +66,9 @@ extension Zone {
             asked.questions[0].name = target
             guard authority(for: target.lowercased) != nil else {
                 return .forward(
-                    ForwardedQuery(query: asked.encoded(), partial: partial, limitBytes: limitBytes)
+                    ForwardedQuery(
+                        query: asked.encoded(), name: target, partial: partial,
+                        limitBytes: limitBytes)
                 )
             }
             guard let next = response(to: asked.encoded(), over: .stream),

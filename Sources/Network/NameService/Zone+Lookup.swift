@@ -10,6 +10,8 @@ extension Zone {
         var labels: [String]
         /// Whether names are addresses backwards.
         var isReverse: Bool
+        /// The records of a name that ClusterSettings have added.
+        var added: [TypedData]?
     }
 
     /// The part of the tree that a name (in lower case) belongs to; nil: none of ours.
@@ -18,7 +20,7 @@ extension Zone {
             return Authority(apex: domain, labels: Self.texts(labels), isReverse: false)
         }
         // The range is not cut at an octet: each second octet is a zone.
-        guard let labels = name.labels(before: Self.reverseDomain) else { return nil }
+        guard let labels = name.labels(before: Self.reverseDomain) else { return addedAuthority(for: name) }
         let octets: [UInt8?] = labels.reversed().map { IPv4Address.octet($0) }
         guard octets.count >= 2, let first = octets[0], let second = octets[1] else { return nil }
         let isOurs: Bool = reverseRanges.contains { range in
@@ -36,6 +38,7 @@ extension Zone {
 
     /// What there is at a name; empty if only names below it exist, nil if not even those.
     func records(at authority: Authority) -> [TypedData]? {
+        if let added = authority.added { return added }
         if authority.labels.isEmpty {
             return [
                 TypedData(.soa, .authority(startOfAuthority)),
@@ -46,6 +49,9 @@ extension Zone {
         switch authority.labels {
         case ["svc"], ["dns"], ["pod"]: return []
         case ["ns", "dns"]: return [TypedData(.a, .address(serverAddress))]
+        // Loopback mode has no such Service.
+        case ["kube-dns", "kube-system", "svc"] where services[ServiceKey(namespace: "kube-system", name: "kube-dns")] == nil:
+            return [TypedData(.a, .address(serverAddress))]
         case ["dns-version"]: return [TypedData(.txt, .texts([Bytes("1.1.0".utf8)]))]
         default: break
         }

@@ -21,6 +21,8 @@ package struct Zone: Sendable {
     private(set) var namespaces: [String: Int] = [:]
     /// What the addresses are called, in order.
     private(set) var names: [IPv4Address: [DNSName]] = [:]
+    /// The records of ClusterSettings, by name in lower case.
+    var addedRecords: [DNSName: [TypedData]] = [:]
     /// `svc` under the domain.
     let servicesDomain: DNSName
     /// `ns.dns` under the domain.

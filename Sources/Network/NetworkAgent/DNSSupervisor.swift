@@ -4,6 +4,7 @@ internal import HostSystem
 internal import Logging
 internal import NameServer
 internal import Reconciliation
+internal import ResourceModel
 internal import ServiceModel
 internal import ServiceRules
 
@@ -27,6 +28,7 @@ actor DNSSupervisor: SupervisedProcess {
     /// False after a failed write, which may have left half a line.
     private var isWhole: Bool = false
     private var child: Int32?
+    private var writtenAdditions: JSON?
     /// Starts since a process was last seen listening.
     private var starts: Int = 0
 
@@ -43,7 +45,13 @@ actor DNSSupervisor: SupervisedProcess {
 
     /// Hands the changes to the process. The first call waits until that listens, for ten seconds
     /// at most, so that the first pods find it.
-    func publish(on host: IPv4Address) async throws(HostFailure) {
+    func publish(on host: IPv4Address, additions: JSON) async throws(HostFailure) {
+        if additions != writtenAdditions {
+            try HostFiles.makeFolder(directory)
+            try HostFiles.replace(
+                directory + "/" + DNSConfiguration.additionsName, with: additions.encoded)
+            writtenAdditions = additions
+        }
         let isFirst: Bool = written != host
         let path: String = directory + "/" + DNSConfiguration.fileName
         if !isFirst, isWhole, !configuration.isBloated {
@@ -71,6 +79,13 @@ actor DNSSupervisor: SupervisedProcess {
         }
     }
 
+    /// Removes the zone, which makes the process exit.
+    func withdraw() throws(HostFailure) {
+        written = nil
+        _ = configuration.takeUnwritten()
+        try HostFiles.remove(directory + "/" + DNSConfiguration.fileName)
+    }
+
     /// Keeps the process running, until the task is cancelled.
     func run() async { await Supervisor.run(self, log: log) }
 
@@ -82,8 +97,8 @@ actor DNSSupervisor: SupervisedProcess {
     }
 
     func probe() -> ProcessHealth {
-        guard let written else { return .unneeded }
         if let child, GatewayProcess.hasEnded(child) { self.child = nil }
+        guard let written else { return .unneeded }
         let isAnswered: Bool = queries.contains(where: \.isAnswered)
         queries = isAnswered ? [] : queries.suffix(9)
         queries.append(Probe(.dnsQuery, to: written, port: Self.port))

@@ -66,13 +66,17 @@ package struct EgressPolicy: Sendable {
             let isOwn: Bool =
                 record.form == .virtual(address)
                 || (exposure.externalIPs + exposure.loadBalancerIPs).contains(address)
+                // A node that is listed by its external address serves its internal one too.
+                || (nodeAddresses.contains(address)
+                    && exposure.loadBalancerIPs.contains(where: nodeAddresses.contains))
             for entry in record.ports where entry.protocol == .tcp {
                 let isNodePort: Bool =
                     exposure.nodePorts[entry.name] == port && nodeAddresses.contains(address)
                 guard isNodePort || (isOwn && entry.number == port) else { continue }
-                let targets: [(IPv4Address, UInt16)] = record.endpoints.compactMap { endpoint in
-                    endpoint.ports[entry.name].map { (endpoint.address, $0) }
-                }
+                let targets: [(IPv4Address, UInt16)] = (record.endpoints + exposure.terminating)
+                    .compactMap { endpoint in
+                        endpoint.ports[entry.name].map { (endpoint.address, $0) }
+                    }
                 // Where the gateway routes by the request, it could lead to any pod.
                 guard !targets.isEmpty, !IngressContract.isEntry(service),
                     routes?.isNamespaceEntry(service) != true

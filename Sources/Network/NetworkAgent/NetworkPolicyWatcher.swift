@@ -64,6 +64,9 @@ package actor NetworkPolicyWatcher {
         if exchange(&routed, with: namespaces) != namespaces { wake.yield() }
     }
 
+    /// Reports the policies once more.
+    func repeatLastChange() { wake.yield() }
+
     /// Runs until the task is cancelled.
     package func run() async {
         await withDiscardingTaskGroup { group in

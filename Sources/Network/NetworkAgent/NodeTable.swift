@@ -10,6 +10,8 @@ struct NodeTable {
     private(set) var reserved: [IPv4Address: ReservedPorts] = [:]
     /// The names of the other nodes.
     private(set) var peerNames: [IPv4Range: String] = [:]
+    /// The internal addresses behind each external one.
+    private(set) var behindNAT: [IPv4Address: Set<IPv4Address>] = [:]
     private(set) var warnings: [String] = []
 
     init(_ nodes: [Resource], _ settings: ServiceAgentSettings, after previous: PeerRouter.Inputs) {
@@ -29,6 +31,9 @@ struct NodeTable {
             let address: IPv4Address? = node.address("InternalIP")
             let ports = ReservedPorts(annotation: node.annotation(ReservedPorts.annotation))
             if let address { reserved[address] = ports }
+            if let address, let external = node.address("ExternalIP") {
+                behindNAT[external, default: []].insert(address)
+            }
             if let key = node.wireGuardKey, keys.insert(key).inserted { routes.keys[range] = key }
             routes.external[range] = node.address("ExternalIP")
             if node.name == settings.nodeName {

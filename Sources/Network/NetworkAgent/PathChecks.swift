@@ -7,6 +7,8 @@ struct PathChecks {
     enum Path: Hashable {
         /// Through the rules of the DNS Service, to this node's DNS server.
         case dnsQuery, serviceConnection
+        /// Through the add-on that is to replace a built-in part.
+        case externalDNS, externalProxy
         case peer(name: String, subnet: IPv4Range)
 
         var peer: String? { if case .peer(let name, _) = self { name } else { nil } }
@@ -47,7 +49,9 @@ struct PathChecks {
         for path in paths {
             let probes: [Probe] =
                 switch path {
-                case .dnsQuery: [Probe(.dnsQuery, to: node.cluster.dnsAddress, port: 53)]
+                case .externalProxy: [Probe(.connection, to: node.cluster.apiAddress, port: 443)]
+                case .dnsQuery, .externalDNS:
+                    [Probe(.dnsQuery, to: node.cluster.dnsAddress, port: 53)]
                 case .serviceConnection: [Probe(.connection, to: node.cluster.dnsAddress, port: 53)]
                 case .peer(_, let subnet):
                     Probe.all(
@@ -81,6 +85,10 @@ struct PathChecks {
             switch path {
             case .dnsQuery:
                 "DNS queries to \(node.cluster.dnsAddress) get no answer. \(firewall)"
+            case .externalDNS:
+                "pods have no DNS: \(BuiltInPart.dns.disabledMessage). Give your DNS server's Service the clusterIP \(node.cluster.dnsAddress)"
+            case .externalProxy:
+                "the Service default/kubernetes is unreachable: \(BuiltInPart.serviceProxy.disabledMessage). Run kube-proxy or a replacement on this node"
             case .serviceConnection:
                 "TCP connections through the Service address \(node.cluster.dnsAddress) fail. \(firewall)"
             case .peer(let name, let subnet):

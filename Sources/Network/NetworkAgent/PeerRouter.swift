@@ -97,6 +97,13 @@ actor PeerRouter {
         return warnings + [tunnelFailure].compactMap { $0 }
     }
 
+    /// Stops the probes, once an external CNI plugin routes the pods.
+    func forgetPeers() {
+        (direct, node, encrypted, tunnelledNeighbours, tunnelFailure) = (
+            DirectRoutes(), nil, [:], [], nil
+        )
+    }
+
     /// A node without a key gets no route.
     private func encrypt(
         _ inputs: Inputs, neighbours: [IPv4Range: IPv4Address], present: [IPv4Range: IPv4Address],

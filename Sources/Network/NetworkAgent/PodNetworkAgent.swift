@@ -34,7 +34,7 @@ actor PodNetworkAgent {
     /// Whether Services and EndpointSlices have been listed.
     private var knowsServices: Bool = false
     /// Those that need chains of their own. Of the others, only the changes since the last sync.
-    private var services: [ServiceKey: ServiceRecord] = [:]
+    private var services: NodeServices
     private var changes: [ServiceKey: ServiceRecord?] = [:]
     private var healthCheckPorts: [ServiceKey: UInt16] = [:]
     private var subnet: IPv4Range?
@@ -43,6 +43,8 @@ actor PodNetworkAgent {
     private var knowsPolicies: Bool = false
     /// Routes written before that would lift the encryption.
     private var knowsRouting: Bool = false
+    private var disabled: Set<BuiltInPart> = []
+    private var dnsAdditions: JSON = .emptyObject
     private let router: PeerRouter
     private var routes = PeerRouter.Inputs()
     private var reserved: [IPv4Address: ReservedPorts] = [:]
@@ -64,6 +66,7 @@ actor PodNetworkAgent {
         _ settings: ServiceAgentSettings, proxy: TrafficProxy, clockwork: Clockwork, log: Logger
     ) {
         self.settings = settings
+        services = NodeServices(settings: settings)
         host = PodNetworkHost(nodeDirectory: settings.nodeDirectory)
         rules = RuleInstaller(host: host, clockwork: clockwork)
         router = PeerRouter(host: host, clockwork: clockwork, log: log)
@@ -76,19 +79,23 @@ actor PodNetworkAgent {
 
     var network: NodeNetwork? { prepared }
 
-    var peers: [IPv4Range: IPv4Address] { routes.peers }
+    var peers: [IPv4Range: IPv4Address] { disabled.contains(.podNetwork) ? [:] : routes.peers }
 
     var bridgeAddress: IPv4Address? { prepared?.gateway }
 
     /// - Parameter changed: nil for a Service that is gone.
-    func serve(_ changed: [ServiceKey: ServiceRecord?], healthCheckPorts: [ServiceKey: UInt16]) {
-        let own: [ServiceRecord.Form] = [
-            .virtual(settings.network.apiAddress), .virtual(settings.network.dnsAddress),
-        ]
+    func serve(
+        _ changed: [ServiceKey: ServiceRecord?], healthCheckPorts: [ServiceKey: UInt16],
+        dnsAlias: IPv4Address?, isDNSAddressTaken: Bool
+    ) {
+        (services.dnsAlias, services.isDNSAddressTaken) = (dnsAlias, isDNSAddressTaken)
         for (key, record) in changed {
             let isShared: Bool =
-                record.map { EndpointMaps.suffice(for: $0) && !own.contains($0.form) } ?? true
-            services[key] = isShared ? nil : record
+                record.map {
+                    EndpointMaps.suffice(for: $0)
+                        && $0.form != .virtual(settings.network.apiAddress)
+                } ?? true
+            services.all[key] = isShared ? nil : record
             changes.updateValue(isShared ? record : nil, forKey: key)
         }
         knowsServices = true
@@ -111,15 +118,17 @@ actor PodNetworkAgent {
         let hasMoved: Bool = prepared.map { $0.address != settings.nodeAddress() } ?? false
         guard
             table.subnet ?? subnet != subnet || table.routes != routes || table.reserved != reserved
-                || hasMoved
+                || table.behindNAT != services.behindNAT || hasMoved
         else {
             return
         }
+        services.behindNAT = table.behindNAT
         (subnet, routes, reserved) = (table.subnet ?? subnet, table.routes, table.reserved)
         wake.yield()
     }
 
-    func follow(routing: PodRouting?) {
+    func follow(routing: PodRouting?, _ published: PublishedSettings) {
+        (disabled, dnsAdditions) = (published.disabled, published.dns ?? .emptyObject)
         (routes.routing, knowsRouting) = (routing, true)
         wake.yield()
     }
@@ -188,15 +197,14 @@ actor PodNetworkAgent {
             return ["the pod network cannot be set up: \(failure.reason). Run: keelson doctor"]
         }
         guard let node = prepared else { return [] }
+        var own: [PathChecks.Path] = node.hasExternalProxy ? [.externalProxy] : []
         // The pods of a Service that has taken the DNS address report their own trouble.
-        let hasOwnDNS: Bool = !services.values.contains {
-            $0.form == .virtual(node.cluster.dnsAddress)
+        if !services.isDNSAddressTaken {
+            own += disabled.contains(.dns) ? [.externalDNS] : [.dnsQuery, .serviceConnection]
         }
+        if !node.hasExternalCNI { own += PathChecks.neighbours(of: node.subnet, among: peerNames) }
         let tunnelled: Set<IPv4Range> = await router.tunnelledNeighbours
-        paths.send(
-            (hasOwnDNS ? [.dnsQuery, .serviceConnection] : [])
-                + PathChecks.neighbours(of: node.subnet, among: peerNames), from: node,
-            tunnelled: tunnelled)
+        paths.send(own, from: node, tunnelled: tunnelled)
         for pause: Int64 in [20, 200, 1_000] {
             await clockwork.pause(milliseconds: pause)
             if pause == 1_000, !paths.collect() {
@@ -206,11 +214,28 @@ actor PodNetworkAgent {
             // The interfaces may have got the right MTU.
             if !paths.mtuProblems.isEmpty { reroute() }
             return await router.problems(routes.routing, besides: paths.mtuProblems)
+                + Self.leftovers(on: node)
         }
         (fingerprint, isCheckDue) = (nil, true)
         wake.yield()
         return await router.problems(
             routes.routing, besides: paths.problems(on: node, routes) + paths.mtuProblems)
+            + Self.leftovers(on: node)
+    }
+
+    /// The device of an earlier CNI plugin may have the bridge's address, and its pods are then unreachable.
+    private static func leftovers(on node: NodeNetwork) -> [String] {
+        guard !node.hasExternalCNI else { return [] }
+        let own: [String] = [NodeNetwork.bridge, NodeNetwork.tunnel, NodeNetwork.wireGuardPrefix]
+        // If the devices cannot be listed, the next round tries again.
+        return ((try? System.enumerateDevices()) ?? []).filter { device in
+            !own.contains(where: device.name.hasPrefix)
+                && IPv4Address(device.address?.ipAddress ?? "").map(node.cluster.pods.contains)
+                    == true
+        }.map {
+            "the device \($0.name) has an address in the pod range \(node.cluster.pods). If it belongs to a CNI plugin, "
+                + "add pod-network to spec.disable of ClusterSettings, or uninstall the plugin and reboot"
+        }
     }
 
     /// Other software changes rules and routes too: a firewall reload flushes all tables.
@@ -222,7 +247,10 @@ actor PodNetworkAgent {
                 let warnings: [String] = await runBlocking {
                     PodNetworkHost.warnings(for: network)
                 }
-                for warning in warnings { report(warning) }
+                for warning in warnings
+                where !ExternalCNI.isInUse(nodeDirectory: settings.nodeDirectory) {
+                    report(warning)
+                }
                 // The kernel drops routes when their link goes down.
                 routed = nil
             }
@@ -253,7 +281,11 @@ actor PodNetworkAgent {
         var next: NodeNetwork =
             prepared ?? NodeNetwork(cluster: settings.network, subnet: subnet, address: address)
         (next.subnet, next.address) = (subnet, address)
-        next.isEncrypted = routes.routing == .wireguard
+        (next.hasExternalCNI, next.hasExternalProxy) = (
+            disabled.contains(.podNetwork), disabled.contains(.serviceProxy)
+        )
+        next.isEncrypted = routes.routing == .wireguard && !next.hasExternalCNI
+        if next.hasExternalCNI { await router.forgetPeers() }
         let isNew: Bool = next != prepared || fingerprint == nil
         if isNew {
             // The tunnel starts from the node's address, and routes went with the old one.
@@ -261,64 +293,47 @@ actor PodNetworkAgent {
             next.filtersBridge = try await runBlocking { [next] in try host.prepare(next) }
         }
         let node: NodeNetwork = next
-        if self.isolation != nil, !node.filtersBridge {
+        var isolation: PodIsolation? = node.hasExternalCNI ? nil : self.isolation
+        if isolation != nil, !node.filtersBridge {
             report(
                 "NetworkPolicies are not enforced between the pods of this node: load the kernel "
                     + "module br_netfilter and restart the node")
         }
-        var isolation: PodIsolation? = self.isolation
         isolation?.gateways = Set(peers.keys.map { $0.address(at: 1) })
-        let services: [ServiceKey: ServiceRecord] = services
+        let (services, servesDNS): (NodeServices, Bool) = (services, !disabled.contains(.dns))
         try await rules.install(
             RuleInstaller.Inputs(
-                services: records(services, node), node: node, isolation: isolation,
+                services: services.records(on: node, servesDNS: servesDNS), node: node,
+                isolation: isolation,
                 reserved: reserved), changes: exchange(&changes, with: [:]))
         do throws(HostFailure) {
-            try await names.publish(on: node.gateway)
+            if servesDNS {
+                try await names.publish(on: node.gateway, additions: dnsAdditions)
+            } else {
+                try await names.withdraw()
+            }
         } catch {
             // Tried again at the next sync. A full disk must not stop the rest.
             report("cannot update the DNS server: \(error)")
         }
         // Only now may pods start: they find DNS and Services at once.
-        if isNew { try await runBlocking { try host.publish(node) } }
+        if isNew {
+            try await runBlocking {
+                PodNetworkHost.raiseConntrackLimits()
+                try host.publish(node)
+            }
+        }
         prepared = node
-        await relay(services, node)
-        await serveHealthChecks(services, node)
+        await relay(services.relays(on: node))
+        await serveHealthChecks(services.all, node)
         if routed != routes {
             // First, so that a call of `reroute` meanwhile is not lost.
             routed = routes
-            for warning in try await router.install(routes, from: node) { report(warning) }
+            if !node.hasExternalCNI {
+                for warning in try await router.install(routes, from: node) { report(warning) }
+            }
             fingerprint = await runBlocking { host.fingerprint(of: node) }
         }
-    }
-
-    /// The Services, with the API and DNS addresses led to this machine's own servers.
-    private func records(
-        _ services: [ServiceKey: ServiceRecord], _ node: NodeNetwork
-    ) -> [ServiceRecord] {
-        let network: ClusterNetwork = settings.network
-        let isOnBridge: Bool = settings.apiHost.isLoopback || settings.apiHost.bits == 0
-        let api: Endpoint = Endpoint(
-            address: isOnBridge ? node.gateway : settings.apiHost, ports: ["": settings.apiPort])
-        var records: [ServiceRecord] = [
-            ServiceRecord(
-                namespace: "", name: "api", form: .virtual(network.apiAddress),
-                ports: [ServicePort(number: 443)], endpoints: [api])
-        ]
-        if !settings.hasAPIServer { records = [] }
-        records += services.values
-            .filter { !settings.hasAPIServer || $0.form != .virtual(network.apiAddress) }
-            .sorted { $0.key < $1.key }
-        // A Service that has taken the DNS address replaces the built-in server.
-        guard !records.contains(where: { $0.form == .virtual(network.dnsAddress) }) else {
-            return records
-        }
-        return records + [
-            ServiceRecord(
-                namespace: "", name: "dns", form: .virtual(network.dnsAddress),
-                ports: [ServicePort(number: 53), ServicePort(protocol: .udp, number: 53)],
-                endpoints: [Endpoint(address: node.gateway, ports: ["": DNSSupervisor.port])])
-        ]
     }
 
     private func serveHealthChecks(
@@ -326,39 +341,15 @@ actor PodNetworkAgent {
     ) async {
         var statuses: [UInt16: HealthCheckPorts.Status] = [:]
         for (key, port) in healthCheckPorts {
-            let addresses: Set<IPv4Address> = Set(services[key]?.endpoints.map(\.address) ?? [])
+            let addresses: Set<IPv4Address> = Set(
+                services[key]?.endpoints.filter(node.isLocal).map(\.address) ?? [])
             statuses[port] = HealthCheckPorts.Status(
-                service: key, localEndpoints: addresses.count { node.isLocal($0) })
+                service: key, localEndpoints: addresses.count)
         }
         for problem in await healthChecks.serve(statuses) { report(problem) }
     }
 
-    /// The kernel does not translate from or to 127.0.0.1 unless `route_localnet` opens the
-    /// machine's loopback ports to its neighbours. So the proxy carries those two cases: pods to an
-    /// API server on localhost, and localhost to node ports.
-    private func relay(_ services: [ServiceKey: ServiceRecord], _ node: NodeNetwork) async {
-        var wanted: [ServiceKey: ServiceRecord] = [:]
-        if settings.apiHost.isLoopback {
-            let record: ServiceRecord = ServiceRecord(
-                namespace: "", name: "api", form: .virtual(node.gateway),
-                ports: [ServicePort(number: settings.apiPort)],
-                endpoints: [Endpoint(address: settings.apiHost, ports: ["": settings.apiPort])])
-            wanted[record.key] = record
-        }
-        for service in services.values where !service.exposure.nodePorts.isEmpty {
-            guard case .virtual(let address) = service.form, !service.endpoints.isEmpty else {
-                continue
-            }
-            var record: ServiceRecord = ServiceRecord(
-                namespace: service.namespace, name: service.name, form: .virtual(.localhost),
-                endpoints: [Endpoint(address: address)])
-            for port in service.ports where port.protocol == .tcp {
-                guard let nodePort = service.exposure.nodePorts[port.name] else { continue }
-                record.ports.append(ServicePort(name: port.name, number: nodePort))
-                record.endpoints[0].ports[port.name] = port.number
-            }
-            wanted[record.key] = record
-        }
+    private func relay(_ wanted: [ServiceKey: ServiceRecord]) async {
         // The proxy's futures fail only when its event loop has shut down.
         for key in relays.keys where wanted[key] == nil { try? await proxy.remove(key).get() }
         for (key, record) in wanted where relays[key] != record {

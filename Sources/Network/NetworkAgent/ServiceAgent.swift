@@ -39,12 +39,19 @@ package actor ServiceAgent {
     private(set) var policies: NetworkPolicyWatcher?
     private var nodes: ObjectCache = ObjectCache()
     private var systemNamespace = ObjectCache()
-    /// Nothing is served before both parts are listed: it would be served without its endpoints.
+    private var disabled: Set<BuiltInPart> = []
+    /// The Services that get no rules from their endpoints: `kube-dns`, and those of another proxy.
+    private var unproxied: Set<ServiceKey> = []
+    private var dnsAddressOwners: Set<ServiceKey> = []
+    /// Nothing is served before all parts are listed: it would be served without its endpoints.
     private var listed: Set<Part> = []
 
-    private enum Part {
+    private var isListed: Bool { listed.count == Part.allCases.count }
+
+    private enum Part: CaseIterable {
         case service
         case slice
+        case settings
     }
 
     private static let resolvConfMilliseconds: Int64 = 10_000
@@ -89,7 +96,7 @@ package actor ServiceAgent {
     package func reach(of pod: JSON) async throws(APIFailure) -> EgressPolicy? {
         guard settings.network.mode == .pod else { return nil }
         guard let known = await policies?.complete(), let network = await nodeNetwork,
-            listed.count == 2
+            isListed
         else { throw .serviceUnavailable("the node has not set up the pod network yet") }
         guard known.policies.count > 0 else { return nil }
         let others: [String] = nodes.all.flatMap { $0.json["status"]["addresses"].arrayValue ?? [] }
@@ -119,22 +126,18 @@ package actor ServiceAgent {
                 let informer: Informer = Informer(client, .node, clockwork: clockwork, log: log)
                 let policies: NetworkPolicyWatcher = NetworkPolicyWatcher(
                     client, node: settings.nodeName, clockwork: clockwork, log: log
-                ) { [settings] in
-                    // The gateway first, so that none listens before it knows the policies.
-                    await self.gateway?.enforce($0, beside: self)
-                    await agent.enforce($0.isolation(on: settings.nodeName))
-                }
+                ) { await self.enforce($0) }
                 self.policies = policies
                 // A gateway that has outlived the last agent must not lose sight of its replicas.
                 if let gateway { await policies.route(to: gateway.configuration.replicaNamespaces(slices: nil)) }
                 tasks.addTask { await agent.run() }
                 tasks.addTask { await policies.run() }
                 tasks.addTask { await informer.run { await self.learnOfNodes($0) } }
-                let routing = Informer(
-                    client, .coreNamespace, fieldSelector: "metadata.name=" + PodRouting.namespace,
-                    clockwork: clockwork, log: log)
-                tasks.addTask { await routing.run { await self.learnOfRouting($0) } }
             }
+            let published = Informer(
+                client, .coreNamespace, fieldSelector: "metadata.name=" + PublishedSettings.namespace,
+                clockwork: clockwork, log: log)
+            tasks.addTask { await published.run { await self.learnOfSettings($0) } }
             if names != nil { tasks.addTask { await self.followResolvConf() } }
             for (kind, part) in [
                 (GroupVersionKind.service, Part.service), (.endpointSlice, .slice),
@@ -155,7 +158,7 @@ package actor ServiceAgent {
 
     /// Serves a Service anew after something outside the API has changed its record.
     package func refresh(_ key: ServiceKey) async {
-        if listed.count == 2 { await serve([key]) }
+        if isListed { await serve([key]) }
     }
 
     /// Waits until no service leads to an address and the connections to it have ended, at most
@@ -238,25 +241,43 @@ package actor ServiceAgent {
     private func learnOfNodes(_ news: Informer.News) async {
         let before: Resource? = ownNode
         if !nodes.take(news).isEmpty { await podNetwork?.follow(nodes: nodes.all) }
-        guard listed.count == 2, ownNode?.uid != before?.uid || ownNode?.zone != before?.zone else { return }
+        guard isListed, ownNode?.uid != before?.uid || ownNode?.zone != before?.zone else { return }
         await serve(Set(services.all.filter { $0.json["spec"]["trafficDistribution"] != nil }.map(\.serviceKey)))
     }
 
     private var ownNode: Resource? { nodes[ObjectKey("", settings.nodeName)] }
 
-    private func learnOfRouting(_ news: Informer.News) async {
-        _ = systemNamespace.take(news)
-        await podNetwork?.follow(routing: PodRouting(namespace: systemNamespace.all.first?.json))
+    private func enforce(_ known: NetworkPolicies) async {
+        guard listed.contains(.settings) else { return }
+        let enforced: NetworkPolicies = disabled.isDisjoint(with: [.networkPolicy, .podNetwork]) ? known : NetworkPolicies()
+        // The gateway first, so that none listens before it knows the policies.
+        await gateway?.enforce(enforced, beside: self)
+        await podNetwork?.enforce(enforced.isolation(on: settings.nodeName))
+    }
+
+    private func learnOfSettings(_ news: Informer.News) async {
+        guard !systemNamespace.take(news).isEmpty || !listed.contains(.settings) else { return }
+        let namespace: JSON? = systemNamespace.all.first?.json
+        let published = PublishedSettings(namespace: namespace)
+        let hasChanged: Bool = exchange(&disabled, with: published.disabled) != published.disabled
+        names?.use(DNSAdditions(published.dns))
+        await podNetwork?.follow(routing: PodRouting(namespace: namespace), published)
+        await serve(hasChanged ? services.all.map { .added($0) } : [], of: .settings)
+        await policies?.repeatLastChange()
+        await gateway?.trust(proxies: published.trustedProxies.compactMap { IPv4Range(addressOrCIDR: $0) }, beside: self)
     }
 
     private func learn(_ news: Informer.News, _ part: Part) async {
-        let changes = part == .service ? services.take(news) : slices.take(news)
+        await serve(part == .service ? services.take(news) : slices.take(news), of: part)
+    }
+
+    private func serve(_ changes: [ObjectCache.Change], of part: Part) async {
         let isFirst: Bool = listed.insert(part).inserted
-        guard listed.count == 2 else { return }
+        guard isListed else { return }
         var changed: Set<ServiceKey> = isFirst ? Set(services.all.map(\.serviceKey)) : []
         for change in changes {
             for object in change.objects {
-                let key = part == .service ? object.serviceKey : object.sliceOf
+                let key = part == .slice ? object.sliceOf : object.serviceKey
                 if let key { changed.insert(key) }
             }
         }
@@ -267,16 +288,24 @@ package actor ServiceAgent {
     private func serve(_ keys: Set<ServiceKey>) async {
         for key in keys.sorted() { await serve(key) }
         let changed: [ServiceKey: ServiceRecord?] = exchange(&untold, with: [:])
-        await podNetwork?.serve(changed, healthCheckPorts: healthCheckPorts)
+        let dns: JSON = services[ObjectKey(PublishedSettings.namespace, BuiltInService.dnsName)]?.json ?? .null
+        await podNetwork?.serve(
+            changed, healthCheckPorts: healthCheckPorts,
+            dnsAlias: BuiltInService.isDNS(dns) ? IPv4Address(CoreV1.Service(dns).spec.clusterIP) : nil,
+            isDNSAddressTaken: !dnsAddressOwners.isEmpty)
     }
 
     private func serve(_ key: ServiceKey) async {
         let service = services[ObjectKey(key.namespace, key.name)]
         let record = service.flatMap { self.record(of: $0) }
-        healthCheckPorts[key] = service?.healthCheckPort
-        guard record != served[key] else { return }
+        let isProxied: Bool = service.map(isProxied) ?? true
+        let hasSwitched: Bool = isProxied ? unproxied.remove(key) != nil : unproxied.insert(key).inserted
+        healthCheckPorts[key] = isProxied ? service?.healthCheckPort : nil
+        guard record != served[key] || hasSwitched else { return }
         served[key] = record
-        untold.updateValue(record, forKey: key)
+        dnsAddressOwners.remove(key)
+        if record?.form == .virtual(settings.network.dnsAddress) { dnsAddressOwners.insert(key) }
+        untold.updateValue(isProxied ? record : nil, forKey: key)
         await podNetwork?.names.set(record, for: key)
         let proxy: TrafficProxy? = podNetwork == nil ? proxy : nil
         do {
@@ -301,11 +330,20 @@ package actor ServiceAgent {
         }
     }
 
+    private func isProxied(_ service: Resource) -> Bool {
+        if gateway?.policy.isGateway(service) == true { return true }
+        let proxy: String = service.labels[BuiltInService.proxyLabel].stringValue ?? BuiltInService.proxyName
+        return proxy == BuiltInService.proxyName && !disabled.contains(.serviceProxy) && !BuiltInService.isDNS(service.json)
+    }
+
     /// The service as it is to be served; nil while it has no address.
     private func record(of service: Resource) -> ServiceRecord? {
-        ServiceRecord(service: service, slices: slices, node: ownNode).map {
-            gateway?.redirect($0, of: service) ?? $0
-        }
+        guard var record = ServiceRecord(service: service, slices: slices, node: ownNode, nodeName: settings.nodeName)
+        else { return nil }
+        guard let gateway, gateway.policy.isGateway(service) else { return record }
+        // No client may reach a replica past the gateway.
+        record.exposure.terminating = []
+        return gateway.redirect(record, of: service)
     }
 }
 

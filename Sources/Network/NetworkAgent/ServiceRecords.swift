@@ -4,7 +4,7 @@ internal import ServiceModel
 
 extension ServiceRecord {
     /// A Service as it is to be served; nil while it has no address.
-    init?(service: Resource, slices: ObjectCache, node: Resource? = nil) {
+    init?(service: Resource, slices: ObjectCache, node: Resource? = nil, nodeName: String? = nil) {
         let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
         let form: Form
         if spec.type == "ExternalName" {
@@ -22,14 +22,20 @@ extension ServiceRecord {
                 name: port.name, protocol: PortProtocol(rawValue: port.transport) ?? .tcp,
                 number: number)
         }
+        let (ready, terminating) = Self.endpoints(of: service, in: slices, on: nodeName)
         self.init(
             namespace: service.namespace, name: service.name, form: form, ports: ports,
-            endpoints: Self.endpoints(of: service, in: slices), shares: Self.shares(of: service))
+            endpoints: ready, shares: Self.shares(of: service))
         if spec.sessionAffinity == "ClientIP" {
             let timeout: Seconds? = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds
             affinitySeconds = min(timeout?.count ?? 10_800, 86_400)
         }
         exposure = Self.exposure(of: service)
+        if exposure.isExternalLocal || exposure.isInternalLocal
+            || ports.contains(where: { port in ready.allSatisfy { $0.ports[port.name] == nil } })
+        {
+            exposure.terminating = terminating
+        }
         // Traffic shares come before distance.
         if let node, spec.trafficDistribution != nil, shares.isEmpty {
             exposure.preferred = Self.preferred(
@@ -101,23 +107,32 @@ extension ServiceRecord {
         return exposure
     }
 
-    private static func endpoints(of service: Resource, in slices: ObjectCache) -> [Endpoint] {
+    private static func endpoints(of service: Resource, in slices: ObjectCache, on node: String?)
+        -> (ready: [Endpoint], terminating: [Endpoint])
+    {
         let publishesAll: Bool = CoreV1.Service(service.json).spec.publishNotReadyAddresses
-        var endpoints: Set<Endpoint> = []
+        var (ready, terminating): (Set<Endpoint>, Set<Endpoint>) = ([], [])
         for slice in Self.slices(of: service, in: slices) {
             let group: String = slice.labels[EndpointSlicePlanner.groupLabel].stringValue ?? ""
             var ports: [String: UInt16] = [:]
             for entry in slice.ports { ports[entry.name ?? ""] = port(entry.port) }
             for endpoint in slice.endpoints {
-                guard publishesAll || endpoint.conditions.ready != false,
-                    let address = address(of: endpoint)
-                else { continue }
-                endpoints.insert(
-                    Endpoint(
-                        address: address, hostname: endpoint.hostname, ports: ports, group: group))
+                guard let address = address(of: endpoint) else { continue }
+                var found = Endpoint(
+                    address: address, hostname: endpoint.hostname, ports: ports, group: group)
+                if let node { found.isLocal = endpoint.nodeName.map { $0 == node } }
+                if publishesAll || endpoint.conditions.ready != false {
+                    ready.insert(found)
+                } else if endpoint.conditions.terminating == true,
+                    endpoint.conditions.serving != false
+                {
+                    terminating.insert(found)
+                }
             }
         }
-        return endpoints.sorted { $0.address < $1.address }
+        return (
+            ready.sorted { $0.address < $1.address }, terminating.sorted { $0.address < $1.address }
+        )
     }
 
     private static func shares(of service: Resource) -> [String: Int] {

@@ -13,7 +13,7 @@ package struct EndpointMaps: Sendable {
     package struct Update: Sendable {
         package var script: String = ""
         /// Of the Services that changed, before and after.
-        package var udpFlows: (old: Set<ServiceRules.UDPFlow>, new: Set<ServiceRules.UDPFlow>) = (
+        package var udpFlows: (old: Set<UDPFlow>, new: Set<UDPFlow>) = (
             [], []
         )
         /// Endpoints to which no element leads any more.
@@ -72,7 +72,7 @@ package struct EndpointMaps: Sendable {
         var wasUsed: [IPv4Address: Bool] = [:]
         func count(_ service: ServiceRecord, at address: IPv4Address, by step: Int) {
             for port in service.ports {
-                let backends: [ServiceRules.Backend] = service.backends(of: port)
+                let backends: [ServiceRules.Backend] = service.endpoints.backends(of: port)
                 let elements: [Element] = Self.elements(backends, at: address, port)
                 if step < 0 { old.formUnion(elements) } else { new.formUnion(elements) }
                 for backend in backends {
@@ -81,9 +81,10 @@ package struct EndpointMaps: Sendable {
                     uses[backend.address] = before + step > 0 ? before + step : nil
                 }
                 guard port.protocol == .udp else { continue }
-                let flows: [ServiceRules.UDPFlow] = backends.map {
-                    ServiceRules.UDPFlow(
-                        port: port.number, endpoint: $0.address, endpointPort: $0.port)
+                let flows: [UDPFlow] = backends.map {
+                    UDPFlow(
+                        destination: .init(address: address, port: port.number),
+                        endpoint: $0.address, endpointPort: $0.port)
                 }
                 if step < 0 {
                     update.udpFlows.old.formUnion(flows)
@@ -104,7 +105,7 @@ package struct EndpointMaps: Sendable {
         }
         for (address, wasUsed) in wasUsed {
             if wasUsed, !leads(to: address) { update.removed.insert(address) }
-            guard node.subnet.contains(address) else { continue }
+            guard node.ownPods.contains(address) else { continue }
             let hairpin: Element = Element(map: "shared-hairpins", key: "\(address) . \(address)")
             if wasUsed { old.insert(hairpin) }
             if leads(to: address) { new.insert(hairpin) }

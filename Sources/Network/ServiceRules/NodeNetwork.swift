@@ -24,6 +24,10 @@ package struct NodeNetwork: Equatable, Sendable {
     package var filtersBridge: Bool = true
     /// Whether the pods of other nodes are reached through WireGuard alone.
     package var isEncrypted: Bool = false
+    /// Whether an external CNI plugin connects the pods. It may give them addresses outside `subnet`.
+    package var hasExternalCNI: Bool = false
+    /// Whether kube-proxy or the like serves all Services but those of Keelson's own processes.
+    package var hasExternalProxy: Bool = false
 
     package init(cluster: ClusterNetwork, subnet: IPv4Range, address: IPv4Address) {
         self.cluster = cluster
@@ -31,11 +35,18 @@ package struct NodeNetwork: Equatable, Sendable {
         self.address = address
     }
 
-    /// The bridge's address, and the pods' default gateway.
-    package var gateway: IPv4Address { subnet.address(at: 1) }
+    /// The bridge's address, where the DNS server and the gateway listen. It is the pods' default gateway, or
+    /// link-local if the pod range belongs to an external plugin.
+    package var gateway: IPv4Address {
+        hasExternalCNI ? IPv4Address(169, 254, 20, 107) : subnet.address(at: 1)
+    }
 
-    package func isLocal(_ endpoint: IPv4Address) -> Bool {
-        subnet.contains(endpoint) || endpoint == address
+    /// The range in which this node's pods may lie.
+    var ownPods: IPv4Range { hasExternalCNI ? cluster.pods : subnet }
+
+    package func isLocal(_ endpoint: Endpoint) -> Bool {
+        endpoint.isLocal
+            ?? (subnet.contains(endpoint.address) || [address, gateway].contains(endpoint.address))
     }
 
     /// The CNI configuration list. It leaves out `ipMasq`: one nftables rule does that for all pods.

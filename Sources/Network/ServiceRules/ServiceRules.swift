@@ -6,16 +6,8 @@ package import ServiceModel
 /// endpoint and translates the destination. Rules hold only numbers and addresses: no name or
 /// other text of a user reaches `nft`.
 package struct ServiceRules: Sendable {
-    /// A UDP destination port and one endpoint behind it. UDP has no end of connection, so the
-    /// conntrack entries of a flow have to be deleted when it goes.
-    package struct UDPFlow: Hashable, Sendable {
-        package var port: UInt16
-        package var endpoint: IPv4Address
-        package var endpointPort: UInt16
-    }
-
     package private(set) var ruleset: Ruleset = Ruleset()
-    /// The addresses to which new connections may be sent.
+    /// The ready endpoints to which new connections may be sent.
     package private(set) var endpoints: Set<IPv4Address> = []
     package private(set) var udpFlows: Set<UDPFlow> = []
 
@@ -34,8 +26,10 @@ package struct ServiceRules: Sendable {
     /// Verdicts by destination. The first Service to claim a destination keeps it.
     private var addresses: [String: String] = [:]
     private var nodePorts: [String: String] = [:]
-    /// External destinations without an endpoint.
+    /// The verdicts for packets that were not translated, for lack of an endpoint.
     private var filtered: [String: String] = [:]
+    private var filteredNodePorts: [String: String] = [:]
+    private var hairpins: Set<IPv4Address> = []
 
     /// - Parameter isolation: nil while the cluster has no NetworkPolicy.
     /// - Parameter reserved: by the address of each node.
@@ -52,20 +46,38 @@ package struct ServiceRules: Sendable {
             for port in service.ports { add(port, of: service, at: address) }
         }
         addBaseChains()
+        if !node.hasExternalCNI { addPodNetworkRules() }
         if let isolation { ruleset.isolate(isolation, on: node) }
+    }
+
+    /// Terminating endpoints stand in where none is ready, separately for the cluster and for this node.
+    private func backends(of port: ServicePort, _ service: ServiceRecord) -> (
+        anywhere: [Backend], local: [Backend]
+    ) {
+        func first(of candidates: [[Endpoint]]) -> [Backend] {
+            candidates.map { $0.backends(of: port) }.first { !$0.isEmpty } ?? []
+        }
+        let near: [Endpoint] = service.endpoints.filter {
+            service.exposure.preferred.contains($0.address)
+        }
+        let all: [[Endpoint]] = [service.endpoints, service.exposure.terminating]
+        return (first(of: [near] + all), first(of: all.map { $0.filter(node.isLocal) }))
     }
 
     private mutating func add(_ port: ServicePort, of service: ServiceRecord, at ip: IPv4Address) {
         let exposure: ServiceExposure = service.exposure
         let proto: String = port.protocol.rawValue.lowercased()
         let name: String = "\(ip)-\(proto)-\(port.number)"
-        let all: [Backend] = service.backends(of: port)
-        let local: [Backend] = all.filter { node.isLocal($0.address) }
-        let near: [Backend] = all.filter { exposure.preferred.contains($0.address) }
-        let anywhere: [Backend] = near.isEmpty ? all : near
-        let inside: String? = addBalancer(
-            "service-\(name)", exposure.isInternalLocal ? local : anywhere, service, port)
-        if let inside { claim("\(ip) . \(proto) . \(port.number)", inside) }
+        let (anywhere, local): ([Backend], [Backend]) = backends(of: port, service)
+        let inner: [Backend] = exposure.isInternalLocal ? local : anywhere
+        let inside: String? = addBalancer("service", name, inner, service, port, after: [marking])
+        if let inside {
+            claim("\(ip) . \(proto) . \(port.number)", inside)
+            noteFlows(of: port, at: UDPFlow.Destination(address: ip, port: port.number), to: inner)
+        } else if !anywhere.isEmpty, inner.isEmpty {
+            // As with kube-proxy, a client is refused only if no node has an endpoint.
+            filtered["\(ip) . \(proto) . \(port.number)"] = "drop"
+        }
 
         let nodePort: UInt16? = exposure.nodePorts[port.name]
         let externalIPs: [IPv4Address] = (exposure.loadBalancerIPs + exposure.externalIPs).filter {
@@ -75,30 +87,37 @@ package struct ServiceRules: Sendable {
                     != true
         }
         guard nodePort != nil || !externalIPs.isEmpty else { return }
-        var outside: String? = inside
-        if exposure.isExternalLocal != exposure.isInternalLocal {
-            outside = addBalancer(
-                "external-\(name)", exposure.isExternalLocal ? local : anywhere, service, port)
+        var outside: String? =
+            exposure.isInternalLocal
+            ? addBalancer("cluster", name, anywhere, service, port, after: [marking]) : inside
+        if exposure.isExternalLocal, let cluster = outside {
+            // The policy concerns clients outside the cluster. Pods and the node itself reach every endpoint.
+            let ownClients: [String] = ["ip saddr \(node.cluster.pods)", "fib saddr type local"].map
+            { "\($0) goto \(cluster)" }
+            outside = "external-\(name)"
+            if addBalancer("external", name, local, service, port, after: ownClients) == nil {
+                ruleset.chains["external-\(name)"] = Ruleset.Chain(rules: ownClients + ["drop"])
+            }
         }
-        if let nodePort, let outside, nodePorts["\(proto) . \(nodePort)"] == nil {
-            nodePorts["\(proto) . \(nodePort)"] = "goto \(outside)"
-            if port.protocol == .udp { noteFlows(to: all, port: nodePort) }
+        let outer: [Backend] = anywhere + (exposure.isExternalLocal ? local : [])
+        if let nodePort, case let key = "\(proto) . \(nodePort)", nodePorts[key] == nil {
+            nodePorts[key] = outside.map { "goto \($0)" }
+            if outside == nil { filteredNodePorts[key] = "goto refuse" }
+            noteFlows(of: port, at: UDPFlow.Destination(address: nil, port: nodePort), to: outer)
         }
         for address in externalIPs {
             let key: String = "\(address) . \(proto) . \(port.number)"
             guard addresses[key] == nil, filtered[key] == nil else { continue }
-            guard let outside else {
-                filtered[key] = "goto refuse"
-                continue
+            var chain: String = outside ?? "refuse"
+            if let ranges = exposure.sourceRanges, exposure.loadBalancerIPs.contains(address) {
+                let sources: String = (outside == nil ? "refused-" : "") + "sources-\(name)"
+                ruleset.chains[sources] = Ruleset.Chain(
+                    rules: ranges.map { "ip saddr \($0) goto \(chain)" } + ["drop"])
+                chain = sources
             }
-            guard let ranges = exposure.sourceRanges, exposure.loadBalancerIPs.contains(address)
-            else {
-                claim(key, outside)
-                continue
-            }
-            ruleset.chains["sources-\(name)"] = Ruleset.Chain(
-                rules: ranges.map { "ip saddr \($0) goto \(outside)" } + ["drop"])
-            claim(key, "sources-\(name)")
+            if outside == nil { filtered[key] = "goto \(chain)" } else { claim(key, chain) }
+            noteFlows(
+                of: port, at: UDPFlow.Destination(address: address, port: port.number), to: outer)
         }
     }
 
@@ -111,29 +130,37 @@ package struct ServiceRules: Sendable {
         if addresses[destination] == nil { addresses[destination] = "goto \(chain)" }
     }
 
-    private mutating func noteFlows(to backends: [Backend], port: UInt16) {
-        for backend in backends {
+    private mutating func noteFlows(
+        of port: ServicePort, at destination: UDPFlow.Destination, to backends: [Backend]
+    ) {
+        for backend in backends where port.protocol == .udp {
             udpFlows.insert(
-                UDPFlow(port: port, endpoint: backend.address, endpointPort: backend.port))
+                UDPFlow(
+                    destination: destination, endpoint: backend.address, endpointPort: backend.port)
+            )
         }
     }
 
-    /// Adds the chain that picks one of `backends`, and returns its name; nil if there is none.
+    /// Adds the chain `ROLE-NAME` that picks one of `backends`, and returns its name; nil if there is none.
+    /// The chains of one port share their clients' affinity.
     private mutating func addBalancer(
-        _ name: String, _ backends: [Backend], _ service: ServiceRecord, _ port: ServicePort
+        _ role: String, _ name: String, _ backends: [Backend], _ service: ServiceRecord,
+        _ port: ServicePort, after first: [String]
     ) -> String? {
         let weighted: [(backend: Backend, weight: Int)] = Self.weigh(backends, by: service.shares)
         guard !weighted.isEmpty else { return nil }
-        endpoints.formUnion(weighted.map(\.backend.address))
-        if port.protocol == .udp { noteFlows(to: weighted.map(\.backend), port: port.number) }
+        let used = Set(weighted.map(\.backend.address))
+        hairpins.formUnion(used.filter(node.ownPods.contains))
+        // A terminating pod waits until it has left `endpoints`, and must not wait for a successor.
+        endpoints.formUnion(used.intersection(service.endpoints.map(\.address)))
         let proto: String = "meta l4proto \(port.protocol.rawValue.lowercased())"
-        var rules: [String] = [marking]
+        var rules: [String] = first
         var choices: [String] = []
         var total: Int = 0
         for (backend, weight) in weighted {
             var target: String = "\(backend.address) . \(backend.port)"
             if let seconds = service.affinitySeconds {
-                let endpoint: String = "\(name)-\(backend.address)-\(backend.port)"
+                let endpoint: String = "service-\(name)-\(backend.address)-\(backend.port)"
                 let clients: String = "clients-\(endpoint)"
                 ruleset.collections[clients] = Ruleset.Collection(
                     keyword: "set", declaration: "type ipv4_addr; flags dynamic,timeout")
@@ -152,8 +179,8 @@ package struct ServiceRules: Sendable {
         rules.append(
             service.affinitySeconds == nil
                 ? "\(proto) dnat ip to \(pick) map \(table)" : "\(pick) vmap \(table)")
-        ruleset.chains[name] = Ruleset.Chain(rules: rules)
-        return name
+        ruleset.chains["\(role)-\(name)"] = Ruleset.Chain(rules: rules)
+        return "\(role)-\(name)"
     }
 
     /// Splits each group's share evenly among its endpoints.
@@ -171,17 +198,18 @@ package struct ServiceRules: Sendable {
     }
 
     private mutating func addBaseChains() {
-        let pods: IPv4Range = node.cluster.pods
         let mark: String = Self.masqueradeMark
         let key: String = "type ipv4_addr . inet_proto . inet_service : verdict"
         EndpointMaps.declare(in: &ruleset, marking: marking)
+        ruleset.collections["no-endpoint-ports"] = Self.map(
+            "type inet_proto . inet_service : verdict", filteredNodePorts)
         ruleset.collections["service-ips"] = Self.map(key, addresses)
         ruleset.collections["no-endpoints"] = Self.map(key, filtered)
         ruleset.collections["node-ports"] = Self.map(
             "type inet_proto . inet_service : verdict", nodePorts)
         ruleset.collections["hairpins"] = Ruleset.Collection(
             keyword: "set", declaration: "type ipv4_addr . ipv4_addr",
-            elements: endpoints.filter(node.subnet.contains).sorted().map { "\($0) . \($0)" })
+            elements: hairpins.sorted().map { "\($0) . \($0)" })
         ruleset.chains["services"] = Ruleset.Chain(rules: [
             "\(Self.destination) vmap @service-ips", "\(Self.destination) @cluster-ips goto shared",
             "ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @node-ports",
@@ -191,17 +219,44 @@ package struct ServiceRules: Sendable {
         ])
         // What is still addressed to a Service after translation has no endpoint. A packet that
         // conntrack finds invalid is not translated, and a reset would end its healthy connection.
-        ruleset.chains["untranslated"] = Ruleset.Chain(rules: [
-            "ip daddr \(node.cluster.services) ct state invalid drop",
-            "ip daddr \(node.cluster.services) goto refuse",
-            "ct state new \(Self.destination) vmap @no-endpoints",
-        ])
+        var untranslated: [String] = ["ct state new \(Self.destination) vmap @no-endpoints"]
+        ruleset.chains["filter-input"] = Ruleset.Chain(
+            hook: "type filter hook input priority 0",
+            rules: [
+                "ct state new ip daddr != 127.0.0.0/8 meta l4proto . th dport vmap @no-endpoint-ports"
+            ])
+        if !node.hasExternalProxy {
+            untranslated += ["ct state invalid drop", "goto refuse"].map {
+                "ip daddr \(node.cluster.services) \($0)"
+            }
+        }
+        ruleset.chains["untranslated"] = Ruleset.Chain(rules: untranslated)
+        // Another proxy would lead a model's Service past the gateway, so these rules come before its own.
+        // The priority of a chain cannot be changed, hence the second name.
+        let (nat, priority): (String, Int) =
+            node.hasExternalProxy ? ("early-nat", -101) : ("nat", -100)
         for hook in ["prerouting", "output"] {
-            ruleset.chains["nat-\(hook)"] = Ruleset.Chain(
-                hook: "type nat hook \(hook) priority -100", rules: ["jump services"])
+            ruleset.chains["\(nat)-\(hook)"] = Ruleset.Chain(
+                hook: "type nat hook \(hook) priority \(priority)", rules: ["jump services"])
             ruleset.chains["filter-\(hook)"] = Ruleset.Chain(
                 hook: "type filter hook \(hook) priority 0", rules: ["jump untranslated"])
         }
+        // A pod on the bridge replies through this node anyway, so it may see the client's address.
+        let marked: String =
+            node.filtersBridge && !node.hasExternalCNI ? "ip daddr != \(node.subnet) " : ""
+        ruleset.chains["nat-postrouting"] = Ruleset.Chain(
+            hook: "type nat hook postrouting priority 100",
+            rules: node.hasExternalProxy
+                ? []
+                : [
+                    "ct status dnat ip saddr . ip daddr @hairpins masquerade",
+                    "ct status dnat ip saddr . ip daddr @shared-hairpins masquerade",
+                    "meta mark & \(mark) != 0 \(marked)masquerade fully-random",
+                ])
+    }
+
+    private mutating func addPodNetworkRules() {
+        let pods: IPv4Range = node.cluster.pods
         // The tunnel delivers what it unwraps with whatever source that names, past any policy. So
         // nothing gets to its port from a pod or through a Service, here or on another node.
         let tunnel: String = "udp dport \(NodeNetwork.tunnelPort)"
@@ -215,18 +270,15 @@ package struct ServiceRules: Sendable {
             hook: "type filter hook forward priority 0",
             rules: ["ip saddr \(node.subnet) ct state invalid drop"]
                 + origins.map { "\(tunnel) ip daddr != \(pods) \($0) drop" })
-        // A pod of this node replies through this node anyway, so it may see the client's address.
-        let marked: String =
-            node.filtersBridge ? "ip daddr != \(node.subnet) " : ""
-        ruleset.chains["nat-postrouting"] = Ruleset.Chain(
-            hook: "type nat hook postrouting priority 100",
-            rules: [
-                "ct status dnat ip saddr . ip daddr @hairpins masquerade",
-                "ct status dnat ip saddr . ip daddr @shared-hairpins masquerade",
-                "meta mark & \(mark) != 0 \(marked)masquerade fully-random",
-                "ip saddr \(node.subnet) ip daddr != \(pods) ip daddr != 224.0.0.0/3 "
-                    + "masquerade fully-random",
-            ])
+        // A tunnel's MTU is below that of pods and clients, and ICMP may not reach them to say so.
+        ruleset.chains["filter-forward"]?.rules += [
+            NodeNetwork.tunnel, NodeNetwork.wireGuardPrefix + "*",
+        ].map {
+            "oifname \"\($0)\" tcp flags syn tcp option maxseg size set rt mtu"
+        }
+        ruleset.chains["nat-postrouting"]?.rules.append(
+            "ip saddr \(node.subnet) ip daddr != \(pods) ip daddr != 224.0.0.0/3 masquerade fully-random"
+        )
         if node.isEncrypted { addEncryptionRules() }
     }
 
@@ -255,11 +307,11 @@ package struct ServiceRules: Sendable {
     }
 }
 
-extension ServiceRecord {
+extension [Endpoint] {
     /// The distinct endpoints of a port, except those on loopback.
     func backends(of port: ServicePort) -> [ServiceRules.Backend] {
         var seen: Set<ServiceRules.Backend> = []
-        return endpoints.compactMap { endpoint in
+        return compactMap { endpoint in
             guard let number = endpoint.ports[port.name], !endpoint.address.isLoopback else {
                 return nil
             }

@@ -114,6 +114,7 @@ extension CRIRuntime {
     private func daemonHealth() async -> ProcessHealth {
         // Also while it runs with an earlier configuration, since the present one is refused.
         if let daemonProblem { return .absent(daemonProblem) }
+        if await daemon?.isOutdated == true { return .absent(nil) }
         if outage == nil, lastAnswer.duration(to: .now) < .seconds(5) { return .fine }
         return await daemon?.running() == nil ? .absent(daemon?.lastWords) : .silent
     }

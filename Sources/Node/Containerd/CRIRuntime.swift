@@ -1,4 +1,6 @@
+internal import HostNetwork
 internal import HostSystem
+internal import Kinds
 package import Logging
 internal import ResourceModel
 package import Runtimes
@@ -109,7 +111,13 @@ package actor CRIRuntime: ContainerRuntime {
         reported = try await client.call(CRI.StatusRequest.self, timeout: .seconds(10))
         return reported.status.conditions
             .first { ["RuntimeReady", "NetworkReady"].contains($0.type) && !$0.status }
-            .map { "\($0.type)=false: \($0.message)" }
+            .map { condition in
+                let text: String = "\(condition.type)=false: \(condition.message)"
+                guard condition.type == "NetworkReady",
+                    ExternalCNI.isInUse(nodeDirectory: nodeDirectory)
+                else { return text }
+                return "\(text); \(BuiltInPart.podNetwork.disabledMessage), so install a CNI plugin"
+            }
     }
 
     func engine() async throws(RuntimeFailure) -> Engine {

@@ -91,6 +91,8 @@ struct MachineMonitor {
     }
 
     private mutating func networkProblems() async -> [MachineProblem] {
+        // These checks know only what the built-in pod network needs.
+        guard !ExternalCNI.isInUse(nodeDirectory: settings.dataFolder) else { return [] }
         let (modules, port): ([KernelModule], UInt16?) = (unproven, settings.apiPort)
         let isSetUp: Bool = !HostFiles.names(in: settings.dataFolder + "/cni").isEmpty
         // The closure does not throw.

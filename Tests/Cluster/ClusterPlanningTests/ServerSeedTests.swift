@@ -5,6 +5,19 @@ import ResourceModel
 import Testing
 
 @Suite struct ServerSeedTests {
+    @Test func `a flag disables only the parts that it names`() {
+        var (seed, settings) = (
+            ServerSeed(server: "s1"), ClusterSettings(["spec": ["disable": ["traefik"]]])
+        )
+        seed.flags.disable = ["servicelb"]
+        settings = seed.applied(to: settings, servers: ["s1", "s2"])
+        settings = ServerSeed(server: "s2").applied(to: settings, servers: ["s1", "s2"])
+        #expect(settings.spec.disable == ["ingress", "servicelb"])
+        settings = ServerSeed(server: "s1").applied(to: settings, servers: ["s1", "s2"])
+        #expect(settings.spec.disable == ["ingress"])
+        #expect(seed.unmet(settings.spec).first?.contains("--disable disagrees") == true)
+    }
+
     @Test func `the algorithms of one server's flags do not restrict another's issuer`() {
         var (file, flags) = (ServerSeed(server: "s1"), ServerSeed(server: "s2"))
         file.flags.authentication = ["jwt": [["issuer": ["url": "https://a"]]]]

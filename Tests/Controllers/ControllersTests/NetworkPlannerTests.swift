@@ -71,6 +71,53 @@ import Testing
         #expect(both.contains("192.0.2.9") == (port == 22))
     }
 
+    @Test(
+        arguments: [
+            // Another controller's address stays, and a node's former address does not.
+            ("198.51.100.1", "192.0.2.9", "", ["198.51.100.1"]),
+            ("192.0.2.8", "192.0.2.8", "", ["192.0.2.9"]),
+            ("192.0.2.9", "192.0.2.9", "servicelb", []),
+            ("192.0.2.9", nil, "servicelb", ["192.0.2.9"]),
+        ] as [(String, String?, String, [String])])
+    func `the load balancer takes back only its own addresses`(
+        present: String, written: String?, disabled: String, expected: [String]
+    ) {
+        var web = service("a", ["type": "LoadBalancer", "ports": [["port": 80]]])
+        web["status"] = ["loadBalancer": ["ingress": [["ip": .string(present)]]]]
+        web["status"]["conditions"] = written.map {
+            [["type": "keelson.dev/ServedByNodes", "message": .string($0)]]
+        }
+        let settings: JSON = ["keelson.dev/settings": .string(#"{"disable": ["\#(disabled)"]}"#)]
+        let namespace: JSON = [
+            "kind": "Namespace", "metadata": ["name": "kube-system", "annotations": settings],
+        ]
+        #expect(addresses(of: web, among: [node("x"), namespace]) == expected)
+    }
+
+    @Test(arguments: [("0.5.0", ["203.0.113.7"]), ("0.4.0", ["192.0.2.9", "203.0.113.7"])])
+    func `a node is listed by its external address`(release: String, expected: [String]) {
+        var node = node("x")
+        node["status"]["addresses"]?.withItems {
+            $0.append(["type": "ExternalIP", "address": "203.0.113.7"])
+        }
+        node["status"]["nodeInfo"] = ["kubeletVersion": .string("v1.37.0+\(release)-keelson")]
+        #expect(
+            addresses(
+                of: service("a", ["type": "LoadBalancer", "ports": [["port": 80]]]), among: [node])
+                == expected)
+    }
+
+    private func addresses(of service: JSON, among others: [JSON]) -> [String] {
+        var status = service["status"]
+        let plan = LoadBalancerPlanner().plan(
+            ObjectReference(.service, "n", "a"), in: observed(others + [service]),
+            at: WallTime(seconds: 0))
+        for case .updateStatus(_, let new, _) in plan.actions { status = new }
+        return (status["loadBalancer"]["ingress"].arrayValue ?? []).compactMap {
+            $0["ip"].stringValue
+        }
+    }
+
     @Test func `a field that no mode honours is warned of`() {
         let spec: JSON = ["type": "LoadBalancer", "loadBalancerIP": "192.0.2.9"]
         let text = plan(ServiceFieldPlanner(mode: .pod), service("a", spec), among: [])

@@ -96,8 +96,42 @@ import Testing
     @Test func `UDP flows name the node port too`() {
         var service = web(["10.244.0.2"], .udp)
         service.exposure.nodePorts = ["": 30_053]
-        #expect(Set(ServiceRules([service], on: node).udpFlows.map(\.port)) == [80, 30_053])
+        #expect(
+            Set(ServiceRules([service], on: node).udpFlows.map(\.destination.port)) == [80, 30_053])
         #expect(ServiceRules([web(["10.244.0.2"])], on: node).udpFlows.isEmpty)
+    }
+
+    @Test(arguments: [
+        // An endpoint that stays, one that has left, and an entry that is older than the rule.
+        ("10.96.0.20", 80, "10.244.0.2", 8_080, false),
+        ("10.96.0.20", 80, "10.244.0.3", 8_080, true),
+        ("10.96.0.20", 80, "10.96.0.20", 80, true),
+        // Another Service, this machine's node port, and the same port elsewhere.
+        ("10.96.0.21", 80, "10.244.0.3", 8_080, false),
+        ("192.168.1.2", 30_053, "10.244.0.3", 8_080, true),
+        ("192.168.1.3", 30_053, "192.168.1.3", 30_053, false),
+    ])
+    func `a UDP entry is stale unless it leads to an endpoint`(
+        address: String, port: Int, reply: String, replyPort: Int, isStale: Bool
+    ) {
+        func flows(_ endpoints: [String]) -> Set<UDPFlow> {
+            var service = web(endpoints, .udp)
+            service.exposure.nodePorts = ["": 30_053]
+            return ServiceRules([service], on: node).udpFlows
+        }
+        let line =
+            "udp      17 29 src=10.244.0.9 dst=\(address) sport=4000 dport=\(port) src=\(reply) dst=10.244.0.9 sport=\(replyPort) dport=4000 mark=0 use=1\n"
+        let stale = UDPFlow.stale(
+            in: line, from: flows(["10.244.0.2", "10.244.0.3"]), to: flows(["10.244.0.2"])
+        ) { $0 == node.address }
+        #expect(stale.count == (isStale ? 1 : 0))
+    }
+
+    @Test func `a terminating endpoint stands in, and its pod does not wait for that to end`() {
+        var service = web([])
+        service.exposure.terminating = web(["10.244.0.2"]).endpoints
+        #expect(rules(service) == rules(web(["10.244.0.2"])))
+        #expect(ServiceRules([service], on: node).endpoints.isEmpty)
     }
 
     @Test func `a path is escaped in the CNI configuration`() {

@@ -1,4 +1,4 @@
-"""A stand-in for pods and clients: `serve NAME`, `udp HOST PORT SOURCE_PORT [SECONDS]` or `dns`."""
+"""A stand-in for pods and clients: `serve NAME`, `udp HOST PORT SOURCE_PORT [SECONDS]` or `dns [ADDRESS]`."""
 import contextlib
 import socket
 import sys
@@ -37,12 +37,12 @@ def udp(host, port, source_port, seconds=60):
     print(client.recv(2048).decode(), end="")
 
 
-def dns():
-    """Answers every query with the address 198.51.100.7."""
+def dns(address="198.51.100.7"):
+    """Answers every query with one address."""
     def answer(query, _):
         question = query[12:query.index(0, 12) + 5]
         return (query[:2] + bytes.fromhex("8180 0001 0001 0000 0000") + question
-                + bytes.fromhex("c00c 0001 0001 0000003c 0004 c6336407"))
+                + bytes.fromhex("c00c 0001 0001 0000003c 0004") + socket.inet_aton(address))
 
     datagrams(53, answer)
 

@@ -119,6 +119,29 @@ for number in 1 50 99 130; do eventually says NXDOMAIN ask +noshort +comments "a
 eventually not says '"alias1"' cat "$DATA/node/dns/zone.jsonl"
 must says "^$WEB\$" ask web.default.svc.cluster.local
 
+step "kube-dns, added records, and a resolver for a domain"
+eventually says '^10\.96\.' ask kube-dns.kube-system.svc.cluster.local
+eventually says "^$WEB\$" on c dig +short "@$(ask kube-dns.kube-system.svc.cluster.local)" web.default.svc.cluster.local
+settings() { k patch clustersettings default --type merge -p "{\"spec\": {\"dns\": $1}}"; }
+on b $PEER dns 198.51.100.8 &
+must settings '{"records": [{"name": "*.Apps.test", "addresses": ["192.0.2.7"]}, {"name": "git.apps.test.", "cname": "web.default.svc.cluster.local"}],
+    "resolvers": [{"domain": "corp.test", "servers": ["10.244.0.202:53"]}]}'
+eventually says '^192.0.2.7$' ask a.b.APPS.test
+must says "^$WEB\$" ask git.apps.test
+must says 'NOERROR' ask +noshort +comments a.apps.test AAAA
+eventually says '^198.51.100.8$' ask db.CORP.test
+for name in apps.test notcorp.test; do must says '^198.51.100.7$' ask $name; done
+must fails_with "own DNS server" settings '{"resolvers": [{"domain": ".", "servers": ["10.96.0.10"]}]}'
+must fails_with "cluster's domain" settings '{"records": [{"name": "a.cluster.local", "addresses": ["192.0.2.7"]}]}'
+must says keelson.dev/settings k replace -o yaml -f - <<< '--- {apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}'
+must settings null
+eventually says '^198.51.100.7$' ask a.apps.test
+must k apply -f - <<< '--- {apiVersion: v1, kind: Service, metadata: {name: kube-dns, namespace: kube-system},
+    spec: {clusterIP: 10.96.0.10, selector: {k8s-app: kube-dns}, ports: [{name: dns, port: 53, protocol: UDP}, {name: dns-tcp, port: 53}]}}'
+eventually says refused ask +tcp web.default.svc.cluster.local
+must k delete service kube-dns -n kube-system
+eventually says "^$WEB\$" ask +tcp web.default.svc.cluster.local
+
 step "the API from a pod"
 eventually k get configmap kube-root-ca.crt
 field configmap/kube-root-ca.crt '.data.ca\.crt' > "$T/ca.crt"

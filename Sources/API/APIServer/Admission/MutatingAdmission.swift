@@ -10,6 +10,7 @@ struct MutatingAdmission: Sendable {
     let external: AdmissionHooks
     let added: KindExtension
     let admitsServiceAccounts: Bool
+    let builtInIngressClass: @Sendable () -> String?
 
     /// The default IngressClass; LimitRange defaults, ServiceAccount, tolerations, priority, RuntimeClass, then mutating policies and webhooks.
     func mutated(
@@ -57,12 +58,15 @@ struct MutatingAdmission: Sendable {
             result.metadata.annotations["kubernetes.io/ingress.class"] == nil
         else { return ingress }
         var newest: (created: Int64, name: String?) = (.min, nil)
+        var fallback: String? = builtInIngressClass()
         try await call.store.forEachObject(
             RegistryKeys(
                 group: "networking.k8s.io", resource: "ingressclasses", isNamespaced: false)
         ) { found in
             let metadata = MetaV1.ObjectMeta(
                 StoredObject(found.value)?.value(at: "metadata") ?? .null)
+            // Once the class exists, its annotation decides.
+            if metadata.name == fallback { fallback = nil }
             let created: Int64 = metadata.creationTimestamp?.seconds ?? .min
             if metadata.annotations["ingressclass.kubernetes.io/is-default-class"] == "true",
                 created > newest.created
@@ -70,7 +74,7 @@ struct MutatingAdmission: Sendable {
                 newest = (created, metadata.name)
             }
         }
-        result.spec.ingressClassName = newest.name
+        result.spec.ingressClassName = newest.name ?? fallback
         return result.json
     }
 

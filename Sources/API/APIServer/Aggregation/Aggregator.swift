@@ -21,13 +21,15 @@ final class Aggregator: Sendable {
 
     /// Adds the aggregated groups to `/apis`, in its plain or its aggregated form; also
     /// metrics.k8s.io, which this server answers itself unless an APIService takes it over.
-    func extend(_ document: inout JSON, with remote: [JSON]) {
+    func extend(_ document: inout JSON, with remote: [JSON], servesMetrics: Bool) {
         let isAggregated: Bool = document["items"] != nil
         var lists: [String: JSON] = resourceLists.withLock { $0 }
         var services: [JSON] = remote
-        if !remote.contains(where: {
-            Resource($0).name == ResourceMetrics.serviceName
-        }) {
+        if servesMetrics,
+            !remote.contains(where: {
+                Resource($0).name == ResourceMetrics.serviceName
+            })
+        {
             lists[ResourceMetrics.serviceName] = ResourceMetrics.resourceList
             let spec: JSON = [
                 "group": .string(ResourceMetrics.group),

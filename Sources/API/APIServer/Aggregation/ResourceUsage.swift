@@ -1,4 +1,5 @@
 internal import ClusterRecords
+internal import Kinds
 internal import Primitives
 internal import ResourceModel
 
@@ -71,6 +72,10 @@ struct ResourceUsage: Sendable {
     func resourceMetrics(
         _ address: ResourceAddress, _ verb: String, _ request: HTTPRequest, _ user: UserInfo
     ) async throws(APIFailure) -> Answer {
+        guard surroundings.servesResourceMetrics() else {
+            throw .serviceUnavailable(
+                BuiltInPart.metrics.disabledMessage + ", and no APIService replaces it")
+        }
         let isOfPods: Bool = address.resource == "pods"
         guard address.version == ResourceMetrics.version, address.subresource == nil,
             isOfPods || (address.resource == "nodes" && address.namespace == nil),

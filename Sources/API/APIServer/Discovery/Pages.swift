@@ -83,7 +83,7 @@ struct Pages: Sendable {
         if rest.isEmpty {
             if Negotiation(request.header("accept")).wantsAggregatedDiscovery {
                 var document = documents.aggregated(isCore: isCore)
-                if !isCore { aggregation.aggregator.extend(&document, with: aggregation.remoteAPIServices) }
+                if !isCore { addAggregatedGroups(to: &document) }
                 return Answer(
                     contentType: DiscoveryDocuments.aggregatedType,
                     headers: [("vary", "Accept")],
@@ -103,7 +103,7 @@ struct Pages: Sendable {
             group?["apiVersion"] = "v1"
             document = group
         case (false, 2) where rest == [ResourceMetrics.group, ResourceMetrics.version]:
-            document = ResourceMetrics.resourceList
+            document = surroundings.servesResourceMetrics() ? ResourceMetrics.resourceList : nil
         case (false, 2): document = documents.resourceList(group: rest[0], version: rest[1])
         default: document = nil
         }
@@ -113,7 +113,12 @@ struct Pages: Sendable {
 
     private func groupList(_ documents: DiscoveryDocuments) -> JSON {
         var list = documents.groupList
-        aggregation.aggregator.extend(&list, with: aggregation.remoteAPIServices)
+        addAggregatedGroups(to: &list)
         return list
+    }
+
+    private func addAggregatedGroups(to document: inout JSON) {
+        aggregation.aggregator.extend(
+            &document, with: aggregation.remoteAPIServices, servesMetrics: surroundings.servesResourceMetrics())
     }
 }

@@ -86,7 +86,9 @@ final class NodeHeartbeats: Sendable {
         else { return nil }
         var beat: Beat = Beat(renewTime: time)
         if let report = patch["usage"] {
-            beat.usage = try ResourceUsage.record(of: report, at: surroundings.now())
+            if surroundings.servesResourceMetrics() {
+                beat.usage = try ResourceUsage.record(of: report, at: surroundings.now())
+            }
             patch["usage"] = nil
         }
         return patch == ["spec": ["renewTime": .string(time)]] ? beat : nil

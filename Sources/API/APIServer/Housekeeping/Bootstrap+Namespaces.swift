@@ -15,17 +15,6 @@ extension Bootstrap {
         [namespaces, registry.definitions].compactMap { $0?.keys }
     }
 
-    /// What claims get that name no class: folders of the nodes on which they are used.
-    private static let defaultStorageClass: JSON = [
-        "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",
-        "metadata": [
-            "name": "local-path",
-            "annotations": ["storageclass.kubernetes.io/is-default-class": "true"],
-        ],
-        "provisioner": .string(LocalStorage.provisioner), "reclaimPolicy": "Delete",
-        "volumeBindingMode": "WaitForFirstConsumer",
-    ]
-
     /// Makes the first namespaces where they are missing.
     func prepareNamespaces() async throws(APIFailure) {
         for name in Self.initialNamespaces {
@@ -38,7 +27,7 @@ extension Bootstrap {
     /// Makes the default storage class where it is missing.
     func prepareStorageClass() async throws(APIFailure) {
         let classes = GroupName("storageclasses", group: "storage.k8s.io")
-        try await prepare(Self.defaultStorageClass, registry.contents.stored(classes))
+        try await prepare(LocalStorage.storageClass(isDefault: true), registry.contents.stored(classes))
     }
 
     /// Where no controller keeps it.

@@ -71,7 +71,8 @@ package final class APIService: Sendable {
             authorizer: authorizer, webhooks: webhooks, surroundings: surroundings, log: log)
         let mutation: MutatingAdmission = MutatingAdmission(
             external: external, added: added,
-            admitsServiceAccounts: facts.features.contains(.serviceAccountAdmission))
+            admitsServiceAccounts: facts.features.contains(.serviceAccountAdmission),
+            builtInIngressClass: surroundings.builtInIngressClass)
         let validation: ValidatingAdmission = ValidatingAdmission(
             external: external, settledNetwork: settledNetwork, added: added,
             podRefusal: facts.podRefusal)

@@ -14,6 +14,10 @@ package struct ServerEnvironment: Sendable {
     package var bookmarkMilliseconds: Int64 = 5_000
     /// Why the store of this process lacks space, if it does; /readyz fails meanwhile.
     package var storeSpaceProblem: @Sendable () -> String? = { nil }
+    /// False while ClusterSettings leave metrics.k8s.io to an add-on.
+    package var servesResourceMetrics: @Sendable () -> Bool = { true }
+    /// The class of a new Ingress while no IngressClass is the default. Its controller creates it on demand.
+    package var builtInIngressClass: @Sendable () -> String? = { nil }
 
     package init(clock: Clockwork, random: @escaping @Sendable () -> UInt64) {
         self.clock = clock

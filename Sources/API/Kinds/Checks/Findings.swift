@@ -24,7 +24,7 @@ package struct Findings {
         errors.append(.duplicate(path, value ?? .null))
     }
 
-    mutating func unsupported(_ path: String, _ value: JSON?, _ supported: [String]) {
+    package mutating func unsupported(_ path: String, _ value: JSON?, _ supported: [String]) {
         errors.append(.notSupported(path, value ?? .null, supported))
     }
 

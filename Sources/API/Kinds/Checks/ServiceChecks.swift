@@ -92,7 +92,7 @@ extension Findings {
     mutating func serviceUpdate(_ object: JSON, _ old: JSON) {
         let external: JSON = "ExternalName"
         guard object.value(at: "spec.type") != external, old.value(at: "spec.type") != external,
-            !old.value(at: "spec.clusterIP").isUnset
+            !old.value(at: "spec.clusterIP").isUnset, !BuiltInService.isDNS(old) || BuiltInService.isDNS(object)
         else { return }
         let address = object.value(at: "spec.clusterIP")
         if address != old.value(at: "spec.clusterIP") {

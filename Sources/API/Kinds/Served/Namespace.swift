@@ -17,7 +17,10 @@ extension KindDefinition {
                 }
             },
             // Only `/finalize` changes what holds a namespace.
-            prepareForUpdate: { $0["spec"]["finalizers"] = $1["spec"]["finalizers"] },
+            prepareForUpdate: {
+                $0["spec"]["finalizers"] = $1["spec"]["finalizers"]
+                PublishedSettings.carryOver(to: &$0, from: $1)
+            },
             validate: { PodRouting.errors(inNamespace: $0, old: $1) },
             selectableFields: { object in
                 [("status.phase", object.value(at: "status.phase").stringValue ?? "")]

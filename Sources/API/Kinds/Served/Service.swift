@@ -22,6 +22,7 @@ extension KindDefinition {
             },
             prepareForUpdate: { object, old in
                 object["spec"]?.carryOver(from: old["spec"] ?? [:])
+                BuiltInService.handOver(&object, from: old)
                 object["spec"]?.setIPFamilies()
                 if object["spec"]["type"] != "LoadBalancer", old["spec"]["type"] == "LoadBalancer" {
                     object["status"]["loadBalancer"] = [:]

@@ -1,3 +1,4 @@
+internal import Kinds
 internal import Messages
 package import Objects
 internal import Primitives
@@ -58,6 +59,7 @@ package struct Portability {
             || labels["kube-aggregator.kubernetes.io/automanaged"] != nil
             || annotations["apf.kubernetes.io/autoupdate-spec"] == "true"
             || (name.namespace == "default" && name.name == "kubernetes")
+            || (name.kind == "services" && BuiltInService.isDNS(object))
         {
             return true
         }

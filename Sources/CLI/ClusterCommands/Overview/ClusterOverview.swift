@@ -1,5 +1,6 @@
 internal import CommandSupport
 internal import Diagnosis
+internal import Kinds
 internal import ModelKinds
 internal import ModelPlanning
 internal import Objects
@@ -90,7 +91,8 @@ struct ClusterOverview {
             return [
                 service.objectNamespace, service.objectName,
                 service["spec"]["clusterIP"].stringValue ?? "", ports.joined(separator: ","),
-                "\(endpointCounts[Resource(service).key] ?? 0)",
+                Resource(service).labels[BuiltInService.proxyLabel].stringValue == BuiltInService.proxyName
+                    ? "each node" : "\(endpointCounts[Resource(service).key] ?? 0)",
             ]
         }
     }

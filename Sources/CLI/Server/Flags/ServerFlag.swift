@@ -35,6 +35,7 @@ struct ServerFlag: Sendable {
             "Network (all but --resolv-conf concern the pod network of --runtime containerd)",
             network
         ),
+        ("Built-in parts (these seed spec.disable of ClusterSettings)", parts),
         ("Backups (these seed the cluster's BackupPolicy)", backups),
         ("Restoring", restoring),
         ("Store", store),
@@ -188,6 +189,16 @@ struct ServerFlag: Sendable {
             "--migrate-network", "Move an existing cluster to this runtime's network mode",
             "and these ranges; Services get new addresses"),
         ServerFlag("--resolv-conf FILE", "Upstream DNS servers (default /etc/resolv.conf)"),
+    ]
+
+    private static let parts: [ServerFlag] = [
+        ServerFlag(
+            "--disable LIST", "Turn off ingress (or traefik), servicelb, local-storage,",
+            "metrics-server, dns (or coredns), network-policy,",
+            "service-proxy or pod-network; may be repeated"),
+        ServerFlag("--disable-network-policy", "The same as --disable network-policy"),
+        ServerFlag("--disable-kube-proxy", "The same as --disable service-proxy"),
+        ServerFlag("--flannel-backend none", "The same as --disable pod-network"),
     ]
 
     private static let backups: [ServerFlag] = [

@@ -25,6 +25,10 @@ extension ServerSettings {
             arguments.contains("--rehearsal"), arguments.contains("--rehearsal-egress")
         )
         arguments.removeAll(where: ["--rehearsal", "--rehearsal-egress"].contains)
+        let disabled: [String] = try DisableFlags.take(from: &arguments)
+        guard disabled.isEmpty || !isRehearsal else {
+            throw FlagError("--rehearsal is confined by the built-in parts: leave out --disable")
+        }
         let security: SecuritySettings = try SecuritySettings(taking: &arguments, &api)
         let (external, tls): (RemoteSettings?, ClientTLSFiles?) = try ExternalStore.settings(
             taking: &arguments)
@@ -130,6 +134,7 @@ extension ServerSettings {
         (self.security, self.external, self.overrides) = (security, external, (overrides, tls))
         (self.join, self.restore, self.restoreKeyFile) = (join, restore, restoreKeyFile)
         allowsRehearsalEgress = allowsEgress
+        disabledParts = disabled
         hasPeerFlags = !names.isDisjoint(with: Self.peerFlags)
         hasAPIAddress = values["api-listen"] != nil
         hasName = names.contains("name")

@@ -71,6 +71,7 @@ struct APIHost: Sendable {
         // Settings that cannot be read are reported when they are read again.
         own.authentication = (try? shared.authentication()) ?? own.authentication
         own.rereadAuthentication = { try shared.rereadAuthentication() }
+        if shared.isDisabled(.localStorage) { own.features.remove(.defaultStorageClass) }
         let api: APIServerSettings = own
         let overrides: StoreOverrides = try await environment.interruptible {
             try await StoreOverrides(
@@ -145,6 +146,11 @@ struct APIHost: Sendable {
         if machine.roles.contains(.node) { hooks.ownNode = { await plane.awaitWay() } }
         var surroundings: ServerEnvironment = .ofMachine
         surroundings.storeSpaceProblem = spaceProblem
+        surroundings.servesResourceMetrics = { !shared.isDisabled(.metrics) }
+        surroundings.builtInIngressClass = {
+            machine.roles.contains(.controllers) && !shared.isDisabled(.ingress)
+                ? IngressContract.builtInClass : nil
+        }
         let server: APIServerNode = APIServerNode(
             settings: api, store: overrides.store, surroundings: surroundings, hooks: hooks,
             added: Self.kindExtension, keelsonVersion: ServerVersion.keelson, log: log)

@@ -20,6 +20,8 @@ package struct ServerSettings: Sendable {
     /// At the start that restores it.
     var original: OriginalCluster?
     package var allowsRehearsalEgress: Bool = false
+    /// The names of the built-in parts that the flags turn off.
+    package var disabledParts: [String] = []
     /// An `--encryption-key-file` that is only for `--restore-from`.
     package var restoreKeyFile: String?
     /// Whether flags configure the store's peers, instead of `PeerIdentity`.

@@ -9,6 +9,7 @@ internal import HostSystem
 internal import Kinds
 internal import Logging
 internal import Objects
+internal import Planning
 internal import ResourceModel
 internal import ServiceModel
 internal import StoreModel
@@ -57,6 +58,7 @@ final class SettingsController: Sendable {
         }
         seed.flags.registryMirrors = RegistryMirrors.json(
             settings.machine.runtime.containerd.registries.mirrors)
+        if !settings.disabledParts.isEmpty { seed.flags.disable = settings.disabledParts }
         let stored: JSON? = try await store.records(KindDefinition.clusterSettings.singletonKey)[""]
         let servers: Set<String> = try await Self.servers(in: store)
         state = Mutex(
@@ -71,6 +73,10 @@ final class SettingsController: Sendable {
 
     var registryMirrors: JSON { state.withLock { $0.current.spec.registryMirrors } ?? .emptyObject }
     var unmet: [String] { state.withLock { $0.hasNetwork ? $0.seed.unmet($0.current.spec) : [] } }
+
+    func isDisabled(_ part: BuiltInPart) -> Bool {
+        PublishedSettings(spec: state.withLock { $0.current.spec.json }).disabled.contains(part)
+    }
 
     /// The identity providers that are in force.
     func authentication() throws -> AuthenticationConfiguration {
@@ -135,12 +141,32 @@ final class SettingsController: Sendable {
         try HostFiles.remove(wireGuardMarker)
     }
 
+    /// Removes the built-in StorageClass or creates it again. Its volumes are not affected.
+    private func setStorageClass(isWanted: Bool, _ client: ObjectClient) async throws {
+        let path: String = KindDefinition.storageClass.collectionPath
+        let classes: [StorageClass] =
+            (try await client.call(APIRequest("GET", path))["items"].arrayValue ?? []).map {
+                StorageClass($0)
+            }
+        let own = StorageClass(
+            LocalStorage.storageClass(isDefault: !classes.contains(where: \.isDefault)))
+        let present: StorageClass? = classes.first { $0.name == own.name }
+        if isWanted, present == nil {
+            try await client.put(own.json, at: path, method: "POST")
+        } else if !isWanted, present?.provisioner == own.provisioner {
+            _ = try await client.call(APIRequest("DELETE", path + "/" + own.name))
+        }
+    }
+
     private static func servers(in store: any KeyValueClient) async throws -> Set<String> {
         Set(try await store.records(.servers).values.map(\.title))
     }
 
     /// Writes the spec, the annotation and the status in this order, so that a repetition finishes the job.
     private func reconcile(_ client: ObjectClient) async throws {
+        // The namespace is read first. A server with outdated settings then fails to write it.
+        let readNamespace: JSON = try await client.call(APIRequest("GET", Self.namespacePath))
+        var namespace = CoreV1.Namespace(readNamespace)
         let found: JSON? = try await client.find(Self.path)
         // A deleted object comes back with its edits.
         let stored: ClusterSettings =
@@ -154,8 +180,6 @@ final class SettingsController: Sendable {
             $0.servers = servers
             return ($0.seed, $0.current)
         }
-        var namespace = CoreV1.Namespace(
-            try await client.call(APIRequest("GET", Self.namespacePath)))
         // A later release may have set a value that this one does not know.
         let annotated: PodRouting? = PodRouting(namespace: namespace.json)
         var wanted: ClusterSettings = seeded
@@ -176,10 +200,21 @@ final class SettingsController: Sendable {
         }
         if let annotated {
             wanted.status.podRouting = wanted.spec.podRouting
-            namespace.metadata.annotations[PodRouting.annotation] = wanted.spec.podRouting
             if annotated.rawValue != wanted.spec.podRouting {
-                try await client.put(namespace.json, at: Self.namespacePath)
+                namespace.metadata.annotations[PodRouting.annotation] = wanted.spec.podRouting
             }
+        }
+        let (before, published) = (
+            PublishedSettings(namespace: readNamespace), PublishedSettings(spec: written.spec.json)
+        )
+        if published != before {
+            namespace.metadata.annotations[PublishedSettings.annotation] = published.text
+        }
+        if before.disabled.union(published.disabled).contains(.localStorage) {
+            try await setStorageClass(isWanted: !published.disabled.contains(.localStorage), client)
+        }
+        if namespace.json != readNamespace {
+            try await client.put(namespace.json, at: Self.namespacePath)
         }
         if wanted.status.json != written.status.json {
             written.status = wanted.status

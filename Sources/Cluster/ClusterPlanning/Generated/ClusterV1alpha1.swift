@@ -30,6 +30,12 @@ package enum ClusterV1alpha1 {
         package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
         /// Where problems are sent.
         package var notifications: ClusterV1alpha1.Notifications { get { json[view: "notifications"] } set { json[view: "notifications"] = newValue } }
+        /// The built-in parts that are turned off.
+        package var disable: [String] { get { json[strings: "disable"] } set { json[strings: "disable"] = newValue } }
+        /// Additions to the cluster's DNS.
+        package var dns: ClusterV1alpha1.DNSSettings { get { json[view: "dns"] } set { json[view: "dns"] = newValue } }
+        /// Settings of the built-in Ingress.
+        package var ingress: ClusterV1alpha1.IngressSettings { get { json[view: "ingress"] } set { json[view: "ingress"] = newValue } }
     }
 
     package struct ClusterSettingsStatus: JSONView {
@@ -99,6 +105,42 @@ package enum ClusterV1alpha1 {
         package var canary: String { get { json[string: "canary"] } set { json[string: "canary"] = newValue } }
         /// Pending, Passed, or why the test was skipped.
         package var canaryResult: String { get { json[string: "canaryResult"] } set { json[string: "canaryResult"] = newValue } }
+    }
+
+    package struct DNSHost: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// A name, or *.DOMAIN for all names below a domain.
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        /// Its IPv4 addresses.
+        package var addresses: [String] { get { json[strings: "addresses"] } set { json[strings: "addresses"] = newValue } }
+        /// The name that it stands for, in place of addresses.
+        package var cname: String { get { json[string: "cname"] } set { json[string: "cname"] = newValue } }
+    }
+
+    package struct DNSResolver: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The domain, or a dot for all names.
+        package var domain: String { get { json[string: "domain"] } set { json[string: "domain"] = newValue } }
+        /// IPv4 addresses, each with an optional port.
+        package var servers: [String] { get { json[strings: "servers"] } set { json[strings: "servers"] = newValue } }
+    }
+
+    package struct DNSSettings: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Names that the cluster answers itself.
+        package var records: [ClusterV1alpha1.DNSHost] { get { json[views: "records"] } set { json[views: "records"] = newValue } }
+        /// Domains with DNS servers of their own.
+        package var resolvers: [ClusterV1alpha1.DNSResolver] { get { json[views: "resolvers"] } set { json[views: "resolvers"] = newValue } }
+    }
+
+    package struct IngressSettings: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Addresses or ranges whose X-Forwarded headers are trusted.
+        package var trustedProxies: [String] { get { json[strings: "trustedProxies"] } set { json[strings: "trustedProxies"] = newValue } }
     }
 
     package struct MachineStatus: JSONView {

@@ -38,6 +38,7 @@ extension Findings {
         }
         range("spec.network.nodeCIDRMaskSize", spec.network[raw: \.nodeCIDRMaskSize], 8...30)
         networkRanges(spec.network)
+        publishedSettings(spec)
         if !spec.notifications.isAbsent,
             !NameRule.dns1123Subdomain.allows(spec.notifications.secretName)
         {
@@ -140,6 +141,40 @@ private enum ClusterSettingsSchema {
                 5, "registryMirrors", .map(of: .list(.text)),
                 "By registry, the URLs that all nodes try first."),
             Field(6, "notifications", .object(notifications), "Where problems are sent."),
+            Field(7, "disable", .list(.text), "The built-in parts that are turned off."),
+            Field(8, "dns", .object(dns), "Additions to the cluster's DNS."),
+            Field(9, "ingress", .object(ingress), "Settings of the built-in Ingress."),
+        ])
+
+    private static let dns = ObjectSchema(
+        ClusterKinds.schemaPrefix + "DNSSettings", "Additions to the cluster's DNS.",
+        [
+            Field(1, "records", .list(.object(record)), "Names that the cluster answers itself."),
+            Field(
+                2, "resolvers", .list(.object(resolver)), "Domains with DNS servers of their own."),
+        ])
+
+    private static let record = ObjectSchema(
+        ClusterKinds.schemaPrefix + "DNSHost", "A name with its addresses, or an alias.",
+        [
+            Field(1, "name", .text, "A name, or *.DOMAIN for all names below a domain."),
+            Field(2, "addresses", .list(.text), "Its IPv4 addresses."),
+            Field(3, "cname", .text, "The name that it stands for, in place of addresses."),
+        ])
+
+    private static let resolver = ObjectSchema(
+        ClusterKinds.schemaPrefix + "DNSResolver", "The DNS servers of a domain.",
+        [
+            Field(1, "domain", .text, "The domain, or a dot for all names."),
+            Field(2, "servers", .list(.text), "IPv4 addresses, each with an optional port."),
+        ])
+
+    private static let ingress = ObjectSchema(
+        ClusterKinds.schemaPrefix + "IngressSettings", "Settings of the built-in Ingress.",
+        [
+            Field(
+                1, "trustedProxies", .list(.text),
+                "Addresses or ranges whose X-Forwarded headers are trusted.")
         ])
 
     private static let notifications = ObjectSchema(

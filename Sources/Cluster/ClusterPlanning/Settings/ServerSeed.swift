@@ -6,7 +6,7 @@ internal import ResourceModel
 /// changed; otherwise the object holds.
 package struct ServerSeed: Sendable {
     private static let fields: [String] = [
-        "network", "authentication", "encryptionKeys", "registryMirrors",
+        "network", "authentication", "encryptionKeys", "registryMirrors", "disable",
     ]
 
     package let server: String
@@ -66,7 +66,7 @@ package struct ServerSeed: Sendable {
     private func disagreements(_ spec: ClusterV1alpha1.ClusterSettingsSpec) -> [String] {
         [
             ("authentication", "--authentication-config or --oidc-*"),
-            ("registryMirrors", "--registry-mirror"),
+            ("registryMirrors", "--registry-mirror"), ("disable", "--disable"),
         ].compactMap { field, flag in
             let (own, wanted) = (
                 SettingEntries(field, flags.json[field]), SettingEntries(field, spec.json[field])
@@ -90,6 +90,14 @@ package struct ServerSeed: Sendable {
             )
         }
         let (wanted, own) = (spec.network, flags.network)
+        for part in [BuiltInPart.dns, .serviceProxy, .podNetwork]
+        where own.clusterCIDR.isEmpty && PublishedSettings(spec: spec.json).disabled.contains(part)
+        {
+            problems.append(
+                "\(part.rawValue) cannot be turned off in loopback mode: remove it from --disable and from spec.disable of "
+                    + "ClusterSettings, or restart the servers with --runtime containerd --migrate-network"
+            )
+        }
         let ranges: [(flag: String, wanted: String, own: String)] = [
             ("--cluster-cidr", wanted.clusterCIDR, own.clusterCIDR),
             ("--service-cidr", wanted.serviceCIDR, own.serviceCIDR),
@@ -119,7 +127,7 @@ extension ClusterV1alpha1.ClusterSettings {
         var seeds: [ClusterV1alpha1.Seed] = []
         for var seed in status.seeds {
             // The network and the encryption keys take effect only through flags.
-            if ["authentication", "registryMirrors"].contains(seed.field) {
+            if ["authentication", "registryMirrors", "disable"].contains(seed.field) {
                 seed.server = "(backup)"
             }
             if !seeds.contains(where: { $0.json == seed.json }) { seeds.append(seed) }

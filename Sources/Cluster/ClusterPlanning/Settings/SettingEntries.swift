@@ -1,7 +1,8 @@
+internal import Kinds
 internal import ResourceModel
 
 /// A field of ClusterSettings, divided into the entries that flags give independently: a mirror for each registry,
-/// and a provider for each issuer. Any other field is one entry.
+/// a provider for each issuer, and each disabled part. Any other field is one entry.
 struct SettingEntries {
     private static let issuerPrefix: String = "jwt "
 
@@ -11,6 +12,12 @@ struct SettingEntries {
 
     init(_ field: String, _ value: JSON?) {
         self.field = field
+        if field == "disable" {
+            for part in (value.arrayValue ?? []).compactMap(\.stringValue) {
+                self[BuiltInPart(name: part)?.rawValue ?? part] = true
+            }
+            return
+        }
         guard ["authentication", "registryMirrors"].contains(field) else {
             self[""] = value
             return
@@ -41,6 +48,7 @@ struct SettingEntries {
     /// Nil without entries.
     var json: JSON? {
         guard names != [""], !names.isEmpty else { return values[""] }
+        if field == "disable" { return .array(names.map(JSON.string)) }
         var json: JSON = .emptyObject
         for name in names {
             guard let value = values[name] else { continue }

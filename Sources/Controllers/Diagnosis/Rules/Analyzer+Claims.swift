@@ -74,6 +74,7 @@ extension Analyzer {
                 // A static volume binds without a class object.
                 $0.mayBeTransient = true
                 $0.suspects += suspects
+                if let cause = self.disabledMessage(of: .localStorage) { $0.evidence.append(cause) }
                 if !names.isEmpty {
                     $0.evidence.append("the cluster has " + names.joined(separator: ", "))
                 }
@@ -98,6 +99,9 @@ extension Analyzer {
                 : "no PersistentVolume fits")
         var finding = Finding(id, .claimPending, "is not bound: " + (warning ?? cause))
         finding.explainedBy = [needed]
+        if storageClass == nil, let cause = disabledMessage(of: .localStorage) {
+            finding.evidence.append(cause)
+        }
         finding.suspects += suspects
         report(finding)
     }

@@ -37,7 +37,7 @@ extension Analyzer {
                     Finding(
                         id, .noAddress,
                         "no load balancer has given it an address".detailed(
-                            lastEvent(of: service)?.message)))
+                            disabledMessage(of: .loadBalancer) ?? lastEvent(of: service)?.message)))
             }
             if let owner = service.controller, backends.isEmpty {
                 // An operator may keep a Service for pods that it does not need at present.

@@ -8,6 +8,7 @@ package enum IngressContract {
         group: "networking.k8s.io", version: "v1", kind: "IngressClass")
     /// `spec.controller` of the IngressClasses that the gateway serves.
     package static let controller: String = "keelson.dev/gateway"
+    package static let builtInClass: String = "keelson"
     package static let defaultAnnotation: String = "ingressclass.kubernetes.io/is-default-class"
     /// The Service at which it serves them: with TLS on the port named `https`, without on others.
     package static let service: ObjectKey = ObjectKey("kube-system", "ingress")

@@ -10,7 +10,7 @@ extension StorageClass {
     var waitsForPod: Bool { isLocal || volumeBindingMode == "WaitForFirstConsumer" }
 
     /// Whether claims get it that name none.
-    var isDefault: Bool { annotation("storageclass.kubernetes.io/is-default-class") == "true" }
+    package var isDefault: Bool { annotation("storageclass.kubernetes.io/is-default-class") == "true" }
 
     /// Whether a volume can be made for a claim.
     func provides(for claim: VolumeClaim) -> Bool {

@@ -1,3 +1,4 @@
+internal import Kinds
 package import ResourceModel
 
 /// Brings claims and volumes together: finds a volume for each claim, or makes one on the node of
@@ -10,7 +11,7 @@ package struct VolumePlanner: Planner {
     package static let name = "persistentvolume-controller"
     /// What it looks at.
     package static let reads: [GroupVersionKind] = [
-        .persistentVolumeClaim, .persistentVolume, .storageClass, .pod, .node,
+        .persistentVolumeClaim, .persistentVolume, .storageClass, .pod, .node, .coreNamespace,
     ]
 
     /// Makes a planner.
@@ -37,6 +38,7 @@ package struct VolumePlanner: Planner {
             let namespace = reference["namespace"].stringValue ?? ""
             return [object.reference, ObjectReference(.persistentVolumeClaim, namespace, name)]
         case .storageClass: return openClaims(in: observed)
+        case .coreNamespace where object.holdsSettings: return openClaims(in: observed)
         case .pod: return Pod(object).claims
         case .node where observed[.node][ObjectKey("", object.name)] == nil:
             return observed[.persistentVolume].all { $0.isTerminating }.map(\.reference)
@@ -99,7 +101,9 @@ extension VolumePlanner {
             let volume = observed.freeVolumes(for: claim).smallest(on: nil)
             return volume.map { join(claim, $0) } ?? delegate(claim, to: found, on: nil)
         }
-        if let obstacle = storageClass.obstacle(to: claim), observed.freeVolumes(for: claim).isEmpty {
+        let isDisabled: Bool = storageClass.isLocal && observed.isDisabled(.localStorage)
+        let obstacle: String? = isDisabled ? BuiltInPart.localStorage.disabledMessage : storageClass.obstacle(to: claim)
+        if let obstacle, observed.freeVolumes(for: claim).isEmpty {
             plan.emit(.warning, "ProvisioningFailed", obstacle, about: claim, by: Self.name)
             return plan
         }
@@ -123,7 +127,7 @@ extension VolumePlanner {
         }
         // One of its own that was deleted before the claim had it goes first, and is heard of then.
         let isFree = observed[.persistentVolume][ObjectKey("", claim.ownVolumeName)] == nil
-        guard storageClass.provides(for: claim), isFree else { return plan }
+        guard storageClass.provides(for: claim), isFree, !isDisabled else { return plan }
         if let gone = claim.selectedNode, observed[.node][ObjectKey("", gone)] == nil {
             // As in Kubernetes, its pod is to find another node.
             plan.append(

@@ -111,6 +111,8 @@ package enum ContainerdConfiguration {
         /// The server lacks CAP_SYS_RESOURCE, without which no process can get a lower OOM score
         /// than its own.
         package var restrictsOOMScores: Bool = false
+        /// Where an external CNI plugin puts its configuration; nil for the built-in pod network.
+        package var networkDirectory: String?
         package var usesSystemd: Bool = false
         package var hasSELinux: Bool = false
         /// The programs that stand in for runc, by the name of their handler.
@@ -214,7 +216,7 @@ package enum ContainerdConfiguration {
         lines += [
             "[plugins.\"\(runtime)\".cni]",
             isRecent ? "bin_dirs = [\(plugins)]" : "bin_dir = \(plugins)",
-            "conf_dir = \(tomlString(paths.cni))",
+            "conf_dir = \(tomlString(machine.networkDirectory ?? paths.cni))",
             "[plugins.\"\(images)\".registry]", "config_path = \(tomlString(paths.registries))",
             "[plugins.\"\(runtime)\".containerd]",
             "default_runtime_name = \(tomlString(defaultRuntime))",

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HostNetwork
 internal import HostSystem
 internal import Primitives
 package import Runtimes
@@ -15,6 +16,8 @@ package actor ContainerdDaemon {
     /// Why it could not be configured lately; a corrected drop-in file takes effect by itself.
     private var refusal: (failure: RuntimeFailure, at: ContinuousClock.Instant)?
     private var child: Int32?
+    /// Whether the configuration is for an external CNI plugin; nil if this process has not written it.
+    private var usesExternalCNI: Bool?
     private var suspectShims: Set<Int32> = []
 
     /// SAFETY: the actor keeps its executor.
@@ -35,9 +38,12 @@ package actor ContainerdDaemon {
         program = HostProgram("containerd")
     }
 
+    /// Whether the pod network was turned on or off after the configuration was written.
+    var isOutdated: Bool { usesExternalCNI == !ExternalCNI.isInUse(nodeDirectory: paths.node) }
+
     /// Writes the configuration once, and ends a containerd that runs with another.
     func ensureConfigured() throws(RuntimeFailure) {
-        guard program == nil else { return }
+        guard program == nil || isOutdated else { return }
         if let refusal, refusal.at.duration(to: .now) < .seconds(5) { throw refusal.failure }
         do throws(RuntimeFailure) {
             program = try configure()
@@ -96,6 +102,15 @@ package actor ContainerdDaemon {
         machine.usesSystemd = Systemd.isManageable
         machine.hasSELinux = SELinux.isEnabled
         machine.runtimes = ContainerdHost.runtimes
+        let isExternal: Bool = ExternalCNI.isInUse(nodeDirectory: paths.node)
+        if isExternal {
+            try host { () throws(HostFailure) in
+                try ExternalCNI.provide(ContainerdHost.plugins, from: plugins)
+            }
+            (machine.pluginDirectory, machine.networkDirectory) = (
+                ExternalCNI.pluginDirectory, ExternalCNI.configurationDirectory
+            )
+        }
         let dropIns: [(path: String, text: String)] = try readDropIns()
         let text: String =
             try ContainerdConfiguration.text(
@@ -117,6 +132,7 @@ package actor ContainerdDaemon {
             try HostFiles.makeLink(paths.run + "/node", to: paths.node)
             try writeRegistries()
         }
+        usesExternalCNI = isExternal
         return program
     }
 

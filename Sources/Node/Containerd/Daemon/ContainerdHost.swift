@@ -5,7 +5,7 @@ package import Runtimes
 
 /// What a machine needs for containerd, and the removal of all that a node has made.
 package enum ContainerdHost {
-    private static let plugins: [String] = ["bridge", "host-local", "loopback", "portmap"]
+    static let plugins: [String] = ["bridge", "host-local", "loopback", "portmap"]
     private static let pluginDirectories: [String] = [
         "/usr/lib/cni", "/usr/libexec/cni", "/opt/cni/bin",
     ]

@@ -1,0 +1,76 @@
+internal import ServiceModel
+internal import ServiceRules
+
+/// The Services with chains of their own, and how one node adds its own processes and addresses to them.
+struct NodeServices {
+    let settings: ServiceAgentSettings
+    var all: [ServiceKey: ServiceRecord] = [:]
+    /// The internal addresses of the nodes behind each external one.
+    var behindNAT: [IPv4Address: Set<IPv4Address>] = [:]
+    /// The ClusterIP of the built-in Service `kube-dns`.
+    var dnsAlias: IPv4Address?
+    /// Whether a user's Service has the address of pods' resolv.conf, and so replaces the built-in server.
+    var isDNSAddressTaken: Bool = false
+
+    /// The Services, with the API and DNS addresses led to this machine's own servers.
+    func records(on node: NodeNetwork, servesDNS: Bool) -> [ServiceRecord] {
+        let network: ClusterNetwork = settings.network
+        var records: [ServiceRecord] = all.values.sorted { $0.key < $1.key }.map { service in
+            var record: ServiceRecord = service
+            record.exposure.loadBalancerIPs += service.exposure.loadBalancerIPs.flatMap {
+                behindNAT[$0]?.sorted() ?? []
+            }
+            return record
+        }
+        // No other proxy can reach an API server that listens on loopback.
+        if settings.hasAPIServer, !node.hasExternalProxy || settings.apiHost.isLoopback {
+            let isOnBridge: Bool = settings.apiHost.isLoopback || settings.apiHost.bits == 0
+            let api = Endpoint(
+                address: isOnBridge ? node.gateway : settings.apiHost, ports: ["": settings.apiPort]
+            )
+            records.removeAll { $0.form == .virtual(network.apiAddress) }
+            records.append(
+                ServiceRecord(
+                    namespace: "", name: "api", form: .virtual(network.apiAddress),
+                    ports: [ServicePort(number: 443)], endpoints: [api]))
+        }
+        for case let address? in [isDNSAddressTaken ? nil : network.dnsAddress, dnsAlias]
+        where servesDNS {
+            records.append(
+                ServiceRecord(
+                    namespace: "", name: "dns", form: .virtual(address),
+                    ports: [ServicePort(number: 53), ServicePort(protocol: .udp, number: 53)],
+                    endpoints: [Endpoint(address: node.gateway, ports: ["": DNSSupervisor.port])]))
+        }
+        return records
+    }
+
+    /// The kernel does not translate from or to 127.0.0.1 unless `route_localnet` opens the
+    /// machine's loopback ports to its neighbours. So the proxy carries those two cases: pods to an
+    /// API server on localhost, and localhost to node ports.
+    func relays(on node: NodeNetwork) -> [ServiceKey: ServiceRecord] {
+        var wanted: [ServiceKey: ServiceRecord] = [:]
+        if settings.apiHost.isLoopback {
+            let record: ServiceRecord = ServiceRecord(
+                namespace: "", name: "api", form: .virtual(node.gateway),
+                ports: [ServicePort(number: settings.apiPort)],
+                endpoints: [Endpoint(address: settings.apiHost, ports: ["": settings.apiPort])])
+            wanted[record.key] = record
+        }
+        for service in all.values where !service.exposure.nodePorts.isEmpty {
+            guard case .virtual(let address) = service.form, !service.endpoints.isEmpty else {
+                continue
+            }
+            var record: ServiceRecord = ServiceRecord(
+                namespace: service.namespace, name: service.name, form: .virtual(.localhost),
+                endpoints: [Endpoint(address: address)])
+            for port in service.ports where port.protocol == .tcp {
+                guard let nodePort = service.exposure.nodePorts[port.name] else { continue }
+                record.ports.append(ServicePort(name: port.name, number: nodePort))
+                record.endpoints[0].ports[port.name] = port.number
+            }
+            wanted[record.key] = record
+        }
+        return wanted
+    }
+}
