@@ -89,7 +89,7 @@ def a_file_is_scored_beside_its_ids():
         with open(SCRATCH + "/answers.csv", newline="") as answers:
             assert [{**row, "prediction": float(row["prediction"])} for row in csv.DictReader(answers)] == expected, file
     assert '{"zip":"96813","prediction":2.5}\n' in k(*score, "-", "--keep", "zip", given=json.dumps(rows[3]))
-    fails("column 'size' of row 30001 must be a number", *score, write("bad.csv", (text.getvalue() + "x,1,big").encode()), "--output", SCRATCH + "/failed.csv")
+    fails("column 'size' of row 30002 must be a number", *score, write("bad.csv", (text.getvalue() + "\ny,1,inf\nx,1,big").encode()), "--output", SCRATCH + "/failed.csv")
     assert not [name for name in os.listdir(SCRATCH) if name.startswith("failed")]
     fails("has no rows", *score, write("empty.csv", "id,zip,size\n"))
     fails("as Parquet", *score, write("cut.parquet", "PAR1"))

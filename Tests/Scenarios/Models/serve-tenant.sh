@@ -47,8 +47,8 @@ for file in iris.joblib iris.onnx; do
 done
 
 step "broken versions are rolled back"
-must fails_with 'rolled back: it fails rows that version 1 answers' team model serve "$TRAINED/sklearn-1/columns/m.joblib" --name iris
-must fails_with 'rolled back: it fails rows that version 1 answers' team model serve "$TRAINED/onnx-3/images/m.onnx" --name net
+must fails_with 'rolled back: it breaks the contract' team model serve "$TRAINED/sklearn-1/columns/m.joblib" --name iris
+must fails_with 'rolled back: it breaks the contract' team model serve "$TRAINED/onnx-3/images/m.onnx" --name net
 must fails_with 'not within the file bounds' team model serve cut.gguf --name chat
 must grep -q 'was rolled back' "$T/heard"
 answers

@@ -38,8 +38,8 @@ with subprocess.Popen(["docker-registry", "serve", settings], stdout=subprocess.
         k("create", "secret", "generic", "s3", "--from-literal=AWS_ACCESS_KEY_ID=id", "--from-literal=AWS_SECRET_ACCESS_KEY=secret",
           "--from-literal=AWS_ENDPOINT_URL=" + clouds.URL, "--from-file=ca.crt=" + clouds.CERTIFICATE)
         volume("upload")
-        clouds.BUCKET["iris.joblib"] = (MODELS / "forest/m.joblib").read_bytes()
-        shutil.copy(MODELS / "linear/m.pkl", SCRATCH + "/retrained.joblib")
+        clouds.BUCKET["iris.joblib"] = (MODELS / "linear/m.pkl").read_bytes()
+        shutil.copy(MODELS / "boosting/m.joblib.gz", SCRATCH + "/retrained.joblib")
         follow(serve)
         # The URI has a Model with its lock, as the uploaded file has.
         same([(model["spec"]["uri"].split(":")[0], "scikit-learn==1.3.2" in model["status"]["python"]["lock"]) for model in get("models")["items"]],

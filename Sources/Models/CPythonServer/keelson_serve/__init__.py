@@ -1,7 +1,8 @@
 """The model server of the built-in Python runtimes (docs/reference/PYTHON-MODELS.md).
 
 A pod gets this package in environment variables, and runs this file's text to unpack and start it.
-`launch` and what it imports need only Python 3.9's standard library. The rest runs in the model's environment.
+`launch` and what it imports need only Python 3.9's standard library. The rest runs in the
+model's environment.
 """
 
 import base64

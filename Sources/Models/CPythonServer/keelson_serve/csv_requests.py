@@ -82,7 +82,9 @@ def has_header(first: list[str], declared: str, known: set[str], endpoint: Endpo
     )
 
 
-def parse(text: str, declared_header: str, endpoint: Endpoint) -> Columns:
+def parse(
+    text: str, declared_header: str, endpoint: Endpoint, skips_blank_lines: bool = False
+) -> Columns:
     """The cells, under the names of the header if there is one."""
     csv.field_size_limit(BODY_BYTES_MAX)
     text, known = (
@@ -116,6 +118,8 @@ def parse(text: str, declared_header: str, endpoint: Endpoint) -> Columns:
             )
         ):
             if max(1, len(line)) != width:
+                if skips_blank_lines and not "".join(line).strip():
+                    continue
                 raise BadRow(
                     len(cells) // width - skipped,
                     f" has {len(line)} values, but the first line has {width}: {listed(first)}",

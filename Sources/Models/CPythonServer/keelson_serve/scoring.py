@@ -28,7 +28,10 @@ def read(
     if media.name == "text/csv":
         cells, kept = csv_requests.split(
             csv_requests.parse(
-                bodies.text_of(request.content, media.charset), media.header, endpoint
+                bodies.text_of(request.content, media.charset),
+                media.header,
+                endpoint,
+                skips_blank_lines=True,
             ),
             keep,
             endpoint,
