@@ -58,9 +58,11 @@ must k exec narrow -- sh -c '[ -S /socket ] && [ ! -e /var/log/pods/other_pod_1 
 step "a collector follows a rotation"
 pod collector 'exec rsyslogd -n' /var/log:/var/log:true "$T/out:/out"
 eventually has_all cat "$T/out/lines"
-write 1400
-rotated() { write 1; [ -e "$LOGS/0.log.1" ] && [ -s "$LOGS/0.log" ]; }
-eventually rotated
+# The last line fills the file, so that the result does not depend on how long rsyslog reads a renamed one.
+write 1280
+is_full() { eventually has_all cat "$T/out/lines"; [ -e "$LOGS/0.log.1" ] || [ "$(stat -c %s "$LOGS/0.log")" -ge $((10 << 20)) ]; }
+until is_full; do write 1; done
+eventually test -e "$LOGS/0.log.1" -a -e "$LOGS/0.log"
 write 10
 eventually has_all cat "$T/out/lines"
 

@@ -147,6 +147,21 @@ FROM-KSERVE() {
     busybox httpd -p 127.0.0.1:8002
     run 'enable-kserve'; run 'MLFLOW_TRACKING_URI' 's/mlflow.example.com/127.0.0.1:1/'
 }
+# A self-signed certificate stands in for cert-manager's.
+FROM-K3S() {
+    containers; run 'kind: Ingress'
+    omit 'ClusterIssuer' 'Network/public-site.sh gets a certificate from Pebble'
+    must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -addext subjectAltName=DNS:shop.example.com -keyout shop.key -out shop.crt
+    must k create secret tls shop-tls --cert shop.crt --key shop.key
+    must k rollout status deployment/shop
+    eventually k get service ingress -n kube-system -o 'jsonpath={.spec.clusterIP}'
+    local flags
+    flags="--max-time 10 --cacert shop.crt --connect-to ::$(cat "$T/said"):"
+    later 'curl --fail' "s/^curl/& $flags/"
+    run 'htpasswd' 's/-cB auth admin/-cbB auth admin secret/'
+    eventually fails_with 401 $CURL $flags https://shop.example.com/
+    must $CURL $flags -u admin:secret https://shop.example.com/
+}
 MONITORING() { quickstart; later 'top nodes'; run 'rbac.yaml'; run 'cadvisor'; }
 NETWORKING() {
     containers
@@ -206,7 +221,7 @@ done
 guides=("${@:2}")
 [ ${#guides[@]} != 0 ] || guides=(
     ADMISSION ALERTS AUTOSCALING BACKUPS APPLICATIONS CONTAINERS CUSTOM-RESOURCES DASHBOARD DIAGNOSIS DOCTOR ENVTEST ETCD EXTERNAL-STORE HISTORY INGRESS
-    LLM-GATEWAY FROM-KSERVE MONITORING NETWORKING ROLLOUTS STORAGE SYNC USERS VOLUME-BACKUPS FORM-A-CLUSTER SCHEDULING
+    LLM-GATEWAY FROM-KSERVE FROM-K3S MONITORING NETWORKING ROLLOUTS STORAGE SYNC USERS VOLUME-BACKUPS FORM-A-CLUSTER SCHEDULING
 )
 for guide in "${guides[@]}"; do
     step "$guide"

@@ -17,6 +17,10 @@ struct ClusterScenarioTests {
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
+    @Test func `a public site has passwords, rewrites and a certificate from ACME`() throws {
+        try Scenario.run("Network/public-site")
+    }
+
     @Test func `an agent behind NAT has logs, exec and an encrypted pod network`() throws {
         try Scenario.run("Network/rented", "nat")
     }

@@ -26,7 +26,7 @@ extension Analyzer {
             // A tenant may not read IngressClasses, and knows the built-in one only by its name.
             let hasBuiltInName: Bool =
                 !hasRead("IngressClass", in: "")
-                && IngressContract.className(of: resource) == "keelson"
+                && IngressContract.className(of: resource) == IngressContract.builtInClass
             if isBuiltIn || hasBuiltInName { checkRestrictions(of: resource) }
             if let backend = ingress.spec.defaultBackend {
                 check(backend, of: id, isBuiltIn: isBuiltIn)
