@@ -6,9 +6,10 @@ internal import StoreModel
 
 /// The rules that hold for a store and an API alike (docs/reference/RESTORE.md).
 extension RestoreSelection {
-    private static let revisionAnnotations: [String: String] = [
+    private static let controllerAnnotations: [String: String] = [
         "deployments.apps": "deployment.kubernetes.io/revision",
         "daemonsets.apps": "deprecated.daemonset.template.generation",
+        "cronjobs.batch": "keelson.dev/schedule-changed-at",
     ]
 
     /// With what only the saved objects can say: labels, rollout history and autoscalers.
@@ -174,7 +175,7 @@ extension RestoreSelection {
             }
         default: break
         }
-        if let key = Self.revisionAnnotations[name.kind] {
+        if let key = Self.controllerAnnotations[name.kind] {
             AssignedFields.take(["metadata", "annotations", key], from: present, into: &object)
         }
         if let range = autoscaled[name],
