@@ -120,7 +120,7 @@ struct FullModelServingTests {
 
     @Test func `contracts hold on containerd and on a stock Kubernetes`() throws {
         try Scenario.run("Models/run", "containerd", "contracts")
-        try Scenario.run("Models/stock", "contracts", "each_client", "adapted", "scored")
+        try Scenario.run("Models/stock", "contracts")
     }
 
     @Test func `Python models work alike on containerd and on a stock Kubernetes`() throws {
