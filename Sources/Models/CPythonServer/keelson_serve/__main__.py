@@ -6,15 +6,16 @@ import argparse
 import json
 import os
 import platform
+import re
 import sys
 from pathlib import Path
 
-from . import server, worker
-from .errors import Refusal
+from . import bodies, server, worker
+from .errors import BadInput, Refusal
 from .messages import Request
 from .requirements import SUFFIXES, files_of, text_of
 from .settings import Identity, Settings
-from .specs import Json
+from .specs import ColumnSpec, Json
 
 
 def format_of(path: Path) -> str:
@@ -47,12 +48,39 @@ def json_file(text: str) -> Json:
     return json.loads(text_of(existing(text)))
 
 
+def example_text(text: str) -> str:
+    content = existing(text).read_bytes() if os.path.isfile(text) else None
+    if content is None:
+        raise argparse.ArgumentTypeError(f"{text} is not a file")
+    try:
+        return bodies.text_of(content, "")
+    except BadInput:
+        raise argparse.ArgumentTypeError(f"{text} is not CSV or JSON in UTF-8 or UTF-16") from None
+
+
+def column_type(text: str) -> ColumnSpec:
+    found = re.fullmatch(r"(.+)=(?:(string|integer|number|boolean)|datetime(?::(.+))?)", text)
+    if not found:
+        raise argparse.ArgumentTypeError(
+            "expected COLUMN=TYPE with string, integer, number, boolean, datetime or datetime:ZONE"
+        )
+    return {"name": found[1], "type": found[2] or "datetime", "timeZone": found[3] or ""}
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m keelson_serve", description=__doc__)
     parser.add_argument("model", type=existing, help="the model's directory or file")
     parser.add_argument("--format", choices=sorted(SUFFIXES), help="default: from the files' names")
     parser.add_argument("--name", default="model", help="the model's name in its routes")
-    parser.add_argument("--example", type=existing, help="a CSV or JSON file with rows")
+    parser.add_argument("--example", type=example_text, help="a CSV or JSON file with rows")
+    parser.add_argument(
+        "--type",
+        type=column_type,
+        action="append",
+        default=[],
+        metavar="COLUMN=TYPE",
+        help="the type that a column had in training; can be repeated",
+    )
     parser.add_argument("--expected", default="", help="the example's column of answers, or none")
     parser.add_argument("--schema", type=json_file, default={}, help="a Model's schema, as JSON")
     parser.add_argument("--contract", type=json_file, default={}, help="a contract, as JSON")
@@ -76,8 +104,16 @@ def main() -> int:
         is_contract_stated=bool(options.contract),
         versions=f"Python {platform.python_version()}",
     )
-    if options.example:
-        settings.example = {"data": text_of(options.example), "expectedColumn": options.expected}
+    if options.type and (options.schema or options.example is None):
+        # The entries of a schema keep their places, as with `keelson model serve`.
+        specs = {spec["name"]: spec for spec in options.schema.get("inputs", []) + options.type}
+        settings.schema = {**settings.schema, "inputs": list(specs.values())}
+    if options.example is not None:
+        settings.example = {
+            "data": options.example,
+            "expectedColumn": options.expected,
+            "types": options.type,
+        }
     if options.data is None:
         print(
             f"Starting on http://{options.host}:{options.port}/v2/models/{options.name}/infer",
