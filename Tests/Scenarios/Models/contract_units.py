@@ -4,6 +4,10 @@ import io
 import itertools
 import json
 import os
+import pathlib
+import subprocess
+import sys
+import tempfile
 import unittest
 from unittest import mock
 
@@ -13,9 +17,10 @@ import PIL.Image
 from sklearn import compose, ensemble, linear_model, pipeline, preprocessing
 
 from in_process import answers, code, post, started
-from keelson_serve import images, tensor_codec
+from keelson_serve import images, protocols, tensor_codec
 from keelson_serve.errors import BadAnswer, BadInput, Refusal
 from keelson_serve.estimator_files import model_of
+from keelson_serve.messages import Request
 
 HOUSES = pandas.DataFrame({"rooms": [1.0, 2, 3, 5, 4], "area": [30.0, 45, 90, 100, 20], "age": [3.0, 1, 4, 1, 5]})
 
@@ -73,6 +78,13 @@ class Types(unittest.TestCase):
                 self.assertRaisesRegex(BadInput, "'zip'", answers, replica, {"zip": 1, "size": 1, "day": "2024-01-01"})
         self.assertEqual(answers(started(each("repr(row)", "list[list[float]]"), "a,b\n1,2"), [[3, 4]]), ["[3.0, 4.0]"])
 
+    def test_a_field_that_is_annotated_as_a_list_gets_one(self):
+        replica = started(code("class Row(typing.TypedDict):\n tags: list[str]\ndef predict(rows: list[Row]): return [len(row['tags']) for row in rows]"))
+        self.assertEqual(answers(replica, [{"tags": ["abc", None]}, {"tags": []}]), [2, 0])
+        self.assertRaisesRegex(BadInput, "'tags' of row 1 must be a list", answers, replica, [{"tags": "abc"}])
+        self.assertRaisesRegex(BadInput, "'tags' of row 1 must be a list", answers, replica, b"tags\nabc", "text/csv")
+        self.assertEqual(answers(started(each("numpy.sum(row)", "list[list[float]]"), "a\n1\n2"), [[3]]), [3])
+
     def test_each_way_to_select_or_encode_columns_is_understood(self):
         rows = HOUSES.assign(rooms=list("ababa"))
         models = [pipeline.make_pipeline(compose.make_column_transformer((preprocessing.OneHotEncoder(), selection), remainder="passthrough"), linear_model.Ridge())
@@ -106,6 +118,13 @@ class Contracts(unittest.TestCase):
         self.assertEqual(answers(replica, [[1]]), [1])
         for error, value in ((BadInput, "1"), (BadAnswer, 8), (BadAnswer, 9)):
             self.assertRaises(error, answers, replica, {"x": value})
+
+    def test_a_stated_output_keeps_its_shape(self):
+        contract = {"inputs": [{"name": "x", "type": "integer"}], "outputs": [{"name": "predict", "type": "number", "shape": [2]}]}
+        replica = started(each("{7: None, 8: 1, 9: [1, 2, 3]}.get(row['x'], [1, 2])"), contract=contract, is_contract_stated=True)
+        self.assertEqual(answers(replica, [[1], [7]]), [[1, 2], None])
+        for value in (8, 9):
+            self.assertRaisesRegex(BadAnswer, "shape", answers, replica, {"x": value})
 
     def test_probabilities_are_compared_by_class(self):
         def classifier(**shares):
@@ -156,8 +175,66 @@ class Answers(unittest.TestCase):
             self.assertEqual(post(started(model), request)["outputs"][0]["data"], expected, result)
             self.assertEqual(tensor_codec.encode("x", expected, True)["parameters"]["null_indices"], "0")
 
+    def test_columns_of_one_name_do_not_hide_each_other(self):
+        self.assertRaisesRegex(BadAnswer, "columns named 'x'", answers, started(frame("pandas.concat([rows, rows * 2], axis=1)")), {"x": 1})
+        self.assertEqual(answers(started(frame("pandas.concat([rows, rows], axis=1)")), {"x": 1}), [{"x": 1}])
+
+    def test_a_binary_tensor_is_little_endian(self):
+        self.assertEqual(tensor_codec.encode("x", numpy.array([1], ">i2"), True)["data"], b"\1\0")
+
+
+class Files(unittest.TestCase):
+    def score(self, replica, content, header):
+        summary, _, rows = protocols.respond(replica.endpoint, Request("/v2/models/m/score", content, "", "text/csv; header=" + header)).body.partition(b"\n")
+        return json.loads(summary).get("header", "") + rows.decode()
+
+    def test_a_batch_may_begin_with_blank_lines(self):
+        replica = started(frame("rows.a + rows.b"), '[{"a": 1, "b": 2}]')
+        for content, header in ((b"\n \r\n1,2\n", "absent"), (b"\r\na,b\r\n1,2\r\n", "present")):
+            self.assertEqual(self.score(replica, content, header), "prediction\n3\n")
+        self.assertEqual(self.score(replica, b"\n\n", "absent"), "")
+        self.assertEqual(self.score(replica, b"\n\t\n1\t2\n", "absent"), 'prediction\n""\n3\n')
+        texts = started(each("len(row)", "list[str]"))
+        self.assertEqual([self.score(texts, content, "absent") for content in (b"\nab\n", b"\n")], ["prediction\n0\n2\n", "prediction\n0\n"])
+
+    def test_every_column_without_a_name_is_kept(self):
+        replica = started(frame("rows.a + rows.b"), '[{"a": 1, "b": 2}]')
+        self.assertEqual(self.score(replica, b",,a,b,\nx,y,1,2,\n", "present"), ",Unnamed: 1,Unnamed: 4,prediction\nx,y,,3\n")
+
+
+class Alone(unittest.TestCase):
+    def run_module(self, example, *flags):
+        with tempfile.TemporaryDirectory() as directory:
+            pathlib.Path(directory, "predict.py").write_text("def predict(rows): return [row['zip'] == '96813' for row in rows]")
+            pathlib.Path(directory, "rows.csv").write_bytes(example)
+            # `server` needs packages that these tests lack, and --data does not use it.
+            start = f"import runpy, sys; sys.path += {sys.path}; sys.modules['keelson_serve.server'] = sys; runpy.run_module('keelson_serve', run_name='__main__')"
+            done = subprocess.run([sys.executable, "-c", start, ".", "--data", '{"zip": "96813"}', *flags], cwd=directory, capture_output=True, text=True)
+        return done.stdout + done.stderr
+
+    def test_it_takes_the_flag_that_its_refusal_names(self):
+        example = b"zip\n96813\n10001"
+        self.assertIn("--type zip=string", self.run_module(example, "--example=rows.csv"))
+        self.assertIn('"predictions":[true]', self.run_module(example, "--example=rows.csv", "--type=zip=string"))
+        self.assertIn("must be an integer", self.run_module(example, "--type=zip=integer"))
+
+    def test_an_example_in_another_charset_is_refused(self):
+        self.assertIn("in UTF-8 or UTF-16", self.run_module(b"zip\n\xe9", "--example=rows.csv"))
+
 
 class Requests(unittest.TestCase):
+    def test_a_tensor_keeps_its_large_integers_and_its_first_null(self):
+        for datatype, data in (("UINT64", [2**63 + 1, 1]), ("INT64", [2**60 + 1, 1.0])):
+            self.assertEqual(tensor_codec.decode({"name": "x", "datatype": datatype, "shape": [2], "data": data}).tolist(), data)
+        for data in ([1.5], [float("nan")], [-1.0]):
+            self.assertRaises(BadInput, tensor_codec.decode, {"name": "x", "datatype": "UINT64", "shape": [1], "data": data})
+        self.assertEqual(tensor_codec.decode({"name": "x", "datatype": "INT64", "shape": [1], "data": [0], "parameters": {"null_indices": 0}}).tolist(), [None])
+
+    def test_numbers_beyond_a_float_are_read_or_named(self):
+        replica = started(each("repr(row['x'])"), '[{"x": 1.5}]')
+        self.assertEqual(answers(replica, b"x\nInf\n-Infinity", "text/csv"), ["inf", "-inf"])
+        self.assertRaisesRegex(BadInput, "'area' of row 2", answers, started(prices("rooms", "area")), [[1, 1], [1, 10**400]])
+
     def test_csv_is_read_strictly(self):
         replica = started(each("row", "list[str]"))
         self.assertEqual(answers(replica, 'text\r\n"5 €\n,"\r\n\r\ntext\r\n'.encode("cp1252"), "text/csv; charset=Windows-1252"), ["5 €\n,", "", "text"])

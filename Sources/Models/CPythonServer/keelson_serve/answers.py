@@ -43,9 +43,15 @@ def plain(value: Foreign) -> Json:
     if type(value).__name__ in ("NAType", "NaTType"):
         return None
     if hasattr(value, "columns") and hasattr(value, "iloc"):
-        return as_list(
-            Columns(list(map(str, value.columns)), [plain(series) for _, series in value.items()])
-        )
+        columns: dict[str, Values] = {}
+        for name, series in value.items():
+            cells = plain(series)
+            # Comparing the texts treats NaN as equal to itself.
+            if (first := columns.setdefault(str(name), cells)) is not cells and str(first) != str(
+                cells
+            ):
+                raise BadAnswer(f"the model returned two different columns named {shown(name)}")
+        return as_list(Columns(list(columns), list(columns.values())))
     if isinstance(value, (numpy.ndarray, numpy.generic)):
         if value.dtype.kind in "Mm" and numpy.datetime_data(value.dtype)[0] == "ns":
             # NumPy would give nanoseconds as integers.

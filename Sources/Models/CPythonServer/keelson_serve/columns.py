@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime
 import enum
@@ -66,6 +67,17 @@ def is_null(value: object) -> bool:
     return value is None or isinstance(value, float) and math.isnan(value)
 
 
+def has_shape(value: Json, shape: list[int]) -> bool:
+    """A null fits any shape, and the innermost values may be lists themselves."""
+    if not shape or is_null(value):
+        return True
+    return (
+        isinstance(value, list)
+        and shape[0] in (-1, len(value))
+        and (len(shape) == 1 or all(has_shape(item, shape[1:]) for item in value))
+    )
+
+
 def label(value: Json) -> str:
     """A category or a class, as a schema lists it."""
     return value if isinstance(value, str) else json.dumps(value)
@@ -87,6 +99,8 @@ class Column:
     time_zone: str = ""
     # The shape of one row's value, where that is an array. -1 is any size.
     shape: list[int] = dataclasses.field(default_factory=list)
+    # Whether a value must have that shape. An example's shape only shows what is possible.
+    checks_shape: bool = False
     # How pixels become numbers.
     image: dict[str, Json] | None = None
     # Whether it reaches the user's own code, whose types the model's file does not record.
@@ -115,9 +129,11 @@ class Column:
                 and not self.is_closed
                 and (is_vector or set(map(type, values)) <= {int, float})
             ):
-                numbers = numpy.array(values, dtype=float)
-                if not numpy.isnan(numbers).any():
-                    return numbers
+                # `convert` names the row of an integer that is too large.
+                with contextlib.suppress(OverflowError):
+                    numbers = numpy.array(values, dtype=float)
+                    if not numpy.isnan(numbers).any():
+                        return numbers
             values = as_list(values)
             types = set(map(type, values))
             if types <= NATIVE.get(self.kind, set()) and (
@@ -144,8 +160,18 @@ class Column:
             if self.is_nullable is False:
                 raise BadRow(row, " must not be null", self.name)
             return self.missing
+        if self.checks_shape and not has_shape(value, self.shape):
+            raise BadRow(
+                row, f" must be a list of the shape {self.shape}, not {shown(value)}", self.name
+            )
+        return self._converted(value, row)
+
+    def _converted(self, value: Json, row: int) -> object:
         if self.shape and isinstance(value, list):
-            return [self.convert(item, row) for item in value]
+            return [
+                self.convert(item, row) if is_null(item) else self._converted(item, row)
+                for item in value
+            ]
         try:
             result = self._typed(value)
         except (ValueError, OverflowError) as error:
@@ -287,6 +313,7 @@ class Column:
             name=spec["name"],
             kind=kind,
             shape=spec.get("shape", self.shape),
+            checks_shape=self.checks_shape and spec.get("shape", self.shape) == self.shape,
             image=spec.get("image"),
             dtype=spec.get("dtype", ""),
             is_closed=self.is_closed or spec.get("closed", False),

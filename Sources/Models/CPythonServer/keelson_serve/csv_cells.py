@@ -13,7 +13,7 @@ from .specs import Json
 
 NULLS = ("", "na", "n/a", "nan", "null", "none", "#n/a", "<na>")
 WORDS = {"true": True, "false": False, **dict.fromkeys(NULLS)}
-INFINITIES = {"inf": float("inf"), "-inf": float("-inf")}
+INFINITIES = {text: float(text) for text in ("inf", "-inf", "infinity", "-infinity")}
 NUMBER = re.compile(r"[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?", re.ASCII)
 DECIMAL_COMMA = re.compile(r"[-+]?\d+,\d+([eE][-+]?\d+)?")
 THOUSANDS = re.compile(r"[-+]?[1-9]\d{0,2},\d{3}")
@@ -89,7 +89,7 @@ def read(cells: list[str], column: Column) -> list[Json]:
         cell: (
             (int if text.lstrip("+-").isdigit() else float)(text.replace(",", "."))
             if is_number(text)
-            else WORDS.get(text.lower(), INFINITIES.get(text, cell))
+            else WORDS.get(text.lower(), INFINITIES.get(text.lower(), cell))
         )
         for cell, text in texts.items()
     }

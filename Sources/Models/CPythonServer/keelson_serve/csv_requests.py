@@ -91,6 +91,13 @@ def parse(
         re.sub(r"\Asep=.\r?\n", "", text[:8]) + text[8:],
         set(map(header_key, endpoint.names or [VALUE_COLUMN])),
     )
+    if skips_blank_lines and (blank := re.match(r"[ \r\n]*[\r\n]", text)):
+        # A batch without a header may begin with blank lines, or hold nothing else.
+        rest = text[blank.end() :]
+        if not rest and (len(endpoint.names) or endpoint.model.inputs.width or 0) != 1:
+            return Columns([], [[]])
+        if declared_header == "present" or len(dialect_of(rest, known)[2]) > 1:
+            text = rest
     if not text:
         raise BadInput("the request has no rows")
     delimiter, has_spaces, first = dialect_of(text, known)
@@ -167,16 +174,26 @@ def split(table: Columns, keep: list[str], endpoint: Endpoint) -> tuple[Columns,
                 f" {len(rest)}: {listed(rest)}. Name the others with --keep"
             )
         kept = [name for name in others if name not in rest]
-        return Columns([], [given[name] for name in rest]), Columns(
-            kept, [given[name] for name in kept]
-        )
+        return Columns([], [given[name] for name in rest]), columns_named(table, kept)
     if not taken:
         raise BadInput(f"missing column {listed(endpoint.names)}; there are only {listed(given)}")
     check_unique(list(taken.values()))
-    kept = keep or others
-    return Columns(list(taken.values()), [given[name] for name in taken]), Columns(
-        kept, [given[name] for name in kept]
+    return Columns(list(taken.values()), [given[name] for name in taken]), (
+        Columns(keep, [given[name] for name in keep]) if keep else columns_named(table, others)
     )
+
+
+def columns_named(table: Columns, names: list[str]) -> Columns:
+    """Several columns may lack a name, as those of a pandas MultiIndex do.
+
+    All but the first get the name that pandas gives them.
+    """
+    found = Columns([], [])
+    for index, (name, values) in enumerate(zip(table.names, table.values)):
+        if name in names:
+            found.names.append(f"Unnamed: {index}" if name in found.names else name)
+            found.values.append(values)
+    return found
 
 
 def typed(cells: Columns, stated: dict[str, Kind], endpoint: Endpoint) -> Rows:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import numpy
 
 from .answers import Answers
@@ -46,7 +48,9 @@ class Endpoint:
         }
         self._input_checks = list(map(checker, stated.get("inputs", [])))
         self._output_checks = [
-            checker(spec) for spec in stated.get("outputs", []) if spec["name"] != PROBABILITIES
+            dataclasses.replace(checker(spec), checks_shape=True)
+            for spec in stated.get("outputs", [])
+            if spec["name"] != PROBABILITIES
         ]
         outputs = {spec["name"]: spec for spec in contract.get("outputs", [])}
         self.fields = [name for name in outputs if name not in ("predict", PROBABILITIES)]

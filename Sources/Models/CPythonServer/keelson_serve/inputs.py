@@ -46,6 +46,9 @@ def as_array(values: object, dtype: numpy.dtype, name: str) -> numpy.ndarray:
     """Refuses conversions that lose something, such as 1.5 to an integer."""
     try:
         array = numpy.asarray(values, dtype=object if dtype.kind in "OU" else None)
+        if dtype.kind in "iu" and array.dtype.kind == "f" and isinstance(values, list):
+            # NumPy has rounded large integers to hold them beside a float or across signedness.
+            array = numpy.asarray(values, dtype=object)
         if dtype.kind in "OU":
             if all(isinstance(value, str) for value in array.flat):
                 return array

@@ -75,9 +75,8 @@ def decode(tensor: dict[str, Json], binary_names: Collection[str] = ()) -> numpy
     if not isinstance(shape, list) or data is None:
         raise BadInput(f"{what} needs a shape and data")
     try:
-        nulls = [
-            int(text) for text in str(parameters_of(tensor).get(NULLS) or "").split(",") if text
-        ]
+        positions = parameters_of(tensor).get(NULLS)
+        nulls = [int(text) for text in str(positions).split(",") if positions is not None and text]
         if kind == "BYTES":
             items = (
                 split_strings(data)
@@ -178,7 +177,7 @@ def encode(name: str, values: Values, is_binary: bool, is_json: bool = False) ->
             for item in map(str.encode, array.ravel().tolist())
         )
     else:
-        data = array.tobytes()
+        data = array.astype(array.dtype.newbyteorder("<"), copy=False).tobytes()
     if is_json and array.dtype.kind == "O":
         originals = numpy.array(plain(values), dtype=object).flat
         data = [

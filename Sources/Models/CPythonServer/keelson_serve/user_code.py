@@ -46,7 +46,7 @@ def column_of(name: str, hint: Foreign) -> Column:
         return dataclasses.replace(column_of(name, others[0]), is_nullable=True)
     if origin in SEQUENCES and arguments:
         item = column_of(name, arguments[0])
-        return dataclasses.replace(item, shape=[-1, *item.shape])
+        return dataclasses.replace(item, shape=[-1, *item.shape], checks_shape=True)
     column = Column(name, KINDS.get(hint, Kind.ANY), is_opaque=True, missing=None)
     if origin is typing.Literal and len(set(map(type, others))) == 1:
         column.kind, column.categories, column.is_closed = (
@@ -99,7 +99,8 @@ def inputs_of(hint: Foreign) -> Inputs:
         return Undeclared(Argument.FRAME if "dataframe" in text else Argument.ARRAY)
     if row is str:
         return Texts()
-    column = column_of("input", row)
+    # An example of one column has single values where the rows are annotated as lists.
+    column = dataclasses.replace(column_of("input", row), checks_shape=False)
     return Undeclared(Argument.LIST) if column.kind is Kind.ANY else Objects([column], False)
 
 
