@@ -37,6 +37,10 @@ import Testing
                 #"patch service s -p '{"spec":{"externalIPs":["192.0.2.1"]}}'"#,
                 "externalIPs must not"
             ),
+            (
+                "create service clusterip dns --tcp=53 --clusterip=$(kubectl get service kubernetes"
+                    + " -n default -o 'jsonpath={.spec.clusterIP}')0", "the cluster's DNS address"
+            ),
         ] {
             try expect(joe + command, said, at: plane)
         }

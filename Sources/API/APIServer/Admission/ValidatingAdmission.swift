@@ -104,7 +104,9 @@ struct ValidatingAdmission: Sendable {
             }
         case "Service":
             if let complaint = PodSecurity("enforce", namespace: request.namespaceObject)
-                .complaint(aboutService: object, old: request.oldObject)
+                .complaint(
+                    aboutService: object, old: request.oldObject,
+                    dnsAddress: "\(settledNetwork.network.dnsAddress)")
             {
                 throw request.forbidden("violates \(complaint)")
             }
