@@ -73,6 +73,7 @@ def upload(size):
 
 def passwords():
     ingress("open", host="auth.test")
+    ingress("a-canary", "/admin", host="auth.test", canary="true", canary_weight="10")
     ingress("auth", "/admin", auth_type="basic", auth_secret="users", auth_realm='The "back" office')
     is_reported("auth", "`users` does not exist")
     soon(503, "auth.test/admin")

@@ -30,7 +30,14 @@ struct IngressRules {
     /// The target of the first rule for each host, path and way of matching.
     private var targets: [[String]: GatewayListener.Target] = [:]
 
-    /// Of two Ingresses with the same rule, the older wins.
+    /// Of two Ingresses with the same rule, the older wins, unless it is a canary: in ingress-nginx
+    /// a canary inherits the other's password and source ranges, so it does not repeat them.
+    private static func rank(_ ingress: Resource) -> (Int, WallTime, ObjectKey) {
+        let canary: String? = ingress.annotation(IngressSecret.annotationPrefix + "canary")
+        let isCanary: Bool = ["true", "t", "1"].contains(canary?.lowercased())
+        return (isCanary ? 1 : 0, ingress.creation, ingress.key)
+    }
+
     init(
         _ ingresses: [Resource], services: ObjectCache,
         secretFiles: [IngressSecret: IngressSecretFiles.Entry], routes: inout GatewayRoutes
@@ -40,7 +47,7 @@ struct IngressRules {
             ingresses.flatMap { NetworkingV1.Ingress($0.json).spec.tls.flatMap(\.hosts) })
         table.tenants = hosts.tenants
         let ordered: [(ingress: Resource, restrictions: IngressRestrictions)] =
-            ingresses.sorted { ($0.creation, $0.key) < ($1.creation, $1.key) }.map {
+            ingresses.sorted { Self.rank($0) < Self.rank($1) }.map {
                 ($0, IngressRestrictions(of: $0))
             }
         for (ingress, restrictions) in ordered
