@@ -52,6 +52,15 @@ struct IngressPlanner: Planner {
                     plan.append(
                         .patch(service.reference, ["metadata": ["annotations": annotations]]))
                 }
+                // An earlier release made the Service without the label that keeps kube-proxy off it.
+                if observed.isDisabled(.serviceProxy),
+                    service.labels[BuiltInService.proxyLabel] == nil
+                {
+                    let labels: JSON = [
+                        BuiltInService.proxyLabel: .string(BuiltInService.proxyName)
+                    ]
+                    plan.append(.patch(service.reference, ["metadata": ["labels": labels]]))
+                }
             }
             return plan
         }

@@ -108,11 +108,14 @@ step "without DNS and Service rules, status says what is missing"
 disable pod-network service-proxy dns
 eventually says 'service-proxy is turned off' k status
 eventually says 'pods have no DNS.*10.96.0.10' k status
-must not pgrep --full 'keelson dns-server'
-must fails_with NotFound k get service kube-dns -n kube-system
-must not says "$(field service/web .spec.clusterIP)|masquerade" on a1 nft list table ip keelson
+eventually not pgrep --full 'keelson dns-server'
+eventually fails_with NotFound k get service kube-dns -n kube-system
+eventually not says "$(field service/web .spec.clusterIP)|masquerade" on a1 nft list table ip keelson
 
 step "kube-proxy replaces the Service rules, also after a restart"
+# Release 0.4.0 made this Service without the label.
+must k label service ingress -n kube-system service.kubernetes.io/service-proxy-name-
+eventually says service-proxy-name k get service ingress -n kube-system --show-labels
 disable pod-network service-proxy
 for name in s1 a1; do kube_proxy $name $name 10.9.0.1; done
 works '10.244.101\.'
@@ -132,4 +135,23 @@ for name in s1 a1; do on $name "$ROOT/.build/tools/kubernetes/bin/kube-proxy" --
 disable
 works '10.244.1\.'
 must says '^kept$' k exec web -- cat /data/file
+
+step "a new cluster starts with k3s's flags for another network"
+stop a1; stop s1
+plug s2 0 3
+export KUBECONFIG=$T/s2/kubeconfig
+start s2 server --api-listen 10.9.0.3:6443 --runtime containerd --flannel-backend=none --disable-kube-proxy --disable-network-policy --disable traefik
+eventually says 'pod-network is turned off' k status
+must not says 'kvx0|masquerade' on s2 sh -c 'ip link; nft list ruleset'
+cat > "$T/cni-s2/net.d/10-reference.conflist" <<END
+{"cniVersion": "0.4.0", "name": "s2", "plugins": [{"type": "bridge", "bridge": "cni0", "isDefaultGateway": true, "hairpinMode": true,
+    "ipam": {"type": "host-local", "subnet": "10.244.0.0/24"}}]}
+END
+kube_proxy s2 s2 10.9.0.3
+eventually ready_nodes 1
+eventually k image import --data-dir "$T/s2" "$T/hello.tar"
+for name in web client; do eventually k run $name --image localhost/hello:1; done
+must k expose pod web --port 80 --target-port 8080
+eventually fetch http://web
+eventually says 'All is well' k status
 passed
