@@ -64,7 +64,7 @@ struct FileScoring: ParsableArguments {
 
     /// - Parameter revision: the one that answers all rows, even if a rollout begins meanwhile.
     func run(_ path: String, on served: ServedModel, model: String, revision: String?) throws {
-        let rows = try RowFile(path, hasHeader: !noHeader)
+        let rows = try RowFile(path, hasHeader: !noHeader, charset: charset)
         guard rows.format == .csv || type.isEmpty && !noHeader,
             rows.format != .parquet || charset == nil
         else {

@@ -22,13 +22,13 @@ package final class RowFile {
     private var takenBytes: Int = 0
 
     /// - Parameter path: `-` for standard input.
-    package init(_ path: String, hasHeader: Bool) throws {
+    package init(_ path: String, hasHeader: Bool, charset: String?) throws {
         self.path = path
         file = path == "-" ? Descriptor(dup(0)) : try HostFiles.open(path, O_RDONLY)
         let start: Bytes = try HostFiles.read(from: file.number, path: path, bytesMax: 4_096)
         format = try Self.format(of: start, path: path)
         parquet = format == .parquet ? try ParquetReader(path) : nil
-        splitter = RowSplitter(start: start, isCSV: format == .csv)
+        splitter = RowSplitter(start: start, isCSV: format == .csv, charset: charset)
         header = splitter.mark
         guard format == .csv, hasHeader else { return }
         let line: Bytes = try take(atLeast: 1)

@@ -13,11 +13,14 @@ package struct RowSplitter {
     package var buffer: [UInt8]
 
     /// - Parameter start: the first bytes of the file.
-    package init(start: [UInt8], isCSV: Bool) {
+    /// - Parameter charset: the declared one, which tells UTF-16 that has no byte order mark.
+    package init(start: [UInt8], isCSV: Bool, charset: String? = nil) {
         self.isCSV = isCSV
-        isBigEndian = start.starts(with: [0xFE, 0xFF])
-        width = isBigEndian || start.starts(with: [0xFF, 0xFE]) ? 2 : 1
-        mark = Array(start.prefix(width == 2 ? 2 : start.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
+        let marks: [[UInt8]] = [[0xFE, 0xFF], [0xFF, 0xFE], [0xEF, 0xBB, 0xBF]]
+        mark = marks.first { start.starts(with: $0) } ?? []
+        let name: String = (charset ?? "").lowercased().filter { $0 != "-" && $0 != "_" }
+        width = mark.count == 2 || name.hasPrefix("utf16") ? 2 : 1
+        isBigEndian = mark.isEmpty ? name == "utf16be" : mark == marks[0]
         buffer = Array(start.dropFirst(mark.count))
     }
 
@@ -56,9 +59,10 @@ package struct RowSplitter {
                 if end >= bytes, !isBlank { return end }
                 (mayOpenQuote, isBlank) = (true, true)
             } else {
-                // The delimiters are comma, semicolon, tab and vertical bar.
+                // The delimiters are comma, semicolon, tab and vertical bar, and spaces may follow.
                 mayOpenQuote =
                     current == 0x2C || current == 0x3B || current == 0x09 || current == 0x7C
+                    || current == 0x20 && mayOpenQuote
                 isBlank = false
             }
         }
