@@ -1,5 +1,5 @@
 # rolling.sh KEELSON package|archive [MACHINE...]: `keelson upgrade` on machines that boot systemd, under load. The default is
-# three servers and two agents. a2 is behind NAT. A cluster of three servers also meets a power cut.
+# three servers and two agents. a2 is behind NAT. That cluster also meets a power cut.
 # With `etcd` before the machines, the servers use an external store. With `short` there, only one release fails, and the next is
 # installed once and confirmed.
 . "$(dirname "$0")/../Harness/machines.sh"
@@ -122,7 +122,8 @@ if [ -z "$SHORT" ]; then
 fi
 
 [ "$FORMAT" != package ] || must inside s1 apt-mark hold keelson
-if has s3; then
+# The client runs on the last machine, which must keep its power.
+if has s3 && has a2; then
     step "a server loses power while it installs, and an agent is off"
     cut_power a1
     eventually says '^a1 +NotReady' k get nodes

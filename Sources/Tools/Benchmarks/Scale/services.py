@@ -11,8 +11,9 @@ import statistics
 import sys
 import time
 
-from scale import PODS, Connection
+from scale import Connection
 
+PODS: str = "/api/v1/namespaces/default/pods"
 SERVICES: str = "/api/v1/namespaces/default/services"
 CLIENTS, CHANGES = 16, 200
 # Every pod claims the bridge's address, on which this script listens.
