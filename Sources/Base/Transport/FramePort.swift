@@ -132,6 +132,13 @@ package final class FramePort: @unchecked Sendable {
         return connected.flatMapThrowing(finish)
     }
 
+    /// Whether `connect` failed because no process listens at any address of the host.
+    package static func isRefusal(_ error: any Error) -> Bool {
+        if let error = error as? IOError { return error.errnoCode == ECONNREFUSED }
+        guard let attempts = (error as? NIOConnectionError)?.connectionErrors else { return false }
+        return !attempts.isEmpty && attempts.allSatisfy { isRefusal($0.error) }
+    }
+
     /// Stops accepting and hangs up.
     package func close() {
         for channel in channels { channel.close(promise: nil) }

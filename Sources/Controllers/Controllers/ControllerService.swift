@@ -28,6 +28,9 @@ package struct ControllerService: Sendable {
     /// Which controllers run, by name.
     package var isSelected: @Sendable (String) -> Bool = { _ in true }
 
+    /// Set if the transport has the API server refuse the writes of a former holder of the lease.
+    package var fencing: LeaderElection.Fencing?
+
     /// Is given the loop when this process begins to lead, and nil when it stops.
     package var onLoop: @Sendable (ControllerLoop?) -> Void = { _ in }
 
@@ -51,6 +54,7 @@ package struct ControllerService: Sendable {
     package func run(until stop: AsyncStream<Void> = AsyncStream { _ in }) async {
         var settings = LeaderElection.Settings(name: Heartbeats.controllersLease.name, identity: instance)
         settings.isAlone = isAlone
+        settings.fencing = fencing
         let election = LeaderElection(settings, client: client, clockwork: clockwork, log: log)
         await election.run(until: stop) { leadership in
             let client: ObjectClient = client.knowing(

@@ -26,6 +26,7 @@ public struct LeaderElection: Sendable {
         /// Whether there can be no other candidate. While that holds, this one leads without the
         /// lease, and renews it only for those that may come.
         package var isAlone: @Sendable () -> Bool = { false }
+        package var fencing: Fencing?
 
         /// Names the lease and the candidate.
         public init(name: String, identity: String) {
@@ -77,8 +78,15 @@ public struct LeaderElection: Sendable {
     /// The release of the lease may take so long.
     private static let releaseMilliseconds: Int64 = 2_000
 
-    /// The lease as it was seen last, and since when it has been so.
-    private typealias Sighting = (lease: JSON, since: MonotonicInstant)
+    private struct Sighting: Sendable {
+        /// The lease as it was seen last, and since when it has been so.
+        var lease: JSON
+        var since: MonotonicInstant
+        /// The members that seemed to have ended at that moment.
+        var gone: Set<String>
+        /// Those that seemed so before the last renewal. If one of them made it, the evidence is wrong.
+        var goneBefore: Set<String>
+    }
 
     /// Until the task is cancelled.
     /// - Returns: whether it led then.
@@ -171,12 +179,19 @@ public struct LeaderElection: Sendable {
                 // Not before the answer: the holder may have renewed it while the request was on
                 // its way, and would then hold it for longer than is waited for here.
                 let now = clockwork.monotonic()
-                if seen?.lease != lease { seen = (lease, now) }
+                let gone: Set<String> = settings.fencing?.goneMembers() ?? []
+                if seen?.lease != lease {
+                    seen = Sighting(lease: lease, since: now, gone: gone, goneBefore: seen?.gone ?? gone)
+                }
+                seen?.gone = gone
+                let hasEnded: Bool =
+                    !leadership.isHeld
+                    && Fencing.isHeld(lease, byOneOf: gone.subtracting(seen?.goneBefore ?? []))
                 let holder = lease.value(at: "spec.holderIdentity").stringValue ?? ""
                 let isOurs = holder == settings.identity
                 let age = now.nanoseconds(since: seen?.since ?? now) / 1_000_000
                 let isFree = holder.isEmpty || age >= settings.leaseMilliseconds && !PlantedBug.neverTakesOverLease.isActive
-                guard isFree || isOurs || settings.isAlone() else {
+                guard isFree || hasEnded || isOurs || settings.isAlone() else {
                     leadership.end()
                     return false
                 }
@@ -234,6 +249,7 @@ public struct LeaderElection: Sendable {
                 ],
             ]
         renewed["spec"] = spec
+        settings.fencing?.mark(&renewed)
         return renewed
     }
 }

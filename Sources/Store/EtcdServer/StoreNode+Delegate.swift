@@ -149,6 +149,12 @@ extension StoreNode: PeerLinksOwner {
         turn.schedule()
     }
 
+    func gone(_ peer: PeerID) {
+        guard !hasEnded else { return }
+        member.receive(.peerGone(peer))
+        turn.schedule()
+    }
+
     func wasRemoved(saidBy peer: PeerID) {
         guard !isLeaving else { return }
         log.error(

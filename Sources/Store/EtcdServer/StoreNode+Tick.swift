@@ -41,7 +41,10 @@ extension StoreNode {
         router.expire(NIODeadline.now())
         let isAlone: Bool =
             member.membership.voters == [member.id] && member.membership.learners.isEmpty
-        if !isAlone || !links.links.isEmpty { links.tick(now) }
+        if !isAlone || !links.links.isEmpty {
+            links.tick(now)
+            reportGoneMembers()
+        }
         expireRanges(now)
         credentials.tick(now, member)
         isLearner = member.membership.learners.contains(member.id)

@@ -35,6 +35,7 @@ package final class StoreNode: @unchecked Sendable {
     let syncTimes = SyncTimes()
     let reserve: DiskReserve
     let spaceReport: SpaceReport = SpaceReport()
+    let goneMembers = GoneMembers()
     let onEnd: @Sendable (Ending) -> Void
     let group: any EventLoopGroup
     let loop: any EventLoop

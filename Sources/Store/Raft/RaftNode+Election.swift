@@ -91,6 +91,7 @@ extension RaftNode {
             send(
                 .voteResponse(VoteResponse(isGranted: isGranted, isPreVote: true)),
                 to: message.from, term: isGranted ? message.term : term)
+            if message.term > term { notePreVote(isGranted: isGranted) }
             return
         }
         let mayVote = votedFor == message.from || (votedFor == .zero && leader == .zero)
@@ -164,6 +165,7 @@ extension RaftNode {
         }
         role = .leader
         leader = id
+        failover = nil
         electionElapsed = 0
         output.events.append(.becameLeader(term: term))
         output.events.append(.leaderChanged(id, term: term))

@@ -55,6 +55,7 @@ extension RaftNode {
             if hearsLeader, !request.isTransfer {
                 // Thesis §4.2.3: who hears its leader is not disturbed by others.
                 tellIfRemoved(message.from, lastEntry: request.lastEntry)
+                if request.isPreVote, !isLeader { ignoredPreVote = message }
                 return false
             }
             // A pre-vote begins no term (thesis §9.6).
@@ -139,6 +140,9 @@ extension RaftNode {
             output.events.append(.becameFollower(term: newTerm, leader: newLeader))
         }
         leader = newLeader
+        // A later term means that another node's election is under way.
+        if newTerm > oldTerm { failover?.ticksUntilTurn = nil }
+        if newLeader != .zero { failover = nil }
         if wasLeader || newLeader != .zero {
             electionElapsed = 0
             drawElectionTimeout()

@@ -36,6 +36,10 @@ package struct RaftNode: Sendable {
     var electionElapsed = 0
     /// After so many the node may campaign.
     var electionTimeout: Int
+    /// Set from evidence of the leader's end until there is a leader, or the timeout has passed.
+    var failover: Failover?
+    /// The last pre-vote since the last tick that was ignored because the leader was heard.
+    var ignoredPreVote: Message?
     var random: SplitMix64
     /// Writes that are not known to be durable.
     var persistence: Persistence
@@ -102,6 +106,7 @@ package struct RaftNode: Sendable {
         case .snapshotFailed(let lastIncluded): snapshotFailed(lastIncluded)
         case .compactLog(let through, _): forget(through: through)
         case .peerUnreachable(let peer): lostContact(with: peer)
+        case .peerGone(let peer): noteEnd(of: peer)
         }
         startReadRound()
         emitWrite(isTick: isTick)
@@ -124,8 +129,10 @@ package struct RaftNode: Sendable {
             // Also one that may not campaign no longer counts as hearing a leader: its vote may be
             // wanted by a membership that it does not know yet.
             forgetLeader()
+            failover = nil
             campaignIfAllowed(isTransfer: false)
         }
+        tickFailover()
     }
 
     /// Ends a step: what is committed and durable here is handed out once.

@@ -35,6 +35,8 @@ public enum RaftInput: Sendable {
     case compactLog(through: LogIndex, image: SnapshotDescription)
     /// The connection to a peer broke; what was in flight may be lost.
     case peerUnreachable(PeerID)
+    /// The peer's process seems to have ended. Safety does not depend on this being true.
+    case peerGone(PeerID)
 }
 
 /// Marks a write, so that its completion can be told.

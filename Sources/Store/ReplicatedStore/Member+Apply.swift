@@ -29,6 +29,7 @@ extension Member {
             store.skip(to: entry.index, term: entry.term)
             record(entry, nil, nil)
             if entry.term == raft.term, raft.isLeader { becomePrimary() }
+            proposeLostCommands(before: entry.term)
         case .command(let bytes):
             apply(bytes, entry)
         case .membership(let membership, let context):

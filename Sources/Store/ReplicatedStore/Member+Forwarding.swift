@@ -22,16 +22,30 @@ extension Member {
     /// its term.
     mutating func receive(_ refusal: ProposalRefusal, number: UInt64) {
         guard refusal == .transferring || refusal == .notMember,
-            let bytes = pending.forwarded(number),
-            // It is what this member has encoded.
-            var proposal = try? Proposal(decoding: bytes)
+            let bytes = pending.forwarded(number).flatMap({ renumbered($0) })
         else {
             refuse(number: number, refusal)
             return
         }
+        proposalsWithoutLeader.append(bytes)
+    }
+
+    /// An entry of this term has been applied. A command that went to an earlier term's leader and
+    /// still waits is therefore in no committed entry, and never will be, so it can be proposed
+    /// again. That does not hold for the terms of an image, whose entries this member has not seen.
+    mutating func proposeLostCommands(before term: Term) {
+        for bytes in pending.forwarded(where: { [imageTerm] in $0 < term && $0 > imageTerm }) {
+            if let fresh = renumbered(bytes) { proposals.append(fresh) }
+        }
+    }
+
+    private mutating func renumbered(_ bytes: Bytes) -> Bytes? {
+        // It is what this member has encoded.
+        guard var proposal = try? Proposal(decoding: bytes) else { return nil }
+        let number: UInt64 = proposal.requestNumber
         proposal.requestNumber = nextRequestNumber()
         pending.renumber(number, as: proposal.requestNumber)
-        proposalsWithoutLeader.append(proposal.encoded())
+        return proposal.encoded()
     }
 
     /// Passes commands on again once the link to the leader is back: some may have been lost with
@@ -42,7 +56,7 @@ extension Member {
             !raft.isLeader, raft.leader != .zero
         else { return }
         forwardLossTick = nil
-        let proposals = pending.forwarded(in: raft.term)
+        let proposals = pending.forwarded { [term = raft.term] in $0 == term }
         guard !proposals.isEmpty else { return }
         absorb(raft.step(.propose(proposals)))
     }

@@ -214,6 +214,7 @@ extension Member {
         snapshots.incoming = nil
         snapshots.isInstalling = false
         storeGeneration += 1
+        imageTerm = entry.term
         do {
             store = try StateMachine(limits: configuration.limits, backend: files.backend)
             commits = CommitProgress(durable: entry, membership: description.membership)

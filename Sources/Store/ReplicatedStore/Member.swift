@@ -86,6 +86,8 @@ package struct Member {
     var checkpoints = RecentCheckpoints()
     /// How often an image has replaced the store.
     var storeGeneration: Int = 0
+    /// The term of the last entry in the last such image.
+    var imageTerm: Term = .zero
     /// Forwarded proposals seen in the present term, so that a duplicated message adds nothing.
     var forwarded = ForwardedProposals()
 
@@ -130,6 +132,8 @@ package struct Member {
                 reads.lossTick = tick
                 forwardLossTick = tick
             }
+        // A member without room for entries must not become the next leader.
+        case .peerGone(let peer): if !isAside { absorb(raft.step(.peerGone(peer))) }
         case .request(let id, let request): receive(request, id)
         case .forget(let id): forgotten.insert(id)
         case .commitSoon: commits.isWanted = true
@@ -248,6 +252,8 @@ package struct Member {
                 // The old one may never answer, and says nothing of how long this one takes.
                 reads.sentTick = tick
                 reads.retryTick = tick
+                retryReads()
+                sendLeaseQuestions()
             }
             finishTransfers(leader: leader)
         case .removedFromMembership:

@@ -14,6 +14,9 @@ extension MemberService {
     /// Who leads as far as this member knows; zero for nobody.
     package var leader: PeerID { member.raft.leader }
 
+    /// Whether it has a leader, or expects the next one so soon that requests should wait for it.
+    package var expectsLeader: Bool { look { $0.raft.expectsLeader } }
+
     /// Whether this member leads.
     package var isLeader: Bool { look { $0.raft.isLeader } }
 

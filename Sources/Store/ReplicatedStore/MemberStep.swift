@@ -55,6 +55,8 @@ public enum MemberInput: Sendable {
     case peer(PeerMessage)
     /// The connection to a peer broke.
     case peerUnreachable(PeerID)
+    /// The peer's process seems to have ended: it has hung up, and refuses new connections.
+    case peerGone(PeerID)
     case request(RequestID, ClientRequest)
     /// Nobody waits for the answer any more.
     case forget(RequestID)

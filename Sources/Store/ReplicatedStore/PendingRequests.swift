@@ -68,9 +68,9 @@ struct PendingRequests {
         byNumber[CounterKey(number)]?.forwarded?.proposal
     }
 
-    /// All commands that were passed on to the leader of a term and still wait, in their order.
-    func forwarded(in term: Term) -> [Bytes] {
-        let waiting = byNumber.filter { $0.value.forwarded?.term == term }
+    /// All commands that were passed on to the leaders of some terms and still wait, in their order.
+    func forwarded(where isWanted: (Term) -> Bool) -> [Bytes] {
+        let waiting = byNumber.filter { $0.value.forwarded.map { isWanted($0.term) } ?? false }
         return waiting.sorted { $0.key.value < $1.key.value }.compactMap { $0.value.forwarded?.proposal }
     }
 

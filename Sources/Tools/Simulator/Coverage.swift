@@ -78,6 +78,8 @@ package enum Landmark: Int, CaseIterable, Sendable {
     case permissionDenied
     case oldTokenRefused
     case memberSteppedAside
+    case trueHint
+    case falseHint
 
     /// The name in the table.
     package var name: String { "\(self)" }

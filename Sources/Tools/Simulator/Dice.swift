@@ -22,6 +22,7 @@ struct Dice: Sendable {
         case liveness = 12
         case turn = 13
         case authentication = 14
+        case hint = 15
     }
 
     /// The seed of the run.

@@ -7,7 +7,7 @@ struct FaultSchedule {
     let ingredients: IngredientSet
     let profile: Profile
 
-    /// All faults in order of time, numbered in that order.
+    /// All faults in order of time.
     func faults() -> [ScheduledFault] {
         var found: [(at: Int64, order: Int, kind: FaultKind)] = []
         for ingredient in ingredients.all {
@@ -22,16 +22,18 @@ struct FaultSchedule {
             }
         }
         found.sort { ($0.at, $0.order) < ($1.at, $1.order) }
+        // False hints are numbered last, so that the other faults of a seed keep their dice.
+        found = found.filter { $0.kind != .falseHint } + found.filter { $0.kind == .falseHint }
         return found.enumerated().map { id, fault in
             ScheduledFault(id: id, at: fault.at, kind: fault.kind)
-        }
+        }.sorted { ($0.at, $0.id) < ($1.at, $1.id) }
     }
 
     /// How far apart faults of this kind are; nil if they are not scheduled.
     private func interval(of ingredient: Ingredient) -> Int64? {
         switch ingredient {
         case .partition, .oneWayPartition: return knobs.faultInterval
-        case .crash: return knobs.faultInterval
+        case .crash, .hints: return knobs.faultInterval
         case .pause, .clog, .reset, .slowDisk: return 2 * knobs.faultInterval
         case .clockRate, .noSpace, .readError: return 3 * knobs.faultInterval
         case .failedSync, .bitRot, .wipe: return knobs.safetyNanoseconds / 3
@@ -61,6 +63,7 @@ struct FaultSchedule {
                     + random.between(0, second))
         case .clog: return .clog(lasts: random.between(second / 10, 5 * second))
         case .reset: return .reset
+        case .hints: return .falseHint
         case .crash:
             let downtime = random.pick([1, 10, 100]) * random.between(second / 100, second / 20)
             return .crash(target, crashPoint(using: &random), downtime: downtime)

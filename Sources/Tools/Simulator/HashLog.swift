@@ -42,6 +42,7 @@ extension SimulatedEvent {
                 return 11 << 56 | UInt64(slot) << 40 | UInt64(fault)
         case .admin(let step): return 12 << 56 | UInt64(step)
         case .heal: return 13 << 56
+        case .gone(let slot, _, let peer): return 17 << 56 | UInt64(slot) << 40 | peer.rawValue
         case .inspect: return 14 << 56
         case .rejoin: return 15 << 56
         case .backoff(let slot, let epoch): return 16 << 56 | UInt64(slot) << 40 | epoch

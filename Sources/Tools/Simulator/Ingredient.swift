@@ -45,6 +45,7 @@ package enum Ingredient: Int, CaseIterable, Sendable, Comparable {
     case quota
     case fallingLeaders
     case authentication
+    case hints
 
     /// Orders by number.
     package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }

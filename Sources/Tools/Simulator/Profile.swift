@@ -19,7 +19,7 @@ package enum Profile: String, CaseIterable, Sendable {
     case disks
     /// One member, and only crashes.
     case single
-    /// Nothing goes wrong.
+    /// Nothing goes wrong, except that a minority may get false evidence about its leader.
     case calm
     /// Leaders that fall soon after they were elected.
     case elections
@@ -57,12 +57,12 @@ package enum Profile: String, CaseIterable, Sendable {
             // One copy of everything: nothing that only a second copy could repair.
             return [
                 .delay, .loss, .duplication, .reorder, .clog, .partition, .oneWayPartition,
-                .reset, .wipe, .bitRot, .membership, .transfer, .fallingLeaders,
+                .reset, .wipe, .bitRot, .membership, .transfer, .fallingLeaders, .hints,
             ]
         case .calm:
             return Ingredient.allCases.filter { ingredient in
                 ![
-                    .transactions, .oldReads, .watches, .leases, .batchedTurns, .compaction,
+                    .transactions, .oldReads, .watches, .leases, .batchedTurns, .compaction, .hints,
                 ].contains(ingredient)
             }
         }

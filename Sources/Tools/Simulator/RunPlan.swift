@@ -148,6 +148,7 @@ extension FaultKind {
         case .wipe: return .wipe
         case .membership: return .membership
         case .transfer: return .transfer
+        case .falseHint: return .hints
         case .leaderFalls: return .fallingLeaders
         }
     }

@@ -21,6 +21,7 @@ extension FaultKind: CustomStringConvertible {
         case .wipe(let target): return "disk of \(target.name) is wiped"
         case .membership: return "change of membership"
         case .transfer: return "transfer of leadership"
+        case .falseHint: return "a proxy resets and refuses connections to the leader"
         case .leaderFalls(let turns, let isCutOff, let lasts):
             return "the next leader \(isCutOff ? "is cut off" : "ends") after \(turns) turns, for "
                 + seconds(lasts)

@@ -30,6 +30,8 @@ package enum FaultKind: Sendable, Equatable {
     case wipe(FaultTarget)
     case membership
     case transfer
+    /// Followers get false evidence that their leader has ended.
+    case falseHint
     /// Whoever becomes leader next falls after so many turns: its process ends, or it is cut off.
     case leaderFalls(turns: Int, isCutOff: Bool, lasts: Int64)
 }

@@ -12,6 +12,8 @@ enum SimulatedEvent {
     case backoff(slot: Int, epoch: UInt64)
     /// A member learns that a connection broke.
     case unreachable(slot: Int, epoch: UInt64, PeerID)
+    /// A member gets evidence, true or false, that a peer's process has ended.
+    case gone(slot: Int, epoch: UInt64, PeerID)
     /// A job ends.
     case job(slot: Int, epoch: UInt64, number: UInt64)
     /// A process starts.

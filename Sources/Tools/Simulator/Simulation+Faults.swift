@@ -28,6 +28,7 @@ extension Simulation {
             coverage.reach(.clockChanged)
             machines[slot].clock.setRate(permille: Int64(rate * 1_000), at: now)
         case .leaderFalls: nextFall = fault
+        case .falseHint: mislead(using: &random)
         case .membership: try administerMembership(using: &random)
         case .transfer: try administerTransfer(using: &random)
         case .slowDisk, .failedSync, .readError, .noSpace, .bitRot, .wipe:

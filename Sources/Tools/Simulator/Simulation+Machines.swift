@@ -198,6 +198,7 @@ extension Simulation {
         for other in machines.indices where other != slot {
             network.reset(slot, other)
         }
+        hintAtEnd(of: slot)
     }
 
     /// Stops a machine for good.

@@ -111,7 +111,8 @@ extension Simulation {
         case .membershipChanged(let membership, _):
             if membership.isJoint { coverage.reach(.jointMembership) }
         case .lostEntries(let peer, let index): try observeLoss(of: peer, through: index, slot)
-        case .becameFollower, .becamePreCandidate, .becameCandidate, .leaderChanged,
+        case .becameCandidate: try observeCampaign(of: slot)
+        case .becameFollower, .becamePreCandidate, .leaderChanged,
             .truncatedLog, .transferStarted:
             break
         }

@@ -45,6 +45,8 @@ package struct Simulation {
     private(set) var handled: UInt64 = 0
     /// The hash of the history of the first member asked at the end.
     var finalHash: UInt32?
+    /// All members of a calm run have followed one leader, and only a minority is misled since.
+    var isLeaderSettled: Bool = false
     /// Whether all has come right.
     var isOver = false
 
@@ -123,6 +125,10 @@ package struct Simulation {
         case .unreachable(let slot, let epoch, let peer):
             guard machines[slot].epoch == epoch else { return }
             try give(slot, .peerUnreachable(peer))
+        case .gone(let slot, let epoch, let peer):
+            guard machines[slot].epoch == epoch else { return }
+            note(slot) { "is told that m\(peer) has ended" }
+            try give(slot, .peerGone(peer))
         case .job(let slot, let epoch, let number):
             guard machines[slot].epoch == epoch else { return }
             try finishJob(slot, number)
@@ -157,7 +163,8 @@ extension SimulatedEvent {
     var slot: Int? {
         switch self {
         case .tick(let slot, _), .turn(let slot, _), .unreachable(let slot, _, _),
-            .job(let slot, _, _), .message(_, _, _, let slot, _), .backoff(let slot, _):
+            .job(let slot, _, _), .message(_, _, _, let slot, _), .backoff(let slot, _),
+            .gone(let slot, _, _):
             return slot
         case .start, .client, .watcher, .fault, .faultEnds, .diskRecovers, .admin, .heal, .rejoin,
             .inspect:

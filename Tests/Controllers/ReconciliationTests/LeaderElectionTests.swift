@@ -23,6 +23,8 @@ import Testing
         private let begin: AsyncStream<Void>.Continuation
         let running = Mutex(0)
         let isAlone = Mutex(false)
+        /// The members that seem to have ended; nil for a candidate that is not fenced.
+        let gone = Mutex<Set<String>?>(nil)
 
         init(
             _ api: ObservedAPI, _ clock: ManualClock, _ identity: String,
@@ -43,6 +45,11 @@ import Testing
         func run() async {
             var settings = LeaderElection.Settings(name: "test", identity: identity)
             settings.isAlone = { self.isAlone.withLock { $0 } }
+            if gone.withLock({ $0 != nil }) {
+                settings.fencing = LeaderElection.Fencing(member: identity) {
+                    self.gone.withLock { $0 ?? [] }
+                }
+            }
             let election = LeaderElection(
                 settings, client: ObjectClient(link, manager: "test"), clockwork: clock.clockwork,
                 log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -124,6 +131,58 @@ import Testing
             await untilSomebodyLeads(two)
             group.cancelAll()
         }
+    }
+
+    @Test(arguments: [(true, false, "two"), (false, false, "one"), (true, true, "one")])
+    func `only new evidence about a fenced holder cuts its lease short`(
+        isFenced: Bool, isOldEvidence: Bool, expected: String
+    ) async {
+        let (one, two) = (Candidate(api, clock, "one"), Candidate(api, clock, "two"))
+        one.gone.withLock { $0 = isFenced ? [] : nil }
+        two.gone.withLock { $0 = isOldEvidence ? ["one"] : [] }
+        await withTaskGroup { group in
+            group.addTask { await one.run() }
+            await one.leading()
+            group.addTask { await two.run() }
+            await clock.sleepers(2, until: 2_000)
+            one.link.state = .hanging
+            two.gone.withLock { $0 = ["one"] }
+            clock.advance(to: 2_000)
+            await clock.sleepers(1, until: 4_000)
+            #expect(await holder() == expected)
+            group.cancelAll()
+        }
+    }
+
+    @Test func `the API server refuses the writes of all but the holder`() async throws {
+        func send(_ method: String, _ path: String, _ body: JSON, as holder: String? = nil)
+            async throws -> Int
+        {
+            var request = APIRequest(
+                method, path, contentType: "application/json", body: body.encoded)
+            request.headers["keelson-lease-holder"] = holder
+            return try await api.send(request).status
+        }
+        func create(_ name: String, as holder: String) async throws -> Int {
+            try await send(
+                "POST", "/api/v1/namespaces/default/configmaps",
+                ["metadata": ["name": .string(name)]], as: holder)
+        }
+        let leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+        func lease(of holder: String) -> JSON {
+            ["metadata": ["name": "keelson-controllers"], "spec": ["holderIdentity": .string(holder)]]
+        }
+        #expect(try await create("a", as: "one") == 503)
+        #expect(try await send("POST", leases, lease(of: "one")) == 201)
+        #expect(try await create("a", as: "one") == 201)
+        #expect(try await create("a", as: "one") == 409)
+        #expect(try await create("b", as: "two") == 503)
+        #expect(try await send("DELETE", leases + "/keelson-controllers", .emptyObject) == 200)
+        #expect(try await send("POST", leases, lease(of: "two")) == 201)
+        #expect(try await create("b", as: "one") == 503)
+        let map = "/api/v1/namespaces/default/configmaps/a"
+        #expect(try await send("DELETE", map, .emptyObject, as: "one") == 503)
+        #expect(try await send("DELETE", map, .emptyObject, as: "two") == 200)
     }
 
     @Test func `a clean stop releases the lease`() async {

@@ -12,7 +12,7 @@ import Testing
     .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct ClusterScenarioTests {
     @Test(arguments: [
-        "Cluster/cluster", "Cluster/outage", "API/guards", "API/node-powers",
+        "Cluster/cluster", "Cluster/outage", "Cluster/failover", "API/guards", "API/node-powers",
         "Harness/harness-checks",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }

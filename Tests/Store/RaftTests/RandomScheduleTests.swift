@@ -144,7 +144,10 @@ struct RandomSchedule {
         case 0, 1: cluster.campaign(id)
         case 2: depose(id)
         case 3: cluster.step(id, .transferLeadership(to: PeerID(anyone())))
-        case 4: cluster.step(id, .peerUnreachable(PeerID(anyone())))
+        case 4:
+            let peer = PeerID(anyone())
+            cluster.step(id, .peerUnreachable(peer))
+            cluster.step(id, .peerGone(peer))
         default: cluster.machines[PeerID(id)]!.damagesNextImage = true
         }
     }

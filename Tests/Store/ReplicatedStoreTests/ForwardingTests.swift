@@ -148,7 +148,7 @@ import Testing
         cluster.step(leader, .request(RequestID(9_001), .moveLeader(others[0])))
         cluster.tick(3)
         #expect(cluster.member(others[0])!.raft.isLeader)
-        #expect((cluster.answers[name] != nil) == arrivesTwice)
+        #expect(cluster.answers[name] != nil, "the new term shows whether the write was lost")
         cluster.step(leader, .peer(try #require(late)))
         cluster.tick(5)
         guard case .success? = cluster.answers[name] else {

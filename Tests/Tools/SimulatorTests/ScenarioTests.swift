@@ -37,6 +37,18 @@ import Testing
         return simulation.run()
     }
 
+    @Test(arguments: [3, 5]) func `false evidence at a minority causes no election`(members: Int) {
+        let faults = (3..<14).map { (at: Int64($0) * second / 2, kind: FaultKind.falseHint) }
+        expectPass(plan(members: members, [.hints], faults), reaching: [.falseHint])
+    }
+
+    @Test func `an election under a settled leader is noticed`() {
+        let faults: [(at: Int64, kind: FaultKind)] = [
+            (4 * second, .falseHint), (5 * second, .crash(.leader, .now, downtime: 2 * second)),
+        ]
+        #expect(run(plan([.hints], faults)).failure?.description.contains("R9") == true)
+    }
+
     private func expectPass(_ plan: RunPlan, reaching landmarks: [Landmark] = []) {
         let result = run(plan)
         #expect(

@@ -38,7 +38,7 @@ extension Subresources {
                 TopologyLabels.copy(from: found[1], to: &pod)
             }
             setCondition(["type": "PodScheduled", "status": "True"], of: &pod)
-            if case .done = try await store.write(
+            if case .done = try await call.store.write(
                 VersionedObject(pod), to: key, expecting: stored.revision)
             {
                 return Self.created

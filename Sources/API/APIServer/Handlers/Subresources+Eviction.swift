@@ -29,7 +29,7 @@ extension Subresources {
             if !isCharged, let budget = try await budget(protecting: pod) {
                 let charged: JSON = try charged(budget.json, for: call.name)
                 if !options.isDryRun {
-                    let outcome: ObjectStore.Outcome = try await store.write(
+                    let outcome: ObjectStore.Outcome = try await call.store.write(
                         VersionedObject(charged), to: budget.key, expecting: budget.revision)
                     guard case .done = outcome else { continue }
                 }

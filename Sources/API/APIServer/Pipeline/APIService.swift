@@ -38,6 +38,7 @@ package final class APIService: Sendable {
     let pages: Pages
     let bootstrap: Bootstrap
     let feed: AdmissionFeed
+    private let fence = LeaseFence()
 
     /// Gives each stage its inputs.
     init(
@@ -210,11 +211,15 @@ package final class APIService: Sendable {
         return (RequestAuthorizer.attributes(of: address, verb, request), address)
     }
 
-    /// The store of a request, which records the user of a write. Events and Leases are left out.
+    /// The store of a request, which records the user of a write, and fences the controllers. Events and Leases are left out.
     private func store(for request: HTTPRequest, of user: UserInfo, on resource: ServedResource) -> ObjectStore {
         guard request.method != "GET",
             resource.isCustom || resource.kind.resource != "events" && resource.kind.resource != "leases"
-        else { return store }
+        else { return self.store }
+        var store: ObjectStore = self.store
+        if let holder = request.header(LeaseFence.header) {
+            store = ObjectStore(client: FencedClient(base: store.client, fence: fence, holder: holder))
+        }
         let impersonator: UserInfo? =
             request.header("impersonate-user") == nil ? nil : request.sender ?? authenticator.authentication.user(of: request)
         guard impersonator != nil || AuthorRecordingClient.records(user.name) else { return store }

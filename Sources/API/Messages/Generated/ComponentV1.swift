@@ -42,7 +42,7 @@ package enum ComponentV1 {
     package struct Facts: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(nodeAddress: [String]? = nil, otherServers: [String]? = nil, isAlone: Bool? = nil, portHosts: [String]? = nil, authorities: String? = nil, certificateExpiries: JSON? = nil, registryMirrors: JSON? = nil) {
+        package init(nodeAddress: [String]? = nil, otherServers: [String]? = nil, isAlone: Bool? = nil, portHosts: [String]? = nil, authorities: String? = nil, certificateExpiries: JSON? = nil, registryMirrors: JSON? = nil, goneMembers: [String]? = nil) {
             json = .emptyObject
             if let nodeAddress { self.nodeAddress = nodeAddress }
             if let otherServers { self.otherServers = otherServers }
@@ -51,6 +51,7 @@ package enum ComponentV1 {
             if let authorities { self.authorities = authorities }
             if let certificateExpiries { self.certificateExpiries = certificateExpiries }
             if let registryMirrors { self.registryMirrors = registryMirrors }
+            if let goneMembers { self.goneMembers = goneMembers }
         }
         package var nodeAddress: [String] { get { json[strings: "nodeAddress"] } set { json[strings: "nodeAddress"] = newValue } }
         package var otherServers: [String] { get { json[strings: "otherServers"] } set { json[strings: "otherServers"] = newValue } }
@@ -59,5 +60,6 @@ package enum ComponentV1 {
         package var authorities: String { get { json[string: "authorities"] } set { json[string: "authorities"] = newValue } }
         package var certificateExpiries: JSON? { get { json["certificateExpiries"] } set { json["certificateExpiries"] = newValue } }
         package var registryMirrors: JSON? { get { json["registryMirrors"] } set { json["registryMirrors"] = newValue } }
+        package var goneMembers: [String] { get { json[strings: "goneMembers"] } set { json[strings: "goneMembers"] = newValue } }
     }
 }

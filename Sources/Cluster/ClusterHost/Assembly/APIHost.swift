@@ -35,6 +35,7 @@ struct APIHost: Sendable {
     var spaceProblem: @Sendable () -> String? = { nil }
     /// Whether no other process can run controllers on this store.
     var isAlone: @Sendable () -> Bool = { false }
+    var goneMembers: @Sendable () -> [String] = { [] }
 
     /// Returns after a signal.
     func run(on raw: any KeyValueClient) async throws {
@@ -140,7 +141,8 @@ struct APIHost: Sendable {
         })
         let plane: ControlPlane = ControlPlane(
             machine, dataDirectory: api.dataDirectory, address: address, port: port,
-            isAlone: isAlone, registryMirrors: { shared.registryMirrors }, in: environment, log: log
+            isAlone: isAlone, goneMembers: goneMembers,
+            registryMirrors: { shared.registryMirrors }, in: environment, log: log
         )
         hooks.componentProblems = { plane.problems }
         if machine.roles.contains(.node) { hooks.ownNode = { await plane.awaitWay() } }

@@ -70,6 +70,7 @@ package enum ClusterServer {
             try settings.security.encryption.plain($0, at: $1)
         }
         host.spaceProblem = { node.spaceProblem }
+        host.goneMembers = { node.goneMemberNames }
         let isPrivate: Bool =
             settings.store.listenPeerURLs.isEmpty && settings.store.listenClientURLs.isEmpty
         host.isAlone = { isPrivate && !administration.acceptsPeers }

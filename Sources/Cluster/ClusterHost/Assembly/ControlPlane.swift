@@ -30,6 +30,8 @@ final class ControlPlane: Sendable {
     private let port: NodePort
     /// Whether no other process can run controllers on this store.
     private let isAlone: @Sendable () -> Bool
+    /// The members of the store whose processes seem to have ended.
+    private let goneMembers: @Sendable () -> [String]
     /// Those of ClusterSettings.
     private let registryMirrors: @Sendable () async -> JSON?
     let children: Mutex<[Component: ChildProcess]> = Mutex([:])
@@ -40,11 +42,12 @@ final class ControlPlane: Sendable {
     init(
         _ machine: MachineSettings, dataDirectory: String, address: NodeAddress, port: NodePort,
         isAlone: @escaping @Sendable () -> Bool = { false },
+        goneMembers: @escaping @Sendable () -> [String] = { [] },
         registryMirrors: @escaping @Sendable () async -> JSON?, in environment: any HostEnvironment,
         log: Logger
     ) {
         self.environment = environment
-        self.registryMirrors = registryMirrors
+        (self.registryMirrors, self.goneMembers) = (registryMirrors, goneMembers)
         (self.machine, self.dataDirectory, self.address) = (machine, dataDirectory, address)
         (self.port, self.isAlone, self.log) = (port, isAlone, log)
         endsPods = Atomic(machine.endsPods)
@@ -117,14 +120,14 @@ final class ControlPlane: Sendable {
                 nodePort: Int(port.number), logLevel: log.logLevel.rawValue,
                 isRehearsal: machine.isRehearsal, cacheSecret: port.cacheSecret
             ).json
-        definition.facts = { [address, isAlone, port, registryMirrors] in
+        definition.facts = { [address, goneMembers, isAlone, port, registryMirrors] in
             func list(_ addresses: [IPv4Address]) -> [String] { addresses.map { "\($0)" } }
             return ComponentV1.Facts(
                 nodeAddress: list([address.current]), otherServers: list(server.otherServers()),
                 isAlone: isAlone(), portHosts: list(isNode ? port.hosts() : []),
                 authorities: isNode ? server.authorities().current : "",
                 certificateExpiries: await port.certificateExpiries(),
-                registryMirrors: await registryMirrors()
+                registryMirrors: await registryMirrors(), goneMembers: isNode ? [] : goneMembers()
             ).json
         }
         if isNode { definition.announced = { way in self.announced.withLock { $0 = way } } }

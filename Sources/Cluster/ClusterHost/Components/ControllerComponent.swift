@@ -22,11 +22,19 @@ final class ControllerComponent: ComponentWork {
     /// While this server leads.
     private let loop: Mutex<ControllerLoop?> = Mutex(nil)
 
-    init(_ context: ComponentContext) { self.context = context }
+    /// For all that only the leading controllers may write.
+    private let api: any APITransport
+
+    init(_ context: ComponentContext) {
+        self.context = context
+        api = FencedTransport(base: context.api, holder: context.machine.instance) {
+            context.current.isAlone
+        }
+    }
 
     /// At `stop` they hand over to the controllers of another server.
     func run(until stop: AsyncStream<Void>) async {
-        let (api, log): (any APITransport, Logger) = (context.api, context.log)
+        let (api, log): (any APITransport, Logger) = (self.api, context.log)
         let (instance, clockwork): (String, Clockwork) = (
             context.machine.instance, .ofMachine
         )
@@ -37,6 +45,9 @@ final class ControllerComponent: ComponentWork {
             api, instance: instance, cluster: cluster,
             isAlone: { [context] in context.current.isAlone }, clockwork: clockwork,
             log: log)
+        controllers.fencing = LeaderElection.Fencing(member: context.machine.memberName) {
+            [context] in Set(context.current.goneMembers)
+        }
         var serving = ServingSettings(
             runsImages: network.network.mode == .pod, pinsSources: true)
         serving.pythonModules = PythonServer.modules
@@ -79,7 +90,8 @@ final class ControllerComponent: ComponentWork {
             await sync
             await problems
         }
-        let directory = ManifestsDirectory(api, server: context.machine.nodeName, log: log)
+        let directory = ManifestsDirectory(
+            context.api, server: context.machine.nodeName, log: log)
         async let _: Void = directory.publish(context.machine.manifests)
         await controllers.run(until: stop)
     }
@@ -87,7 +99,7 @@ final class ControllerComponent: ComponentWork {
     private func recordProblems(_ mayWrite: @escaping @Sendable () -> Bool) async {
         guard let loop = loop.withLock({ $0 }) else { return }
         var controller = ProblemController(
-            context.api, loop: loop, kubeconfig: context.dataDirectory + "/kubeconfig",
+            api, loop: loop, kubeconfig: context.dataDirectory + "/kubeconfig",
             instance: context.machine.instance, log: context.log, mayWrite: mayWrite)
         controller.notifies = !context.isRehearsal
         controller.readsLogs = context.environment.hasDataPlane
@@ -99,7 +111,7 @@ final class ControllerComponent: ComponentWork {
         guard !context.isRehearsal else { return }
         let scratch: String = BytePath(context.nodeDirectory).directory + "/sync"
         await SyncController(
-            context.api, rules: ModelFindings.rules, scratch: scratch, log: context.log,
+            api, rules: ModelFindings.rules, scratch: scratch, log: context.log,
             mayWrite: mayWrite
         ).run()
     }

@@ -114,7 +114,7 @@ extension StoreNode {
     /// Tells `done` why a call lacks `access`, or nil; at once if it has it.
     func check(_ access: Access, of call: GRPCCall, _ done: @escaping (GRPCStatus?) -> Void) {
         guard let error = lack(of: access, call, isCurrent: false) else { return done(nil) }
-        guard member.leader != .zero else {
+        guard member.expectsLeader else {
             return done(isAuthEnabled ? Self.status(of: error) : nil)
         }
         ask(.readBarrier) { [unowned self] result in

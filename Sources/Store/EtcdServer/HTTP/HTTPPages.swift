@@ -84,7 +84,7 @@ final class HTTPPages: HTTPResponder {
         let alarm = node.member.alarms.first { !excluded.contains(Substring($0.kind.wireName)) }
         if let alarm {
             sayHealth(stream, "ALARM \(alarm.kind.wireName)")
-        } else if !isSerializable, node.member.leader == .zero {
+        } else if !isSerializable, !node.member.expectsLeader {
             sayHealth(stream, "RAFT NO LEADER")
         } else {
             read(stream, isSerializable) { [weak self] error in

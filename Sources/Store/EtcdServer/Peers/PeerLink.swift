@@ -36,6 +36,10 @@ final class PeerLink {
     /// Messages were dropped since the loss was last reported.
     private var hasLost = false
     private var lastProblem = ""
+    /// Whether the peer's machine refused the last attempt to connect.
+    private(set) var isRefused: Bool = false
+    /// Whether the present attempt followed a working connection's end without a pause.
+    private var isFirstRetry: Bool = false
     /// Messages that could not be sent.
     private(set) var sendFailures: UInt64 = 0
     /// Round-trip times, sampled every few seconds.
@@ -161,7 +165,8 @@ final class PeerLink {
             guard let self else { return }
             switch result {
             case .success(let connection): self.greet(connection)
-            case .failure(let error): self.closed("\(error)", url)
+            case .failure(let error):
+                self.closed("\(error)", url, isRefused: FramePort.isRefusal(error))
             }
         }
     }
@@ -171,6 +176,7 @@ final class PeerLink {
             connection.close("connection no longer needed")
             return
         }
+        isRefused = false
         state = .greeting(connection, until: owner.now.adding(seconds: Self.connectSeconds))
         connection.send(owner.greeting(to: peer).encoded)
         connection.flush()
@@ -207,10 +213,18 @@ final class PeerLink {
     }
 
     /// The connection is gone or was not made.
-    private func closed(_ reason: String, _ url: ServerURL) {
+    private func closed(_ reason: String, _ url: ServerURL, isRefused: Bool = false) {
+        // Only a new attempt tells whether the peer's process has ended. A process that is ending
+        // may still accept that one, so it is repeated once.
+        var retriesAtOnce: Bool = false
+        if case .greeting = state { retriesAtOnce = isFirstRetry }
+        isFirstRetry = false
         switch state {
         case .ended, .waiting: return
-        case .open:
+        case .open(_, let since):
+            // A peer that ends every connection at once must not cause a busy loop.
+            isFirstRetry = since.adding(seconds: 1) <= owner.now
+            retriesAtOnce = isFirstRetry
             owner.log.warning(
                 "lost connection to peer",
                 metadata: ["peer": "\(owner.hex(peer))", "url": "\(url)", "reason": "\(reason)"])
@@ -231,5 +245,11 @@ final class PeerLink {
         failures += 1
         state = .waiting(until: owner.now.adding(milliseconds: pause))
         owner.reportUnreachable(peer)
+        self.isRefused = isRefused
+        if isRefused { owner.reportGonePeers() }
+        if retriesAtOnce {
+            nextURL -= 1
+            connect()
+        }
     }
 }

@@ -16,6 +16,8 @@ protocol PeerLinksOwner: AnyObject {
     func received(_ message: PeerMessage)
     /// What was sent to the peer may be lost.
     func unreachable(_ peer: PeerID)
+    /// The peer's process seems to have ended.
+    func gone(_ peer: PeerID)
     /// Another member says that this one was removed.
     func wasRemoved(saidBy peer: PeerID)
     /// This member was founded empty, and the one at this URL has etcd's data.
@@ -172,6 +174,14 @@ final class PeerLinks {
 
     func reportUnreachable(_ peer: PeerID) { owner.unreachable(peer) }
 
+    /// The peer's own connection must have ended too. Until then it may be alive behind a firewall,
+    /// or its last messages may be unread, and they would make this member follow it again.
+    func isGone(_ link: PeerLink) -> Bool { link.isRefused && speaking[link.peer] == nil }
+
+    func reportGonePeers() {
+        for link in links where isGone(link) { owner.gone(link.peer) }
+    }
+
     /// Another member does not want to talk.
     func refused(_ refusal: PeerRefusal, by peer: PeerID, at url: ServerURL) {
         let text = "\(hex(peer)) \(url) \(refusal.text)"
@@ -202,6 +212,7 @@ extension PeerLinks {
             guard let self else { return }
             self.incoming[key] = nil
             self.speaking = self.speaking.filter { ObjectIdentifier($0.value.connection) != key }
+            self.reportGonePeers()
         }
         connection.received = { [weak self, weak connection] body in
             guard let self, let connection else { return }

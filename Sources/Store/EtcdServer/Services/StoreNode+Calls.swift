@@ -81,7 +81,7 @@ extension StoreNode {
     private func objection(to call: GRPCCall, servesLearner: Bool) -> GRPCStatus? {
         if isStopping || hasEnded { return EtcdError.stopped }
         if !servesLearner, isLearner { return EtcdError.notSupportedForLearner }
-        if member.leader == .zero || member.isAside, call.metadata("hasleader") == "true" {
+        if !member.expectsLeader || member.isAside, call.metadata("hasleader") == "true" {
             return EtcdError.noLeader
         }
         return nil

@@ -9,6 +9,6 @@ extension MessageSchema {
               cacheSecret?
             Facts: What may change. It comes with each probe.
               nodeAddress:[String] otherServers:[String] isAlone:Bool portHosts:[String] authorities
-              certificateExpiries:JSON? registryMirrors:JSON?
+              certificateExpiries:JSON? registryMirrors:JSON? goneMembers:[String]
             """)
 }
