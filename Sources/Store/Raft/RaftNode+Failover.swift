@@ -36,7 +36,8 @@ extension RaftNode {
 
     /// This node has answered a pre-vote for a later term.
     mutating func notePreVote(isGranted: Bool) {
-        guard let state = failover, state.ticksUntilTurn != nil else { return }
+        // A pre-candidate asks again, since its request may have come before the voter's evidence.
+        guard let state = failover, state.ticksUntilTurn != nil || isPreCandidate else { return }
         let quorum = Quorum(of: membership, mutation: configuration.mutation)
         if isGranted {
             failover?.ticksUntilTurn = nil

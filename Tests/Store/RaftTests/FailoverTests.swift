@@ -36,6 +36,19 @@ import Testing
         #expect(cluster.leader(2) == 3 && cluster.applied(2) == ["a", "b"])
     }
 
+    @Test func `the first follower asks again if its request came too early`() {
+        var cluster = cluster(voters: 3)
+        cluster.partition([1], from: [3])
+        cluster.commit(1, "b")
+        cluster.crash(1)
+        hint(&cluster, [2])
+        cluster.tick(3)
+        hint(&cluster, [3])
+        cluster.tick(3, 2)
+        cluster.stabilize()
+        #expect(cluster.leader(3) == 2)
+    }
+
     @Test func `the second follower leads after two ticks if the first has ended too`() {
         var cluster = cluster(voters: 5)
         cluster.crash(1)

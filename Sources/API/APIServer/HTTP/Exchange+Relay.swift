@@ -9,7 +9,7 @@ extension Exchange {
     package static let mark: String = "keelson-passed-on"
     /// The headers that describe this connection or its client.
     private static let ownHeaders: Set<String> = [
-        "host", "authorization", "content-length", "transfer-encoding", mark,
+        "host", "authorization", "content-length", "transfer-encoding", mark, LeaseFence.header,
     ]
 
     package static func relayedHeaders(of request: HTTPRequest) -> [(name: String, value: String)] {

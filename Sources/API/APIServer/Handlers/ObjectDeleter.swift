@@ -74,10 +74,10 @@ struct ObjectDeleter: Sendable {
     /// - Parameter call: the request to admit; nil where the server itself cleans up.
     func remove(
         _ resource: ServedResource, _ key: Bytes, _ name: String, _ options: DeleteOptions,
-        for call: ResourceCall? = nil
+        for call: ResourceCall? = nil, in given: ObjectStore? = nil
     ) async throws(APIFailure) -> Removal {
         let kind = resource.kind
-        let store = call?.store ?? store
+        let store = given ?? call?.store ?? store
         try checkMayGo(resource, name)
         var known = try await store.object(key)
         for _ in 0..<ObjectStore.attemptsMax {

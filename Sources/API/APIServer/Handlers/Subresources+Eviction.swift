@@ -46,7 +46,8 @@ extension Subresources {
                 guard case .done = outcome else { continue }
             }
             options.resourceVersion = nil
-            _ = try await deleter.remove(call.resource, call.key, call.name, options)
+            _ = try await deleter.remove(
+                call.resource, call.key, call.name, options, in: call.store)
             return Self.created
         }
         throw .tooManyRequests(

@@ -38,8 +38,9 @@ final class PeerLink {
     private var lastProblem = ""
     /// Whether the peer's machine refused the last attempt to connect.
     private(set) var isRefused: Bool = false
-    /// Whether the present attempt followed a working connection's end without a pause.
-    private var isFirstRetry: Bool = false
+    /// Set for the attempt that follows a working connection's end. If it fails before this instant,
+    /// it was reset and did not time out.
+    private var firstRetryDeadline: MonotonicInstant?
     /// Messages that could not be sent.
     private(set) var sendFailures: UInt64 = 0
     /// Round-trip times, sampled every few seconds.
@@ -216,15 +217,14 @@ final class PeerLink {
     private func closed(_ reason: String, _ url: ServerURL, isRefused: Bool = false) {
         // Only a new attempt tells whether the peer's process has ended. A process that is ending
         // may still accept that one, so it is repeated once.
-        var retriesAtOnce: Bool = false
-        if case .greeting = state { retriesAtOnce = isFirstRetry }
-        isFirstRetry = false
+        var retriesAtOnce: Bool = !isRefused && firstRetryDeadline.map { owner.now < $0 } == true
+        firstRetryDeadline = nil
         switch state {
         case .ended, .waiting: return
         case .open(_, let since):
             // A peer that ends every connection at once must not cause a busy loop.
-            isFirstRetry = since.adding(seconds: 1) <= owner.now
-            retriesAtOnce = isFirstRetry
+            retriesAtOnce = since.adding(seconds: 1) <= owner.now
+            if retriesAtOnce { firstRetryDeadline = owner.now.adding(seconds: 1) }
             owner.log.warning(
                 "lost connection to peer",
                 metadata: ["peer": "\(owner.hex(peer))", "url": "\(url)", "reason": "\(reason)"])
