@@ -109,21 +109,23 @@ drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
+# The last release, which is also one of the servers in its last run. `make test-upgrade` and the step `upgrade` begin with it.
+PREVIOUS ?= .build/cbfe913c/.build/release/keelson
 HISTORY = $(TESTED)/history
-faults: tools $(if $(KEELSON),,keelson) $(RELEASED) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
+faults: tools $(if $(KEELSON),,keelson) $(RELEASED) $(PREVIOUS) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)
 	bash Tests/Scenarios/Upgrades/upgrade.sh '$(PROGRAM)' $(abspath $(HISTORY) $(RELEASED))
 	TIME_LIMIT=$$(($(MINUTES) * 60 + 900)) bash Tests/Scenarios/Cluster/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
 	    $$(($(MINUTES) * 60)) '$(SEED)' seaweedfs
 	TIME_LIMIT=$$(($(MINUTES) * 20 + 900)) bash Tests/Scenarios/Models/faults.sh '$(PROGRAM)' \
 	    $$(($(MINUTES) * 20)) '$(SEED)'
+	TIME_LIMIT=$$(($(MINUTES) * 20 + 900)) bash Tests/Scenarios/Cluster/faults.sh '$(PROGRAM)' $(abspath $(HISTORY)) \
+	    $$(($(MINUTES) * 20)) '$(SEED)' seaweedfs '$(abspath $(PREVIOUS))'
 
 MACHINE_PACKAGES := busybox-static debian-archive-keyring dpkg-dev e2fsprogs git iproute2 lz4 $\
 	mmdebstrap openssl python3 qemu-system-x86 qemu-utils systemd xz-utils zstd
 DEBIAN ?= 12 13
 STEPS ?=
-# The binary that `make test-upgrade` and the step `upgrade` begin with.
-PREVIOUS ?= .build/cbfe913c/.build/release/keelson
 # The last release with MLServer as its built-in runtime, and without tunnels between nodes of one link.
 EARLIER ?= .build/7364003/.build/release/keelson
 UPGRADES := $(filter upgrade,$(or $(STEPS),upgrade))

@@ -1,10 +1,15 @@
-# faults.sh KEELSON HISTORY [SECONDS [SEED [seaweedfs]]]: breaks one of three servers or the agent at a
+# faults.sh KEELSON HISTORY [SECONDS [SEED [seaweedfs [EARLIER]]]]: breaks one of three servers or the agent at a
 # time, under writers, watchers, a StatefulSet, Service traffic, and continuous and volume backups. Every kind of
 # fault happens at least once. Then all disks are lost, and the cluster is restored from its bucket.
+# With EARLIER, the server s3 runs that binary of an earlier release.
 . "$(dirname "$0")/../Harness/machines.sh"
 . "$SCENARIOS/Harness/bucket.sh"
 HISTORY=$2 DURATION=${3:-60}; RANDOM=${4:-1}
 plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 0 4
+if [ -n "${6:-}" ]; then
+    PROGRAM=$T/program
+    printf '#!/bin/sh\n[ "$(hostname)" != s3 ] || exec %s "$@"\nexec %s "$@"\n' "$6" "$KEELSON" | install /dev/stdin "$PROGRAM"
+fi
 mkdir /run/data
 bucket "${5:-}"; openssl rand -base64 32 > "$T/key"
 flags() { echo "--api-listen 10.9.0.$1:6443 --listen-client-urls http://10.9.0.$1:2379 --runtime containerd"; }
@@ -21,6 +26,7 @@ unset "${!AWS_@}"
 cp "$KUBECONFIG" "$T/admin"; cp "$T/s1/pki/ca.crt" "$T/ca"; export KUBECONFIG=$T/admin
 for n in 2 3; do disk $n; launch s$n $(invitation server) $(flags $n); done
 start a1 $(invitation agent); await s2; await s3
+[ -z "${6:-}" ] || must test "/proc/${PIDS[s3]}/exe" -ef "$6"
 mkdir "$T/found"
 eventually k apply -f - <<END
 apiVersion: apps/v1
