@@ -1,7 +1,7 @@
 # Keelson's commands. `make` alone lists them; docs/internals/TESTING.md says what each test shows.
 
 # In this order: the later files use the variables of the earlier ones.
-include .make/build.mk .make/tools.mk .make/run.mk .make/test.mk .make/simulate.mk
+include .make/build.mk .make/tools.mk .make/tune.mk .make/run.mk .make/test.mk .make/simulate.mk
 include .make/lint.mk .make/benchmark.mk .make/dist.mk
 
 run: deps $(if $(KEELSON),,development) ## Starts a server with manifests/quickstart (DATA= KEELSON= FLAGS=)

@@ -11,8 +11,9 @@ BUILD := $(COMPILER_HEAP) $(SWIFT) build
 DEBUG_INFO ?= none
 # The compiler's checks of its own work do not change what it writes.
 NO_VERIFIERS := -disable-ast-verifier -disable-llvm-verify -sil-verify-none
+# With a section for each function, `make tuned` can put them in order without compiling again.
 RELEASE := --configuration release --static-swift-stdlib -debug-info-format $(DEBUG_INFO) $\
-	-Xswiftc -use-ld=lld $(foreach flag,$(NO_VERIFIERS),-Xswiftc -Xfrontend -Xswiftc $(flag))
+	-Xswiftc -use-ld=lld $(foreach flag,$(NO_VERIFIERS) -function-sections,-Xswiftc -Xfrontend -Xswiftc $(flag))
 LOOP := -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
 # `make run` and all tests share the development build, in which few modules are optimised (see Package.swift).
 # PLANTED=yes makes a second one with the simulators' planted bugs.
@@ -75,4 +76,4 @@ development: ## Puts the development build there, unless the optimised binary is
 	cd .build/$* && $(BUILD) $(RELEASE) --product keelson
 
 clean: ## Removes everything that was built
-	rm -rf .build .build-amd64 .build-arm64 .build-fuzz .build-planted .build-test
+	rm -rf .build .build-amd64 .build-arm64 .build-fuzz .build-planted .build-test .build-tuned

@@ -37,10 +37,10 @@ ONLY ?=
 FILTER ?=
 
 # What has passed on this commit is noted here, so that a run goes on where the last one stopped.
-PASSED = .build/passed/$(shell { git rev-parse HEAD; git diff HEAD; echo '$(FILTER)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
-test-full: ## All other scenarios and long runs, on the optimised binary; resumes a stopped run (PARTS= AGAIN=yes)
+PASSED = .build/passed/$(shell { git rev-parse HEAD; git diff HEAD; echo '$(FILTER)$(SHIPPED)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
+test-full: ## All other scenarios and long runs, on the binary of make dist; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
 	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)
-	@KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED)) .ci/tally --first tools $(if $(KEELSON),,keelson) test-build \
+	@KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED)) .ci/tally --first tools $(SHIPPED) test-build \
 	    --then $(PARTS)
 
 test-benchmarks: unit-deps ## Runs the unit tests of the benchmark program
