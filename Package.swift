@@ -425,7 +425,7 @@ let tools: [Module] = [
     module(.tools, "PaxosTests", .tests, "Paxos", exclude: ["Traces"]),
     module(
         .tools, "Benchmarks", .executable, "ArgumentParser ReplicatedStore",
-        exclude: ["API", "Backup", "Build", "Chart", "Containers", "Dashboard", "Etcd", "Models", "Operator", "Scale", "Sync"]),
+        exclude: ["API", "Backup", "Build", "Containers", "Dashboard", "Etcd", "Headline", "Models", "Operator", "Scale", "Sync"]),
     module(.tools, "nodesim", .executable, "ArgumentParser Certificates Joining NodeAgent NodeCache"),
     module(.tools, "history", .executable, "EtcdClient Verification"),
     module(.tools, "Verification", .pure, "StoreModel"),

@@ -27,10 +27,10 @@ def main():
         os.symlink(servers.ETCD, f"{directory}/etcd")
         os.symlink(servers.KUBE_APISERVER, f"{directory}/kube-apiserver")
         rounds = [(measure(directory), measure(ours)) for _ in range(ROUNDS)]
-    print("| what | kube-apiserver and etcd | Keelson | ratio |\n|---|---|---|---|")
+    print("| what | Keelson | kube-apiserver and etcd | ratio |\n|---|---|---|---|")
     for index, what in enumerate(("envtest: start to a served CRD, ms", "envtest: memory then, MB")):
         theirs, own = (statistics.median(each[side][index] for each in rounds) for side in (0, 1))
-        print(f"| {what} | {theirs:,.0f} | {own:,.0f} | {own / theirs:.2f} |")
+        print(f"| {what} | {own:,.0f} | {theirs:,.0f} | {own / theirs:.2f} |")
 
 
 if __name__ == "__main__":

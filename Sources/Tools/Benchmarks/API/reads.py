@@ -151,9 +151,9 @@ def main():
             for row, figure in measure(server, options.objects):
                 print(*row, f"{figure:.1f}", file=sys.stderr, flush=True)
                 rows[row].append(figure)
-    print("| pods | what | kube-apiserver and etcd | Keelson | ratio |\n|---|---|---|---|---|")
+    print("| pods | what | Keelson | kube-apiserver and etcd | ratio |\n|---|---|---|---|---|")
     for (size, what), (theirs, ours) in rows.items():
-        print(f"| {size:,} | {what} | {theirs:,.1f} | {ours:,.1f} | {ours / theirs:.2f} |")
+        print(f"| {size:,} | {what} | {ours:,.1f} | {theirs:,.1f} | {ours / theirs:.2f} |")
 
 
 if __name__ == "__main__":

@@ -52,6 +52,6 @@ def measure(server: servers.Server, directory: str) -> list[float]:
 with servers.kubernetes() as kubernetes, servers.scratch() as scratch:
     theirs: list[float] = measure(kubernetes, scratch)
 ours: list[float] = [int(word) / 1e3 for word in sys.argv[1:]]
-print("| Keelson: median, longest | Kubernetes: median, longest | ratio (target 0.3) |\n|---|---|---|")
-print("|", " | ".join(f"{statistics.median(side):.1f} s, {max(side):.1f} s" for side in (ours, theirs)),
+print("| until | Keelson: median, longest | Kubernetes: median, longest | ratio (target 0.3) |\n|---|---|---|---|")
+print("| the new pod exists |", " | ".join(f"{statistics.median(side):.1f} s, {max(side):.1f} s" for side in (ours, theirs)),
       f"| {statistics.median(ours) / statistics.median(theirs):.2f} |")

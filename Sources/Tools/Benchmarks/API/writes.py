@@ -103,6 +103,7 @@ def measure(server: servers.Server, count: int) -> Iterator[tuple[str, float]]:
     yield f"peak memory with {count:,} pods, MB", megabytes(server, "VmHWM")
     for what, write in (("a server-side apply", apply), ("a patch", patch), ("a status update", update_status)):
         yield f"CPU of {what}, µs", run(server, write, names[:count // 4], CLIENTS)[0]
+    yield "list of all pods, ms", statistics.median(fetch(server, "") for _ in range(3)) * 1e3
 
 
 def main() -> None:
@@ -112,10 +113,10 @@ def main() -> None:
     options = parser.parse_args()
     with servers.kubernetes(syncs=True) as server:
         theirs = dict(measure(server, options.pods))
-    print("| what | kube-apiserver and etcd | Keelson | ratio |\n|---|---|---|---|")
+    print("| what | Keelson | kube-apiserver and etcd | ratio |\n|---|---|---|---|")
     with servers.keelson(options.keelson) as server:
         for what, ours in measure(server, options.pods):
-            print(f"| {what} | {theirs[what]:,.0f} | {ours:,.0f} | {ours / theirs[what]:.2f} |", flush=True)
+            print(f"| {what} | {ours:,.0f} | {theirs[what]:,.0f} | {ours / theirs[what]:.2f} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -93,7 +93,7 @@ def measure_restore(count):
     restored, _ = timed(KEELSON, "restore", "-n", "applied", "--from", location, "--yes", *key)
     assert len(json.loads(call("GET", "/api/v1/namespaces/applied/configmaps"))["items"]) == count
     clear()
-    print(f"{count} objects: restore {restored:.1f} s, kubectl apply {applied:.1f} s, ratio {restored / applied:.2f}", flush=True)
+    print(f"| restore of {count} objects; kubectl apply | {restored:.1f} s | {applied:.1f} s | {restored / applied:.2f} |", flush=True)
 
 
 def measure_backup(count, paths):

@@ -211,14 +211,14 @@ def compare(options, work):
             cluster.remove_deployments()
         finally:
             cluster.stop()
-    print("| what | Kubernetes | Keelson | ratio | target |\n|---|---|---|---|---|")
+    print("| what | Keelson | Kubernetes | ratio | target |\n|---|---|---|---|---|")
     for key, title, unit, target in [
             ("one", "Deployment created to pod Ready, p50", "ms", 0.5),
             ("many", f"{options.pods} pods Ready", "s", 0.7),
             ("memory", "memory of control plane and node agent", "MiB", 0.2)]:
         ours, theirs = (statistics.median(values[key]) for values in results.values())
         digits = int(unit == "s")
-        print(f"| {title} | {theirs:,.{digits}f} {unit} | {ours:,.{digits}f} {unit} | {ours / theirs:.2f} | {target} |")
+        print(f"| {title} | {ours:,.{digits}f} {unit} | {theirs:,.{digits}f} {unit} | {ours / theirs:.2f} | {target} |")
     cluster = Cluster(options, work)
     cluster.keelson("process", "processes")
     cluster.wait()

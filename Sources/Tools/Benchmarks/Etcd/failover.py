@@ -71,14 +71,14 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=20)
     options: argparse.Namespace = parser.parse_args()
     print(subprocess.check_output([options.etcd, "--version"], text=True).splitlines()[0])
-    print("\n| members | Keelson: median, longest | etcd: median, longest | ratio (target 0.1) |\n|---|---|---|---|")
+    print("\n| cluster | Keelson: median, longest | etcd: median, longest | ratio (target 0.1) |\n|---|---|---|---|")
     for members in 3, 5:
         with running([options.keelson, "store"], "", members) as keelson, running([options.etcd], "", members) as etcd:
             time.sleep(2)
             # Each cluster recovers while the other has its turn.
             ours, theirs = zip(*[(pause(keelson), pause(etcd)) for _ in range(options.rounds)], strict=True)
         cells: str = " | ".join(f"{statistics.median(side):,.0f} ms, {max(side):,.0f} ms" for side in (ours, theirs))
-        print(f"| {members} | {cells} | {statistics.median(ours) / statistics.median(theirs):.3f} |", flush=True)
+        print(f"| {members} members | {cells} | {statistics.median(ours) / statistics.median(theirs):.3f} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -199,25 +199,26 @@ def main() -> None:
         parser.add_argument(f"--{name}", required=True)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--backup-rounds", type=int, default=10, help="one round may be off by a fifth on a shared machine")
-    parser.add_argument("--only", default="", help="rows whose name has this text")
+    parser.add_argument("--only", nargs="+", default=[""], help="rows whose name has one of these texts")
     options: argparse.Namespace = parser.parse_args()
     if options.rounds < 1 or options.backup_rounds < 2:
         parser.error("--rounds must be at least 1, and --backup-rounds at least 2")
-    if not any(options.only in name for name in [*COMPARISONS, *BACKUPS]):
-        parser.error(f"no row has {options.only!r} in its name")
+    for text in options.only:
+        if not any(text in name for name in [*COMPARISONS, *BACKUPS]):
+            parser.error(f"no row has {text!r} in its name")
     print(subprocess.check_output([options.etcd, "--version"], text=True).splitlines()[0])
-    print("\n| measurement | figure | Keelson | etcd | ratio |\n|---|---|---|---|---|")
-    for name in (name for name in COMPARISONS if options.only in name):
+    print("\n| measurement | Keelson | etcd | ratio |\n|---|---|---|---|")
+    for name in (name for name in COMPARISONS if any(text in name for text in options.only)):
         rounds: list[list[Figures]] = [
             [COMPARISONS[name](program, options.generator) for program in ([options.keelson, "store"], [options.etcd])]
             for _ in range(options.rounds)]
         for figure in rounds[0][0]:
             ours, theirs = (statistics.median(turn[side][figure] for turn in rounds) for side in (0, 1))
-            print(f"| {name} | {figure} | {ours:,.2f} | {theirs:,.2f} | {ours / theirs:.2f} |", flush=True)
-    for name in (name for name in BACKUPS if options.only in name):
+            print(f"| {name}: {figure} | {ours:,.2f} | {theirs:,.2f} | {ours / theirs:.2f} |", flush=True)
+    for name in (name for name in BACKUPS if any(text in name for text in options.only)):
         kept: list[float] = [BACKUPS[name](options.keelson, options.generator, turn) for turn in range(options.backup_rounds)]
         error: float = statistics.stdev(kept) / len(kept) ** 0.5
-        print(f"| {name} | rate that 100 writers keep | {statistics.mean(kept):.1%}, standard error {error:.1%} | | |", flush=True)
+        print(f"| {name}: rate that 100 writers keep | {statistics.mean(kept):.1%}, standard error {error:.1%} | | |", flush=True)
 
 
 if __name__ == "__main__":

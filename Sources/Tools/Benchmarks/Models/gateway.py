@@ -6,7 +6,7 @@ import subprocess
 import sys
 import time
 
-from measuring import CORES, cpu_seconds, gateway_pid, h2load, nginx, nginx_runtime, row, shell, write, wrk
+from measuring import CORES, cpu_seconds, gateway_pid, h2load, header, nginx, nginx_runtime, row, shell, write, wrk
 from serving import HERE, SCRATCH, Served, apply, get, k, runtime, same, thing, until
 
 QUICK = "quick" in sys.argv
@@ -122,7 +122,7 @@ def download():
 
 
 LARGE, CERTIFICATE, PATH = SCRATCH + "/files/large", SCRATCH + "/iris.pem", "/v2/models/iris/infer"
-print(f"{f'medians of {ROUNDS}, ' + ('pod network' if os.environ['RUNTIME'] == 'containerd' else 'loopback'):<56} {'keelson':>9} {'peer':>9}", flush=True)
+header(f"medians of {ROUNDS}, {'pod network' if os.environ['RUNTIME'] == 'containerd' else 'loopback'}")
 os.mkdir(SCRATCH + "/files")
 shell(f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=iris.test -keyout {CERTIFICATE} -out {CERTIFICATE} 2>&1")
 # The one replica is an nginx too. Proxies do not look into gRPC's messages, so it frames none.

@@ -12,7 +12,7 @@ import sys
 import time
 
 from chatting import chat, new_key, send
-from measuring import CORES, cpu_seconds, gateway_pid, nginx_runtime, row, wrk
+from measuring import CORES, cpu_seconds, gateway_pid, header, nginx_runtime, row, wrk
 from serving import ROOT, Served, apply, get, k, until
 from shipped import install, smollm
 
@@ -68,7 +68,7 @@ def routing():
         documents = [" ".join(dice.choices(VOCABULARY, k=WORDS)) for _ in range(DOCUMENTS)]
         with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
             seen[policy] = sum(pool.map(converse, documents * 2, range(2 * DOCUMENTS)), [])
-    print(f"{f'{REPLICAS} replicas, {2 * DOCUMENTS * TURNS} requests':<56} {'prefix':>9} {'least':>9}")
+    header(f"{REPLICAS} replicas, {2 * DOCUMENTS * TURNS} requests", "prefix", "least")
     row("prompt tokens processed", *([sum(tokens for _, tokens in seen[policy])] for policy in ("Prefix", "LeastRequests")), "tokens")
     row("median time to first token", *([first for first, _ in seen[policy]] for policy in ("Prefix", "LeastRequests")), "ms")
     k("delete", model.what)
@@ -90,7 +90,7 @@ def compare(name, model, load):
 
 
 def cost():
-    print(f"{'CPU of the gateway for each request':<56} {'keys':>9} {'without':>9}")
+    header("CPU of the gateway for each request", "keys", "without")
     os.sched_setaffinity(gateway_pid(), CORES[-1:])
     messages = [{"role": "user", "content": " ".join(VOCABULARY * 20)}]
     answer = json.dumps({"choices": [{"message": messages[0]}], "usage": {"prompt_tokens": 330, "completion_tokens": 320}})

@@ -73,6 +73,10 @@ def h2load(url, body, seconds, flags, may_fail=0):
     return len(lines), sorted(int(time) for _, _, time in lines)[len(lines) * 99 // 100]
 
 
+def header(title: str, ours: str = "Keelson", theirs: str = "peer") -> None:
+    print(f"\n| {title:<56} | {ours:>13} | {theirs:>13} | ratio |\n|---|---|---|---|", flush=True)
+
+
 def row(name, ours, theirs, unit):
     ours, theirs = statistics.median(ours), statistics.median(theirs)
-    print(f"{name:<56} {ours:>9.1f} {theirs:>9.1f} {unit:<6} {ours / theirs:.2f}x", flush=True)
+    print(f"| {name:<56} | {ours:>9.1f} {unit:<3} | {theirs:>9.1f} {unit:<3} | {ours / theirs:.2f} |", flush=True)
