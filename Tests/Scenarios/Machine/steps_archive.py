@@ -83,8 +83,17 @@ def selinux(lab: Lab) -> None:
     confined["containers"][0]["volumeMounts"] = [{"name": name, "mountPath": f"/{name}"} for name in ("own", "host")]
     before: str = machine.run("stat -c %C /srv")
     lab.api.apply(*workloads.served("confined", confined), *workloads.served("plain", workloads.web_server(workloads.PULLED)))
-    for name, label in (("confined", "container_t:s0:c12,c34"), ("plain", "spc_t")):
-        expect_in(label, lab.api.exec(workloads.ready_pod(lab, name), "busybox cat /proc/1/attr/current"))
-    expect_in("container_file_t:s0:c12,c34", machine.run("stat -c %C /var/lib/keelson/server/node/pods/*/volumes/own"))
+    labels: dict[str, str] = {
+        name: lab.api.exec(workloads.ready_pod(lab, name), "busybox cat /proc/1/attr/current") for name in ("confined", "plain")
+    }
+    warnings: str = lab.api.cli("get", "events", "--field-selector=reason=SELinuxNotApplied")
+    if lab.release == "12":
+        # Its policy has no types for containers, although its contexts file names them.
+        expect_in("no SELinux policy for containers", warnings)
+    else:
+        expect_equal("whether the label was reported as not applied", "seLinuxOptions" in warnings, False)
+        expect_in("container_t:s0:c12,c34", labels["confined"])
+        expect_in("spc_t", labels["plain"])
+        expect_in("container_file_t:s0:c12,c34", machine.run("stat -c %C /var/lib/keelson/server/node/pods/*/volumes/own"))
     expect_equal("the label of a host path", machine.run("stat -c %C /srv"), before)
     lab.close()

@@ -34,7 +34,7 @@ struct CRIRequests: Sendable {
     let seccompDirectory: String
     let hasOwnPause: Bool
     let hasCgroupV2: Bool
-    var hasSELinux: Bool = SELinux.isEnabled
+    var hasSELinux: Bool = SELinux.obstacle == nil
 
     /// - Parameter cgroup: the pod's.
     func config(of spec: SandboxSpec, cgroup: String) -> ProtobufMessage<CRI.PodSandboxConfig> {

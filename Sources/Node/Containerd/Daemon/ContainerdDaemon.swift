@@ -100,7 +100,7 @@ package actor ContainerdDaemon {
             version: version, pluginDirectory: plugins)
         machine.restrictsOOMScores = !ProcessRuntime.hasCapability(24)
         machine.usesSystemd = Systemd.isManageable
-        machine.hasSELinux = SELinux.isEnabled
+        machine.hasSELinux = SELinux.obstacle == nil
         machine.runtimes = ContainerdHost.runtimes
         let isExternal: Bool = ExternalCNI.isInUse(nodeDirectory: paths.node)
         if isExternal {
