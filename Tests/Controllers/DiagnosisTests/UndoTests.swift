@@ -80,6 +80,19 @@ private let stories: [([String], String?)] = [
                 == command.map { "keelson " + $0 })
     }
 
+    @Test(arguments: [true, false])
+    func `a missing object spoils a past state only while it is still missing`(isBack: Bool) throws
+    {
+        let secured = "Ingress/shop: {spec: {tls: [{secretName: tls}]}}"
+        let repair = isBack ? "Secret/tls: {}" : "Ingress/shop: {spec: {tls: null}}"
+        let now = try Site([owned, secured, repair, template + crashes])
+        let report = now.diagnose()
+        let finding = try #require(report.findings.first { $0.object.kind == "Deployment" })
+        let past = PastState(
+            revision: 9, time: WallTime(seconds: 3_600), objects: try Site([owned, secured]).all)
+        #expect(UndoPath(finding, in: report, of: now.snapshot).isGood(past, []) == isBack)
+    }
+
     @Test func `a new object is credited to its creation, not to a later edit`() throws {
         let (before, after) = (try Site([owned]), try Site([owned, quota + isRefused]))
         let report = after.diagnose()

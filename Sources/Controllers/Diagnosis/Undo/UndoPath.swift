@@ -94,11 +94,18 @@ package struct UndoPath: Sendable {
             guard !past.isLatent, !separate.contains(past.key),
                 !past.hasReason(.wrongTargetPort) || past.object == finding.object
             else { return false }
-            return contains(past.object)
-                || past.affects.first.map(contains) == true && past.hasReason(.notFound)
+            if contains(past.object) { return true }
+            // An object that has come back since then stays, because it is not on the path.
+            return past.affects.first.map(contains) == true && past.hasReason(.notFound)
+                && !existsNow(past.object)
         }
         guard !isBroken else { return false }
         return finding.pods.isEmpty || finding.path.allSatisfy { isProven($0, in: state, writes) }
+    }
+
+    private func existsNow(_ id: ObjectID) -> Bool {
+        if case .object = present.answers[.object(id)] { return true }
+        return present.lists[id.kind]?.contains { ObjectID($0) == id } == true
     }
 
     private func isProven(_ id: ObjectID, in state: PastState, _ writes: [HistoricWrite]) -> Bool {
