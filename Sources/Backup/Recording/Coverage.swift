@@ -3,6 +3,8 @@ struct Coverage: Sendable {
     /// A resumed watch has replayed what it missed, or has been refused, within this time.
     static let settlingMilliseconds: Int64 = 1_500
     private static let gapsMax: Int = 200
+    /// kube-apiserver waits 30 s for a conversion webhook, and then ends the resource's watches.
+    private static let stallMilliseconds: Int64 = 35_000
 
     /// By resource; the empty name stands for all.
     private var open: [String: (from: Int64, resumed: Int64?)] = [:]
@@ -37,6 +39,16 @@ struct Coverage: Sendable {
             RecordingGap(from: gap.from, to: gap.to ?? max(gap.from, end), resources: gap.resources)
         }
         return end
+    }
+
+    /// When the gap of a failed watch begins. A watch cache that is stuck on an object still sends
+    /// bookmarks, so those just before the server's own error prove nothing.
+    /// - Parameters:
+    ///   - heard: when the last list, event or bookmark arrived.
+    ///   - delivered: when the last list or event arrived.
+    static func gapStart(heard: Int64, delivered: Int64, failureCode: Int) -> Int64 {
+        // A cache that is starting again answers with 429.
+        [429, 500].contains(failureCode) ? max(delivered, heard - stallMilliseconds) : heard
     }
 
     mutating func lose(_ resource: String, since: Int64) {

@@ -22,6 +22,8 @@ struct ResourceFollower {
     private var wasListed: Bool
     /// When the last list, event or bookmark arrived.
     private var current: Int64
+    /// The same, without bookmarks.
+    private var delivered: Int64
     /// When the last watch or list ended.
     private var closed: Int64
     /// Whether the source may have been replaced since it was last heard.
@@ -38,7 +40,7 @@ struct ResourceFollower {
             known.flatMap { $0.resource == resource ? $0 : nil } ?? Position(resource, at: "")
         wasListed = known != nil
         current = BackupService.now
-        closed = current
+        (delivered, closed) = (current, current)
     }
 
     /// Runs until the resource is gone or the task is cancelled; with `--once`, until it is listed.
@@ -77,7 +79,9 @@ struct ResourceFollower {
             }
             if served != position.resource { position = Position(served, at: "") }
         }
-        if wasListed || failure.code != 403 { watch.cover { $0.lose(name, since: current) } }
+        let start: Int64 = Coverage.gapStart(
+            heard: current, delivered: delivered, failureCode: failure.code)
+        if wasListed || failure.code != 403 { watch.cover { $0.lose(name, since: start) } }
         if failure.needsRelist {
             position.resourceVersion = ""
             if failures < 3 { return Self.shortestDelay }
@@ -110,7 +114,7 @@ struct ResourceFollower {
         }
         try watch.mirror.apply(gone.map { ($0, nil, 0) }, of: name, reaching: position)
         (wasListed, needsCheck, current) = (true, false, BackupService.now)
-        closed = current
+        (delivered, closed) = (current, current)
         watch.audit.didList(name, at: began)
         watch.cover { $0.unchecked[name] = nil }
         watch.noteChange(of: name)
@@ -162,6 +166,7 @@ struct ResourceFollower {
     }
 
     private mutating func record(_ object: JSON, isDeleted: Bool) throws {
+        delivered = current
         position.resourceVersion = Resource(object).resourceVersion
         guard let change = reader.change(of: object, isDeleted: isDeleted) else { return }
         try watch.mirror.apply([change], of: name, reaching: position)

@@ -64,6 +64,17 @@ import Testing
         #expect(try openBackupStore(path).localDisk != nil)
     }
 
+    @Test(arguments: [
+        (500, 0, 65_000), (429, 0, 65_000), (500, 90_000, 90_000), (503, 0, 100_000),
+    ])
+    func `bookmarks before a server's error do not shorten the gap`(
+        code: Int, delivered: Int, start: Int
+    ) {
+        let found = Coverage.gapStart(
+            heard: 100_000, delivered: Int64(delivered), failureCode: code)
+        #expect(found == Int64(start))
+    }
+
     @Test func `coverage ends where the quietest watch without a gap was last heard`() {
         var coverage = Coverage()
         for (name, time) in [("pods", 9_000), ("secrets", 2_000), ("services", 5_000)] {
