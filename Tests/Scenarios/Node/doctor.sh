@@ -58,7 +58,8 @@ must grep -q 'a library says' "$T/keelson-doctor/logs/server.log"
 must python3 -c 'import json, sys; assert "app" in [p["metadata"]["name"] for p in json.load(open(sys.argv[1]))]' \
     "$T/keelson-doctor/cluster/pods.json"
 must not grep -rE -e "hunter-|PRIVATE KEY|$(echo -n hunter-one | base64)" -e "$token" "$T/keelson-doctor"
-eventually says 'No resources' k get jobs,pods,services -n kube-system
+nothing_left() { [ "$(k get jobs,pods,services -n kube-system -o name)" = service/kube-dns ]; }
+eventually nothing_left
 
 # remedied PATTERN: status names the firewall, and its commands end the problem.
 remedied() {

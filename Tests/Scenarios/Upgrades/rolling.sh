@@ -96,6 +96,8 @@ if [ -z "$SHORT" ]; then
     eventually says 'All is well' k status
 
     step "an upgrade outlives its client, and is rolled back"
+    # A Problem that the broken releases have opened would be sent, rightly, if its server restarted before it has ended.
+    eventually not says '^  Ending ' k status --since 1h
     receive_problems
     must upgrade "$T/next" --no-wait
     must says 'The cluster is upgraded' upgrade "$T/next"
