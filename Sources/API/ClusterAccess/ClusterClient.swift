@@ -128,7 +128,10 @@ package final class ClusterClient {
     ///   - headers: that ask for it.
     /// - Throws: as `bytes` does.
     package func upgrade(_ path: String, headers: [HTTPHeader]) throws -> UpgradedConnection {
-        var request = httpRequest(Request("GET", path), nil)
+        var opening = Request("GET", path)
+        // kube-apiserver passes the header on, and a kubelet refuses any media type.
+        opening.accept = "*/*"
+        var request = httpRequest(opening, nil)
         request.headers += headers
         var attempts: RequestAttempts = RequestAttempts(request, to: endpoint)
         let attempt: RequestAttempts.Attempt = try attempts.next(endpoint.credentials?.current())
