@@ -62,7 +62,9 @@ class Move(Case):
         self.assertNotIn("Warning", text)
         self.assertIn("+ configmaps default/keelson", run(KEELSON, "snapshot", "diff", before, after, "-n", "default")[1])
         self.assertEqual(run(KEELSON, "snapshot", "drill", before)[0], 0)
-        self.assertIn("stock Kubernetes", run(KEELSON, "snapshot", "apply", before, "--all")[1])
+        other = Store(self, "other").start()
+        refusal = run(KEELSON, "snapshot", "apply", before, "--all", "--endpoints=" + other.url)[1]
+        self.assertIn("is a backup of a stock Kubernetes, and the store is not one's", refusal)
 
     def test_objects_and_resource_versions_stay(self):
         self.server = self.certificate("server")
