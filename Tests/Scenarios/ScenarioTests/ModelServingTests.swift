@@ -74,6 +74,10 @@ struct FullModelServingTests {
         try Scenario.run("Models/stock", "stock_install")
     }
 
+    @Test func `exec, attach and port-forward work on a stock Kubernetes`() throws {
+        try Scenario.run("Models/stock", "stock_streams")
+    }
+
     @Test func `gateway pods share their limits, and lose no request`() throws {
         try Scenario.run("Models/stock", "stock_gateways")
     }

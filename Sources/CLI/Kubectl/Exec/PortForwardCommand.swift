@@ -153,7 +153,8 @@ private final class PortTunnel {
         try socket.accept { connection.head[$0] }
     }
 
-    /// Returns when the pod has closed its end, or the client has gone.
+    /// Returns when the pod has closed its end, or the client has gone. A kubelet ends the data stream
+    /// before it reports a failure, so the error stream is read to its end too.
     func relay(_ local: Descriptor, to port: Int) throws {
         var encoder: SPDYEncoder = SPDYEncoder()
         for (stream, type) in [(Self.errorStream, "error"), (Self.dataStream, "data")] {
@@ -164,6 +165,7 @@ private final class PortTunnel {
         }
         // Data before the reply would be dropped.
         var input: Int32?
+        var open: Set<UInt32> = [Self.errorStream, Self.dataStream]
         while true {
             try connection.flush()
             guard let events = try receive() else { return }
@@ -172,13 +174,18 @@ private final class PortTunnel {
                 case .reply(Self.dataStream): input = local.number
                 case .data(Self.errorStream, let text, _) where !text.isEmpty:
                     throw CommandFailure(String(decoding: text, as: UTF8.self))
+                case .data(Self.errorStream, _, true), .reset(Self.errorStream):
+                    open.remove(Self.errorStream)
                 case .data(Self.dataStream, let bytes, let ends):
-                    guard LocalListener.send(bytes, to: local), !ends else { return }
-                case .reset(Self.dataStream): return
+                    guard LocalListener.send(bytes, to: local) else { return }
+                    if ends { open.remove(Self.dataStream) }
+                case .reset(Self.dataStream): open.remove(Self.dataStream)
                 case .ping(let number): send(SPDYEncoder.ping(number))
                 default: break
                 }
             }
+            if open.isEmpty { return }
+            if !open.contains(Self.dataStream) { _ = shutdown(local.number, Int32(SHUT_WR)) }
             // TLS may hold more than the socket shows.
             guard events.isEmpty else { continue }
             let isFull: Bool = connection.hasUnsent

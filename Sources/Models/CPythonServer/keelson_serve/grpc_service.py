@@ -23,12 +23,13 @@ class Service:
     ) -> None:
         self.metadata, self.run = metadata, run
 
-    async def start(self, address: str, bytes_max: int) -> grpc.aio.Server:
+    async def start(self, addresses: list[str], bytes_max: int) -> grpc.aio.Server:
         server = grpc.aio.server(
             options=[("grpc.max_receive_message_length", bytes_max), ("grpc.so_reuseport", 0)]
         )
         service.add_GRPCInferenceServiceServicer_to_server(self, server)
-        server.add_insecure_port(address)
+        for address in addresses:
+            server.add_insecure_port(address)
         await server.start()
         return server
 

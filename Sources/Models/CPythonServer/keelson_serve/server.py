@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import asyncio
 import hmac
+import ipaddress
 import json
 import os
 import re
 import signal
+import socket
 import sys
 import time
 import urllib.parse
@@ -45,9 +47,9 @@ UNWATCHED_SECONDS = 0.05
 class Application:
     """For ASGI."""
 
-    def __init__(self, pool: Pool, found: Findings, token: str, grpc_address: str) -> None:
+    def __init__(self, pool: Pool, found: Findings, token: str, grpc_addresses: list[str]) -> None:
         self.pool, self.token = pool, token
-        self.metadata, self.grpc_address = found.metadata, grpc_address
+        self.metadata, self.grpc_addresses = found.metadata, grpc_addresses
         name, version = pool.settings.identity.name, pool.settings.identity.version
         self.successes, self.failures, self.seconds = (
             kind("model_infer_request_" + suffix, text, ["model", "version"]).labels(name, version)
@@ -183,7 +185,7 @@ class Application:
             await receive()
             service = grpc_service.Service(self.metadata, self.run)
             server = await service.start(
-                self.grpc_address, settings.grpc_bytes_max() or BODY_BYTES_MAX
+                self.grpc_addresses, settings.grpc_bytes_max() or BODY_BYTES_MAX
             )
             await send({"type": "lifespan.startup.complete"})
             await receive()
@@ -203,6 +205,27 @@ class Application:
         await send({"type": "http.response.body", "body": body})
 
 
+def with_localhost(host: str, port: int) -> list[str]:
+    """Adds localhost to a pod's address, because containerd forwards ports to there.
+
+    A pod with a loopback address shares localhost with its node, so it gets only its own address.
+    """
+    if host != os.environ.get("POD_IP") or ipaddress.ip_address(host).is_loopback:
+        return [host]
+    try:
+        for number in range(port, port + 3):
+            socket.create_server(("127.0.0.1", number)).close()
+    except OSError as error:
+        print(f"a port-forward to this pod may not reach the model: {error}", flush=True)
+        return [host]
+    return [host, "127.0.0.1"]
+
+
+def listener(host: str, port: int) -> socket.socket:
+    family = socket.AF_INET6 if ":" in host else socket.AF_INET
+    return socket.create_server((host, port), family=family)
+
+
 async def serve(given: Settings, host: str, port: int, lock: str, token: str) -> int:
     pool = Pool(given)
     if settings.workers() > 1:
@@ -219,10 +242,11 @@ async def serve(given: Settings, host: str, port: int, lock: str, token: str) ->
         return end.code or 1
     found.report["lock"] = lock
     print("\n".join(found.notes), flush=True)
-    prometheus_client.start_http_server(port + 2, host)
-    application = Application(
-        pool, found, token, f"[{host}]:{port + 1}" if ":" in host else f"{host}:{port + 1}"
-    )
+    hosts = with_localhost(host, port)
+    for each in hosts:
+        prometheus_client.start_http_server(port + 2, each)
+    names = [f"[{each}]" if ":" in each else each for each in hosts]
+    application = Application(pool, found, token, [f"{name}:{port + 1}" for name in names])
     server = uvicorn.Server(
         uvicorn.Config(
             application,
@@ -236,7 +260,7 @@ async def serve(given: Settings, host: str, port: int, lock: str, token: str) ->
             timeout_keep_alive=3600,
         )
     )
-    await server.serve()
+    await server.serve([listener(each, port) for each in hosts] if len(hosts) > 1 else None)
     return 0 if server.started else 1
 
 
