@@ -253,7 +253,7 @@ let cluster: [Module] = [
     module(
         .cluster, "ClusterHost", .library, "CUpgradeGuard ChildProcesses ClusterPlanning Containerd Controllers EtcdClient HealthChecks MembershipAPI ModelControllers ModelGateway NodeAgent NodeCache Restoring Sync",
         release: "-Onone"),
-    module(.cluster, "ClusterHostTests", .tests, "ClusterHost"),
+    module(.cluster, "ClusterHostTests", .tests, "APITestSupport ClusterHost"),
     module(.cluster, "ClusterTests", .tests, "ChildProcesses"),
 ]
 

@@ -4,7 +4,7 @@ TALLY := KEELSON='$(or $(KEELSON),$(CURDIR)/$(TESTED)/keelson)' .ci/tally
 # What `make test` fetches while it builds.
 DOWNLOADS := clients
 # The test modules with real clocks, sockets or processes.
-LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Certificates Cluster ClusterConnection Controllers EtcdServer $\
+LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Certificates Cluster ClusterConnection ClusterHost Controllers EtcdServer $\
 	HTTPClient HostSystem ModelStorage NameServer NodeAgent NodeCache ObjectStorage Reconciliation $\
 	Runtimes ServiceProxy Transport)
 # Those that also need root or a peer.

@@ -7,16 +7,21 @@ internal import Objects
 internal import ResourceModel
 
 /// Runs a pod on one machine that must reach itself through a Service. It keeps no state, so the next leader continues it.
+/// With an external store, all servers drive the same test at once.
 struct UpgradeCanary {
     /// For a pod to start. Once it runs, it has its own limit.
     private static let startSeconds: Int64 = 90
+    /// The codes of refusals that another attempt would meet again.
+    private static let refusals: [Int] = [400, 403, 404, 422]
 
     private let client: ObjectClient
     private let machine: KeelsonV1.Machine
     private let name: String
+    private let plannedVersion: String
 
     init(of upgrade: ClusterUpgrade, on machine: KeelsonV1.Machine, _ client: ObjectClient) {
         (self.client, self.machine) = (client, machine)
+        plannedVersion = upgrade.metadata.resourceVersion
         name =
             "keelson-upgrade-\(upgrade.uid.prefix(8))-\(upgrade.spec.attempt)-\(machine.release?.digest.prefix(8) ?? "")"
     }
@@ -25,9 +30,10 @@ struct UpgradeCanary {
     func failure(at now: WallTime) async throws -> String? {
         let job: JSON
         do throws(APIFailure) {
-            job = try await start()
+            guard let started = try await start() else { return nil }
+            job = started
         } catch {
-            guard [400, 403, 404, 422].contains(error.code) else { throw error }
+            guard Self.refusals.contains(error.code) else { throw error }
             return "cannot be created: " + error.message
         }
         let list: JSON = try await client.call(
@@ -59,13 +65,21 @@ struct UpgradeCanary {
                 body: options.encoded))
     }
 
-    private func start() async throws(APIFailure) -> JSON {
+    /// - Returns: the Job, or nil if the plan that asks for it is out of date.
+    private func start() async throws(APIFailure) -> JSON? {
         let test = TestPod(
             name: name,
             node: Node(try await client.call(APIRequest("GET", "/api/v1/nodes/" + machine.name))),
             programFiles: machine.release?.programFiles ?? [], image: PauseImage.name,
             port: SmokeTestServer.port)
         var job: JSON? = try await client.find("\(TestPod.jobs)/\(name)")
+        if job == nil {
+            // Another server may have stored the result and removed the Job. Nobody would wait for a second one.
+            let stored: JSON? = try await client.find(KindDefinition.clusterUpgrade.singletonPath)
+            guard ClusterUpgrade(stored ?? .null).metadata.resourceVersion == plannedVersion else {
+                return nil
+            }
+        }
         // The Service comes first, since a pod without DNS has to be given its address.
         var service = CoreV1.Service(
             try await client.find("\(TestPod.core)/services/\(name)") ?? .null)
@@ -82,6 +96,8 @@ struct UpgradeCanary {
                 job = try await client.put(
                     test.job(arguments: arguments), at: TestPod.jobs, method: "POST")
             } catch {
+                // After other errors the Job may exist, and need its Service.
+                guard Self.refusals.contains(error.code) else { throw error }
                 _ = try? await client.call(APIRequest("DELETE", "\(TestPod.core)/services/\(name)"))
                 throw error
             }
@@ -91,6 +107,6 @@ struct UpgradeCanary {
                 CoreV1.Service(test.service(of: job ?? .null)).metadata.ownerReferences
             try await client.put(service.json, at: "\(TestPod.core)/services/\(name)")
         }
-        return job ?? .null
+        return job
     }
 }
