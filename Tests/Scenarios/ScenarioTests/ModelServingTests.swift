@@ -74,8 +74,8 @@ struct FullModelServingTests {
         try Scenario.run("Models/stock", "stock_install")
     }
 
-    @Test func `exec, attach and port-forward work on a stock Kubernetes`() throws {
-        try Scenario.run("Models/stock", "stock_streams")
+    @Test func `the CLI reaches pods and patches models on a stock Kubernetes`() throws {
+        try Scenario.run("Models/stock", "stock_cli")
     }
 
     @Test func `gateway pods share their limits, and lose no request`() throws {

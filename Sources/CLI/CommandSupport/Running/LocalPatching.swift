@@ -19,6 +19,17 @@ extension ResourceKind {
         return (patch, known == nil ? .merge : .strategic)
     }
 
+    /// The merge patch that changes one version of an object as a strategic merge patch would.
+    func mergePatch(for strategic: JSON, on live: JSON) throws -> JSON {
+        let wanted: JSON = try applying(strategic, type: .strategic, to: live)
+        var patch: JSON = StrategicMergePatch(ObjectSchema(kind, "", []))
+            .threeWay(last: live, wanted: wanted, live: live)
+        // It replaces lists whole, so it must not be applied to a later version.
+        let version: String = "metadata.resourceVersion"
+        patch.setValue(wanted.value(at: version) ?? live.value(at: version), at: version)
+        return patch
+    }
+
     /// An object after a patch, without the defaults and checks of a server.
     package func applying(_ patch: JSON, type: PatchType, to object: JSON) throws -> JSON {
         do {

@@ -69,11 +69,34 @@ package final class Session {
         _ place: ObjectPlace, _ patch: JSON, type: PatchType, manager: String,
         isDryRun: Bool = false, subresource: String = "", query: [(String, String)] = []
     ) throws -> JSON {
-        var request = ClusterClient.Request("PATCH", try place.path(subresource))
-        request.contentType = type.contentType
-        request.body = patch.encoded
-        request.query = [("fieldManager", manager), ("dryRun", isDryRun ? "All" : "")] + query
-        return try client.json(request)
+        func send(_ patch: JSON, as type: PatchType) throws -> JSON {
+            var request = ClusterClient.Request("PATCH", try place.path(subresource))
+            request.contentType = type.contentType
+            request.body = patch.encoded
+            request.query = [("fieldManager", manager), ("dryRun", isDryRun ? "All" : "")] + query
+            return try client.json(request)
+        }
+        do {
+            return try send(patch, as: type)
+        } catch let failure as APIFailure
+            where failure.reason == .unsupportedMediaType && type == .strategic
+            && place.kind.strategy != nil
+        {
+            // A stock Kubernetes serves Keelson's kinds as custom resources, which take no strategic
+            // merge patch. Merging here gives the result that Keelson's server would.
+            var attemptsLeft: Int = 5
+            while true {
+                attemptsLeft -= 1
+                let live: JSON = try get(place, subresource: subresource)
+                do {
+                    return try send(place.kind.mergePatch(for: patch, on: live), as: .merge)
+                } catch let failure as APIFailure
+                    where failure.reason == .conflict && attemptsLeft > 0
+                {
+                    continue
+                }
+            }
+        }
     }
 
     /// All objects of a kind, in pages.

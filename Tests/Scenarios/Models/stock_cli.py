@@ -1,11 +1,12 @@
-"""exec, attach and port-forward of the CLI, against Kubernetes' API server, kubelet and containerd."""
+"""The CLI's streams and patches, against Kubernetes' API server, kubelet and containerd."""
 
 import contextlib
+import json
 import select
 import socket
 import subprocess
 
-from serving import IMAGE, KEELSON, PATIENCE, RESTRICTED, apply, attempt, k, run, same, thing
+from serving import IMAGE, KEELSON, PATIENCE, RESTRICTED, apply, at, attempt, fails, get, k, patch, run, runtime, same, thing
 
 # It answers one line and closes the connection. containerd does not pass on the end of a client's half.
 CAPITALS = """
@@ -63,8 +64,29 @@ def a_port_without_a_listener_ends_the_connection_and_is_reported():
         assert "connection refused" in line, line
 
 
+def keelsons_kinds_are_merged_as_on_keelson():
+    def found(path):
+        return at(get("servingruntime/merged"), path)
+
+    given = runtime("merged")
+    given["metadata"].update(labels={"dropped": "yes"}, finalizers=["example.org/applied"])
+    apply(given)
+    patch("servingruntime/merged", {"metadata": {"labels": {"foreign": "yes"}}})
+    stale = found("metadata.resourceVersion")
+    k("patch", "servingruntime/merged", "-p", json.dumps({"metadata": {"finalizers": ["example.org/foreign"]}}))
+    same(sorted(found("metadata.finalizers")), ["example.org/applied", "example.org/foreign"])
+    fails("Conflict", "patch", "servingruntime/merged", "-p", json.dumps({"metadata": {"resourceVersion": stale, "labels": None}}))
+    given["metadata"].update(labels={"added": "yes"}, finalizers=["example.org/next"])
+    given["spec"]["containers"][0]["args"] = ["new"]
+    assert "configured" in apply(given)
+    same((found("metadata.labels"), found("spec.containers.0.args")), ({"added": "yes", "foreign": "yes"}, ["new"]))
+    same(sorted(found("metadata.finalizers")), ["example.org/foreign", "example.org/next"])
+    assert "unchanged" in apply(given)
+    patch("servingruntime/merged", {"metadata": {"finalizers": None}})
+
+
 start("capitals", CAPITALS, readinessProbe={"tcpSocket": {"port": 9000}, "periodSeconds": 1})
 run([
-    exec_passes_input_output_and_the_exit_code, attach_reaches_the_first_process,
+    exec_passes_input_output_and_the_exit_code, attach_reaches_the_first_process, keelsons_kinds_are_merged_as_on_keelson,
     a_forwarded_connection_carries_both_directions_and_ends, a_port_without_a_listener_ends_the_connection_and_is_reported,
 ])
