@@ -343,7 +343,7 @@ let backup: [Module] = [
     module(.backup, "Recording", .library, "APIClient BackupService EtcdClient EtcdSnapshots"),
     module(.backup, "BackupPolicies", .library, "BackupArchive ClusterRecords EtcdServer Kinds", release: "-Onone"),
     module(.backup, "BackupService", .library, "BackupPolicies Backups ObjectHistory"),
-    module(.backup, "VolumeBackups", .library, "APIClient BackupService VolumeProtocol", release: "-Osize"),
+    module(.backup, "VolumeBackups", .library, "BackupService VolumeData", release: "-Osize"),
     module(.backup, "Restoring", .library, "EtcdSnapshots VolumeBackups"),
     module(.backup, "VolumeBackupsTests", .tests, "Restoring"),
     module(.backup, "BackupsTests", .tests, "Admission MockS3 Recording SimulatedEnvironment", needs: "keelson"),

@@ -7,6 +7,7 @@ internal import Messages
 internal import Primitives
 internal import ResourceModel
 internal import Synchronization
+internal import VolumeData
 internal import VolumeProtocol
 
 /// The volumes in a backup location: a restic repository for each claim, with its own random
@@ -129,14 +130,36 @@ struct VolumeArchive {
     /// so would the files of a backup that began in another repository.
     func isInitialized(_ claim: ClaimIdentity) throws -> Bool {
         let root: String = claim.repository
-        guard try storage.size(of: root + "/config") == nil else { return true }
-        guard try storage.list(root + "/snapshots").isEmpty else {
+        if try storage.size(of: root + "/config") != nil, try isOpenable(claim) { return true }
+        // One listing decides and names what goes, so that a request that has stalled removes no later file.
+        let files: [(name: String, bytes: Int)] = try storage.list(root)
+        let kinds = Set(files.filter { $0.bytes > 0 }.map { BytePath($0.name).head })
+        if kinds.contains("config") {
+            if try isOpenable(claim) { return true }
+        } else if kinds.contains("snapshots") {
             throw VolumeError("\(location.directory)/\(root)/config is missing")
         }
-        for file in try storage.list(root) where BytePath(file.name).head != "branches" {
-            try storage.discard("\(root)/\(file.name)")
+        // The config goes last, so that an interrupted pass is continued.
+        let names: [String] = files.map(\.name).filter { BytePath($0).head != "branches" }
+        for name in names.filter({ $0 != "config" }) + names.filter({ $0 == "config" }) {
+            try storage.discard("\(root)/\(name)")
         }
         return false
+    }
+
+    /// False for a repository without a backup whose password, key and config do not belong together. A server can
+    /// still write one of them after the node has begun again with another. From the first backup on, the inventory
+    /// puts them back.
+    private func isOpenable(_ claim: ClaimIdentity) throws -> Bool {
+        let root: String = claim.repository
+        guard try storage.size(of: root + "/inventory") == nil, try backups(of: claim).isEmpty
+        else { return true }
+        func content(_ name: String) throws -> Bytes {
+            try storage.read("\(root)/\(name)", offset: 0, count: nil) ?? []
+        }
+        return try NewRepository.opens(
+            keys: storage.list(root + "/keys").map { try content("keys/" + $0.name) },
+            config: content("config"), password: access(to: claim).password)
     }
 
     /// Records a backup and applies the retention.
@@ -151,6 +174,9 @@ struct VolumeArchive {
         let root: String = claim.repository
         guard try storage.size(of: "\(root)/snapshots/\(backup.snapshot)") != nil else {
             throw VolumeError("snapshot \(backup.snapshot) was not stored")
+        }
+        guard try isOpenable(claim) else {
+            throw VolumeError("the repository has changed during the backup")
         }
         try storage.write("\(root)/backups/\(backup.name)", [])
         var inventory: VolumeInventory = try inventory(of: root) ?? VolumeInventory()

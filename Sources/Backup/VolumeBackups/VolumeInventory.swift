@@ -1,7 +1,9 @@
+internal import Messages
 internal import ObjectStorage
 internal import Primitives
 internal import ResourceModel
 internal import Storage
+internal import VolumeData
 internal import VolumeProtocol
 
 /// What a repository held after its last backup (docs/internals/formats/volume-backups.md).
@@ -43,6 +45,20 @@ struct VolumeInventory: Equatable {
         for (name, bytes) in copies { json["copies"][name] = .string(Base64.encode(bytes)) }
         return json
     }
+
+    /// Whether what was read from `claims/ID` may stand in place of the copy. A server that had stalled before the
+    /// first backup may have written a password of its own there.
+    func accepts(record found: JSON?) throws -> Bool {
+        guard let password = StoredV1.RepositoryRecord(found ?? .null).password else {
+            return false
+        }
+        guard let record, StoredV1.RepositoryRecord(record).password != password else {
+            return true
+        }
+        return try NewRepository.opens(
+            keys: copies.filter { $0.key != "config" }.map(\.value), config: copies["config"] ?? [],
+            password: password)
+    }
 }
 
 extension VolumeArchive {
@@ -59,7 +75,8 @@ extension VolumeArchive {
     func take(_ earlier: VolumeInventory, of root: String, isPruning: Bool) throws {
         var inventory: VolumeInventory = earlier
         let files: [String] = try self.files(in: root)
-        inventory.record = try document("claims/" + root)?.json
+        let record: JSON? = try document("claims/" + root)?.json
+        if try earlier.accepts(record: record) { inventory.record = record }
         inventory.names =
             isPruning ? [] : files.filter { ["data", "index"].contains(BytePath($0).head) }
         for name in files
@@ -95,7 +112,7 @@ extension VolumeArchive {
         if let record = inventory.record {
             var isWhole: Bool = false
             do {
-                isWhole = try document("claims/" + root) != nil
+                isWhole = try inventory.accepts(record: document("claims/" + root)?.json)
             } catch is SnapshotError {}
             if !isWhole { try save(record, as: "claims/" + root) }
         }

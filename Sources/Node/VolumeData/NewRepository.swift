@@ -1,6 +1,6 @@
 internal import CCrypto
 internal import HostSystem
-internal import Primitives
+package import Primitives
 internal import ResourceModel
 internal import VolumeProtocol
 
@@ -10,7 +10,7 @@ internal import VolumeProtocol
 /// option against that. A repository's password has 264 random bits, so stretching it adds nothing.
 ///
 /// SAFETY: each buffer is passed with its length, and lives for the duration of the call.
-enum NewRepository {
+package enum NewRepository {
     private static let cost: UInt64 = 1_024
     private static let blockSize: UInt64 = 8
     /// That of the polynomial with which restic cuts files into chunks.
@@ -20,12 +20,8 @@ enum NewRepository {
     static func files(password: String) throws -> [(name: String, content: Bytes)] {
         // Each holds a key for AES-256, one for AES-128, and Poly1305's multiplier.
         let master: Bytes = random(64)
-        var user = Bytes(repeating: 0, count: 64)
         let salt: Bytes = random(64)
-        try check(
-            unsafe EVP_PBE_scrypt(
-                password, password.utf8.count, salt, salt.count, cost, blockSize, 1, 0, &user, 64)
-                == 1)
+        let user: Bytes = try keys(of: password, salt: salt)
         let secret: JSON = [
             "encrypt": .string(Base64.encode(master[..<32])),
             "mac": [
@@ -54,6 +50,24 @@ enum NewRepository {
         ]
     }
 
+    /// Whether restic would open a repository with these files. It takes the first key that fits the password, so each
+    /// that fits must be the config's. A key with other parameters than `files` writes is not tried, and counts as right.
+    package static func opens(keys files: [Bytes], config: Bytes, password: String) throws -> Bool {
+        var fitting: [Bool] = []
+        for key in files.compactMap({ try? JSON(parsing: $0) }) {
+            guard key["N"].integerValue == Int64(cost), key["r"].integerValue == Int64(blockSize),
+                key["p"].integerValue == 1
+            else { return true }
+            let user: Bytes = try keys(of: password, salt: decoded(key["salt"]))
+            guard let text = try unsealed(decoded(key["data"]), with: user) else { continue }
+            let secret: JSON? = try? JSON(parsing: text)
+            let master: Bytes = [secret["encrypt"], secret["mac"]["k"], secret["mac"]["r"]].flatMap(
+                decoded)
+            fitting.append(try master.count == 64 && unsealed(config, with: master) != nil)
+        }
+        return !fitting.isEmpty && !fitting.contains(false)
+    }
+
     /// Over GF(2), with a bit for each coefficient. Since the degree is prime, it is enough that the polynomial has no
     /// root and divides x^(2^degree) - x.
     static func isIrreducible(_ polynomial: UInt64) -> Bool {
@@ -70,9 +84,32 @@ enum NewRepository {
         return power == 0b10 && polynomial & 1 == 1 && !polynomial.nonzeroBitCount.isMultiple(of: 2)
     }
 
+    private static func keys(of password: String, salt: Bytes) throws -> Bytes {
+        var keys = Bytes(repeating: 0, count: 64)
+        try check(
+            unsafe EVP_PBE_scrypt(
+                password, password.utf8.count, salt, salt.count, cost, blockSize, 1, 0, &keys, 64)
+                == 1)
+        return keys
+    }
+
+    private static func decoded(_ text: JSON?) -> Bytes {
+        text.stringValue.flatMap(Base64.decode) ?? []
+    }
+
+    /// Nil if it was not sealed with these keys.
+    private static func unsealed(_ file: Bytes, with keys: Bytes) throws -> Bytes? {
+        guard file.count > 32 else { return nil }
+        let nonce = Bytes(file[..<16])
+        let plain: Bytes = try encrypted(
+            Bytes(file.dropFirst(16).dropLast(16)), key: Bytes(keys[..<32]), nonce: nonce)
+        return try sealed(plain, with: keys, nonce: nonce) == file ? plain : nil
+    }
+
     /// The nonce, the text under AES-256 in counter mode, and its Poly1305-AES.
-    private static func sealed(_ plain: Bytes, with keys: Bytes) throws -> Bytes {
-        let nonce: Bytes = random(16)
+    private static func sealed(_ plain: Bytes, with keys: Bytes, nonce: Bytes = random(16)) throws
+        -> Bytes
+    {
         let text: Bytes = try encrypted(plain, key: Bytes(keys[..<32]), nonce: nonce)
         var tag = Bytes(repeating: 0, count: 16)
         let key: Bytes =
