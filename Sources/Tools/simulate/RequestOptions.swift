@@ -120,6 +120,9 @@ struct FaultList: ExpressibleByArgument {
 extension Profile: ExpressibleByArgument {}
 
 extension Mutation: ExpressibleByArgument {
+    /// The help lists the names, since the raw values are not accepted.
+    public static var allValueStrings: [String] { allCases.map { "\($0)" } }
+
     /// The mutation of this name.
     public init?(argument: String) {
         guard let found = Self.allCases.first(where: { "\($0)" == argument }) else { return nil }

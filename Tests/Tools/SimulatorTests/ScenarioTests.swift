@@ -207,7 +207,7 @@ import Testing
     #if SIMULATION
     // RELIABILITY B35: the log goes only behind what the backend has durably.
     @Test func `a log released too early is caught`() {
-        let checker = killer(of: .releasesLogBeforeDurable, seeds: 140...149) { seed, mutation in
+        let checker = killer(of: .releasesLogBeforeDurable, seeds: 85...94) { seed, mutation in
             RunPlan(RunRequest(seed: seed, profile: .crashes, mutation: mutation))
         }
         #expect(checker == "R6")
