@@ -108,6 +108,8 @@ def make_packages(options: argparse.Namespace, work: Path) -> None:
             ["git", "archive", PREVIOUS_COMMIT, ".ci", "Sources/Tools/Packaging", "manifests", "docs", "README.md"], cwd=ROOT
         )
         subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
+        # The package takes its dependencies' licenses from there.
+        (tree / ".build").symlink_to(ROOT / ".build")
         package(tree / "Sources/Tools/Packaging", options.previous, "previous", GIT_DIR=str(tree / "none"))
 
 

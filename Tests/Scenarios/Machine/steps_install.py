@@ -117,10 +117,9 @@ def expect_nothing_left(machine: Machine) -> None:
 
 def upgrade(lab: Lab) -> None:
     lab.install("previous")
-    # That commit starts no image on cgroup v2: this pod waits for the upgrade.
     lab.api.apply(
         *workloads.served("old", workloads.host_server()),
-        *workloads.served("waiting", workloads.web_server(workloads.PULLED)),
+        *workloads.served("pulled", workloads.web_server(workloads.PULLED)),
     )
     before: Object = workloads.ready_pod(lab, "old")
     expect_equal("the page", workloads.response(lab, "old", "/hostname"), "one")
@@ -131,8 +130,8 @@ def upgrade(lab: Lab) -> None:
     lab.server.run(
         "test /usr/bin/keelson -ef /proc/$(systemctl show -P MainPID keelson-server)/exe"
     )
-    workloads.ready_pod(lab, "waiting")
-    expect_in(GREETING, workloads.response(lab, "waiting"))
+    workloads.ready_pod(lab, "pulled")
+    expect_in(GREETING, workloads.response(lab, "pulled"))
     after: Object = workloads.ready_pod(lab, "old")
     expect_equal("the pod", after["metadata"]["uid"], before["metadata"]["uid"])
     expect_equal("its restart count", container_status(after)["restartCount"], 0)

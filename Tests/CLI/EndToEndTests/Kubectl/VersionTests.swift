@@ -32,6 +32,7 @@ import Testing
             add() {
                 while :; do
                     object=$(api GET $path)
+                    case $object in *'"count"'*) ;; *) echo "GET: $object"; return ;; esac
                     count=$(echo "$object" | sed 's/.*"count":"\\([0-9]*\\)".*/\\1/')
                     next=$(echo "$object" | sed "s/:\\"$count\\"/:\\"$((count + 1))\\"/")
                     answer=$(echo "$next" | api PUT $path --header "$type" --data @-)
