@@ -21,6 +21,7 @@ extension StoreNode: MemberServiceDelegate {
             if case .events(let events, _) = delivery.body { metrics.events += events.count }
             sinks[delivery.stream]?.deliver(delivery)
         }
+        while let watch = unsentWatches.popLast() { watch.flush() }
     }
 
     /// Logs and counts what Raft says.

@@ -76,6 +76,8 @@ package final class StoreNode: @unchecked Sendable {
     /// Whom watch deliveries go to.
     var sinks: [WatchStreamID: any WatchSink] = [:]
     var lastSink: UInt64 = 0
+    /// The clients' watch streams that have deliveries to send.
+    var unsentWatches: [WatchCall] = []
     /// Checked after each turn; a check that answers true is done with.
     var conditions: [() -> Bool] = []
     /// Clients that wait for hashes of history; the first one's is under way.

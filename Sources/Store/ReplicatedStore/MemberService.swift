@@ -90,6 +90,12 @@ package final class MemberService {
         measuring { $0.receive(input) }
     }
 
+    /// Has the next turn deliver this behind the member's earlier deliveries. Clients match the answers to their watch
+    /// requests by order.
+    package func enqueue(_ delivery: WatchDelivery) {
+        member.output.deliveries.append(delivery)
+    }
+
     @inline(__always)
     private func measuring<Value>(_ step: (inout Member) -> Value) -> Value {
         let (applied, swept): (LogIndex, UInt64) = look {

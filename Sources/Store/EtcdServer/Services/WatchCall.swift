@@ -12,6 +12,8 @@ final class WatchCall: StreamHandler, WatchSink {
     /// Requests behind one that waits for this member to catch up; nil while none waits.
     private var held: [ProtobufReader]?
     private static let heldMax: Int = 10_000
+    /// What the present turn has for the client.
+    private var unsent: [WatchDelivery] = []
 
     override init(_ node: StoreNode, _ call: GRPCCall) {
         id = node.nextSink()
@@ -51,7 +53,7 @@ final class WatchCall: StreamHandler, WatchSink {
             // Clients match the text that grpc-go gives the error.
             let status: GRPCStatus = StoreError.auth(error).status
             let reason: String = "rpc error: code = \(status.code.goName) desc = \(status.message)"
-            return deliver(
+            return node.member.enqueue(
                 WatchDelivery(
                     stream: id, watchID: -1, revision: node.member.revision,
                     body: .cancelled(compactRevision: .zero, reason: reason)))
@@ -69,10 +71,20 @@ final class WatchCall: StreamHandler, WatchSink {
     }
 
     func deliver(_ delivery: WatchDelivery) {
-        var writer = GRPCCall.messageWriter(capacity: delivery.estimatedBytes)
-        delivery.encode(node.header, into: &writer)
-        call.send(writer)
-        if !call.isWritable, !isBlocked {
+        if unsent.isEmpty { node.unsentWatches.append(self) }
+        unsent.append(delivery)
+    }
+
+    /// Sends what was delivered since the last call.
+    func flush() {
+        let deliveries: [WatchDelivery] = WatchDelivery.merged(unsent)
+        unsent = []
+        for delivery in deliveries where !call.isOver {
+            var writer = GRPCCall.messageWriter(capacity: delivery.estimatedBytes)
+            delivery.encode(node.header, into: &writer)
+            call.send(writer)
+        }
+        if !call.isOver, !call.isWritable, !isBlocked {
             isBlocked = true
             node.member.receive(.watchOutlet(id, isWritable: false))
         }
@@ -89,17 +101,6 @@ final class WatchCall: StreamHandler, WatchSink {
         node.sinks[id] = nil
         guard !node.hasEnded else { return }
         node.member.receive(.closeWatchStream(id))
-    }
-}
-
-extension WatchDelivery {
-    /// About how many bytes it takes on the wire.
-    fileprivate var estimatedBytes: Int {
-        guard case .events(let events, _) = body else { return 64 }
-        return events.reduce(64) { sum, event in
-            let previous = event.previous.map { $0.key.count + $0.value.count + 32 } ?? 0
-            return sum + event.keyValue.key.count + event.keyValue.value.count + 40 + previous
-        }
     }
 }
 

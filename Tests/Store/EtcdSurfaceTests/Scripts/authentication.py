@@ -105,12 +105,12 @@ class Permissions(Case):
         self.assertEqual(self.store.call("kv/range", key("secret"), self.admin)["header"]["revision"], "2")
 
     def test_watches(self):
-        wishes = [key("r", range_end=b64("\0")), key("w"), key("r")]
+        wishes = [key("r"), key("r", range_end=b64("\0")), key("w"), key("r"), key("w")]
         body = "".join(json.dumps({"create_request": wish}) for wish in wishes)
         with self.store.stream("watch", body, self.ann) as stream:
             results = [json.loads(stream.readline())["result"] for _ in wishes]
             reason = "rpc error: code = PermissionDenied desc = " + DENIED
-            self.assertEqual([result.get("cancel_reason") for result in results], [reason, reason, None])
+            self.assertEqual([result.get("cancel_reason") for result in results], [None, reason, reason, None, reason])
             for name in "s", "r":
                 self.store.call("kv/put", key(name), self.admin)
             self.assertEqual(json.loads(stream.readline())["result"]["events"][0]["kv"]["key"], b64("r"))

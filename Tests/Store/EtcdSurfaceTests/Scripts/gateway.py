@@ -5,6 +5,7 @@ import hashlib
 import json
 import socket
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from stores import Case, Store, b64, run, until
 
@@ -54,6 +55,18 @@ class Gateway(Case):
         with self.store.stream("watch", {"create_request": {"key": b64("k")}}) as stream:
             stream.readline()
         until("the end", lambda: "\netcd_debugging_mvcc_watch_stream_total 0" in self.store.get("/metrics")[1])
+
+    def test_the_watches_of_a_stream_get_each_concurrent_write_once_and_in_order(self):
+        body = json.dumps({"create_request": {"key": b64("k")}}) * 3
+        with self.store.stream("watch", body) as stream:
+            seen = {json.loads(stream.readline())["result"].get("watch_id"): [] for _ in range(3)}
+            with ThreadPoolExecutor(20) as writers:
+                list(writers.map(lambda _: self.store.call("kv/put", {"key": b64("k")}), range(200)))
+            while any(len(revisions) < 200 for revisions in seen.values()):
+                result = json.loads(stream.readline())["result"]
+                seen[result.get("watch_id")] += [int(event["kv"]["mod_revision"]) for event in result["events"]]
+                self.assertEqual(result["header"]["revision"], result["events"][-1]["kv"]["mod_revision"])
+        self.assertEqual(list(seen.values()), [list(range(2, 202))] * 3)
 
     def test_a_snapshot(self):
         for number in range(4):
