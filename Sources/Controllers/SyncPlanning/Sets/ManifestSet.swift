@@ -120,7 +120,7 @@ extension SyncV1alpha1.ManifestSetSpec {
     package var sourceText: String {
         let chart: String = [helm.repository, helm.chart, helm.version].filter { !$0.isEmpty }
             .joined(separator: " ")
-        let reference: String = git.branch + git.tag + git.commit.prefix(8)
+        let reference: String = git.branch + git.tag + String(git.commit.prefix(8))
         return [
             manifestsDirectory
                 ? "--manifests" : git.url + (reference.isEmpty ? "" : "#" + reference), path, chart,
