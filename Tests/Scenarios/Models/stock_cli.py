@@ -5,6 +5,7 @@ import json
 import select
 import socket
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from serving import IMAGE, KEELSON, PATIENCE, RESTRICTED, apply, at, attempt, fails, get, k, patch, run, runtime, same, thing
 
@@ -85,8 +86,23 @@ def keelsons_kinds_are_merged_as_on_keelson():
     patch("servingruntime/merged", {"metadata": {"finalizers": None}})
 
 
+def concurrent_patches_lose_nothing():
+    def add(name):
+        k("patch", "servingruntime/shared", "-p", json.dumps({"metadata": {"finalizers": [name]}}))
+
+    apply(runtime("shared"))
+    # Among four writers, each conflicts at most three times.
+    rounds = [[f"example.org/{turn}-{writer}" for writer in range(4)] for turn in range(10)]
+    with ThreadPoolExecutor(4) as writers:
+        for names in rounds:
+            list(writers.map(add, names))
+    same(sorted(at(get("servingruntime/shared"), "metadata.finalizers")), [name for names in rounds for name in names])
+    patch("servingruntime/shared", {"metadata": {"finalizers": None}})
+
+
 start("capitals", CAPITALS, readinessProbe={"tcpSocket": {"port": 9000}, "periodSeconds": 1})
 run([
     exec_passes_input_output_and_the_exit_code, attach_reaches_the_first_process, keelsons_kinds_are_merged_as_on_keelson,
-    a_forwarded_connection_carries_both_directions_and_ends, a_port_without_a_listener_ends_the_connection_and_is_reported,
+    concurrent_patches_lose_nothing, a_forwarded_connection_carries_both_directions_and_ends,
+    a_port_without_a_listener_ends_the_connection_and_is_reported,
 ])
