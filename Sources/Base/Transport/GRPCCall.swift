@@ -80,6 +80,9 @@ package final class GRPCCall: StreamReceiver {
     /// Whether more answers should be sent now.
     package var isWritable: Bool { stream.isWritable && !isFinished }
 
+    /// What has arrived of the next message.
+    package var unparsedBytes: Int { buffer.count - start }
+
     /// Whether the call is over.
     package var isOver: Bool { isFinished || stream.isGone }
 

@@ -10,6 +10,8 @@ final class HTTP2Connection: ChannelInboundHandler {
     typealias OutboundOut = ByteBuffer
 
     private static let spareStreamsMax: Int = 64
+    /// About what an open stream costs here and in nghttp2, without its headers.
+    private static let streamBytes: Int = 2 << 10
 
     private let router: any StreamRouter
     private let turn: LoopTurn
@@ -22,6 +24,8 @@ final class HTTP2Connection: ChannelInboundHandler {
     var streams: [CounterKey: HTTPStream] = [:]
     /// Closed streams of unary calls, which nothing else refers to and later requests reuse.
     private var spareStreams: [HTTPStream] = []
+    /// The sum of the streams' `heldBytes`.
+    private var heldBytes: Int = 0
     /// The stream whose header block is being read.
     private var opening: Int32?
     private var headers: HeaderCache = HeaderCache()
@@ -207,14 +211,18 @@ extension HTTP2Connection: HTTP2SessionDelegate {
         guard opening == id else { return }
         opening = nil
         let isTooLarge = headers.bytes > limits.headerListBytesMax
+        let headBytes: Int = Self.streamBytes + min(headers.bytes, limits.headerListBytesMax)
         let incoming: SharedHead = headers.finish()
         guard isTooLarge || incoming.isValid else {
             reset(id, .protocolError)
             return
         }
+        guard heldBytes + headBytes <= limits.heldBytesMax else { return reset(id, .refusedStream) }
         let stream: HTTPStream =
             spareStreams.popLast() ?? HTTPStream(id: id, head: incoming.head, connection: self)
         stream.open(id: id, incoming)
+        stream.heldBytes = (headBytes, 0)
+        heldBytes += headBytes
         streams[CounterKey(id)] = stream
         if isTooLarge {
             stream.finishWithoutBody(status: 431, headers: [])
@@ -263,7 +271,11 @@ extension HTTP2Connection: HTTP2SessionDelegate {
             }
             stream.announcedBytes = left - bytes.count
         }
-        unsafe stream.receiver?.received(bytes)
+        guard let receiver = stream.receiver else { return }
+        unsafe receiver.received(bytes)
+        let unparsed: Int = receiver.unparsedBytes
+        heldBytes += unparsed - exchange(&stream.heldBytes.message, with: unparsed)
+        if unparsed > 0, heldBytes > limits.heldBytesMax { reset(id, .enhanceYourCalm) }
     }
 
     /// The client has sent its part.
@@ -280,6 +292,7 @@ extension HTTP2Connection: HTTP2SessionDelegate {
     func closed(_ id: Int32, code: HTTP2ErrorCode) {
         if !waiting.isEmpty { waiting[id] = nil }
         guard var stream = streams.removeValue(forKey: CounterKey(id)) else { return }
+        heldBytes -= stream.heldBytes.head + stream.heldBytes.message
         if !stream.isFinished { turn.schedule() }
         stream.vanish()
         if stream.retireCall(), isKnownUniquelyReferenced(&stream), session != nil,

@@ -44,7 +44,7 @@ package struct HTTP2Options {
 
     init(_ limits: HTTP2Limits) {
         self.init(
-            isServer: true, streamsMax: Int(limits.streamsMax),
+            isServer: true, streamsMax: limits.streamsMax,
             streamWindowBytes: Int(limits.streamWindowBytes))
         (connectionWindowBytes, hasBackPressure) = (limits.connectionWindowBytes, false)
         self.limits = limits

@@ -1,7 +1,10 @@
 /// What one HTTP/2 connection may do to us (RELIABILITY D).
 package struct HTTP2Limits: Sendable {
-    /// Streams open at once.
-    package var streamsMax = 1_024
+    /// Streams open at once, as the client is told; nil for any number. A gRPC client at this limit
+    /// queues all its calls without an error.
+    package var streamsMax: Int? = 1_024
+    /// Memory that the open streams may hold for their requests. A stream that needs more is reset.
+    package var heldBytesMax: Int = 256 << 20
     /// Bytes of one request's header list, as HPACK counts them.
     package var headerListBytesMax = 16 << 10
     /// Bytes that a client may send on one stream before we have read them.

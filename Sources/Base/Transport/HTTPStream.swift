@@ -11,6 +11,12 @@ package protocol StreamReceiver: AnyObject {
     func cancelled()
     /// `HTTPStream.isWritable` has become true again.
     func becameWritable()
+    /// Bytes of the body that it keeps, and that no bound of its own counts.
+    var unparsedBytes: Int { get }
+}
+
+extension StreamReceiver {
+    package var unparsedBytes: Int { 0 }
 }
 
 /// Who decides what becomes of a request.
@@ -59,6 +65,8 @@ package final class HTTPStream {
     var isMultiplexed: Bool { multiplexed != nil }
     /// Bytes of the body still to come by the client's own word (content-length), over HTTP/2.
     var announcedBytes: Int?
+    /// What its connection counts for the stream and its headers, and for a message that has not all arrived.
+    var heldBytes: (head: Int, message: Int) = (0, 0)
     /// Held strongly, since one weak reference slows every retain of the connection. It lets go
     /// of its streams when they or it close.
     private let multiplexed: HTTP2Connection?

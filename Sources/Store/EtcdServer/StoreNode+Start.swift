@@ -343,6 +343,8 @@ extension StoreNode {
     ) throws -> Int {
         var limits = HTTP2Limits()
         limits.streamsMax = settings.concurrentStreamsMax
+        // A client that closes its watches resets all their streams at once.
+        limits.resetBurst = UInt64(max(1_000, min(settings.concurrentStreamsMax ?? .max, 100_000)))
         settings.keepAlive.apply(to: &limits)
         let listener = try Listener(
             loop: loop, router: router, turn: turn, tls: url.isSecure ? tls : nil, limits: limits)

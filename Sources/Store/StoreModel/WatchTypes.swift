@@ -68,8 +68,8 @@ public struct WatchDelivery: Sendable, Equatable {
     public var stream: WatchStreamID
     /// The watch on that stream; -1 for the whole stream.
     public var watchID: Int64
-    /// The header's revision: nothing at or below it is still to come on this watch, except in
-    /// deliveries of events, where it is the store's.
+    /// The header's revision. With events and progress, nothing at or below it is still to come on
+    /// this watch, but for the further fragments of its last revision. Otherwise it is the store's.
     public var revision: Revision
     /// What is said.
     public var body: Body

@@ -113,7 +113,7 @@ extension WatchHub {
             let slot = readers[batch.hits[start].watch]
             let wanted = batch.events(
                 of: start..<end, wantsPrevious: watches[slot].request.wantsPrevious)
-            deliver(wanted, to: slot, into: &deliveries)
+            deliver(wanted, through: Revision(slice.next.rawValue - 1), to: slot, into: &deliveries)
             start = end
         }
         for slot in readers {

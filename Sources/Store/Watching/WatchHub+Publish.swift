@@ -23,7 +23,7 @@ extension WatchHub {
             if isWritable(slot) {
                 let wantsPrevious = watches[slot].request.wantsPrevious
                 let wanted = batch.events(of: start..<end, wantsPrevious: wantsPrevious)
-                deliver(wanted, to: slot, into: &deliveries)
+                deliver(wanted, through: revision, to: slot, into: &deliveries)
                 watches[slot].next = revision.next
             } else {
                 let isDropped = configuration.mutation.isActive(.dropsSlowWatcherBatch)
@@ -36,31 +36,38 @@ extension WatchHub {
     /// Whether the watch's outlet takes deliveries.
     func isWritable(_ slot: Int) -> Bool { streams[watches[slot].stream].isWritable }
 
-    /// Delivers events of whole revisions, none empty.
+    /// Delivers events of whole revisions, none empty. They are all that the watch gets up to `reached`.
+    ///
+    /// etcd's grpc-proxy and APISIX take a header as the revision that a watch has reached, so no
+    /// header is ahead of an event that is still to come.
     mutating func deliver(
-        _ events: [Event], to slot: Int, into deliveries: inout [WatchDelivery]
+        _ events: [Event], through reached: Revision, to slot: Int,
+        into deliveries: inout [WatchDelivery]
     ) {
         if events.count == 1 {
-            tell(slot, .events(events, hasMoreFragments: false), into: &deliveries)
+            tell(slot, .events(events, hasMoreFragments: false), at: reached, into: &deliveries)
             return
         }
         for piece in pieces(of: events, for: watches[slot].request) {
             let isWhole = piece.events.count == events.count
             let part = isWhole ? events : Array(events[piece.events])
+            let isLast: Bool = piece.events.upperBound == events.count
             tell(
-                slot, .events(part, hasMoreFragments: piece.hasMoreFragments), into: &deliveries)
+                slot, .events(part, hasMoreFragments: piece.hasMoreFragments),
+                at: isLast ? reached : part.last?.keyValue.modRevision, into: &deliveries)
         }
     }
 
-    /// Delivers anything to one watch, with the store's revision.
+    /// Delivers anything to one watch. The header has the store's revision unless one is given.
     mutating func tell(
-        _ slot: Int, _ body: WatchDelivery.Body, into deliveries: inout [WatchDelivery]
+        _ slot: Int, _ body: WatchDelivery.Body, at header: Revision? = nil,
+        into deliveries: inout [WatchDelivery]
     ) {
         watches[slot].lastDeliveryTick = tickCount
         deliveries.append(
             WatchDelivery(
                 stream: streams[watches[slot].stream].id, watchID: watches[slot].id,
-                revision: revision, body: body))
+                revision: header ?? revision, body: body))
     }
 
     private func pieces(of events: [Event], for request: WatchRequest) -> [DeliveryPiece] {

@@ -109,6 +109,11 @@ struct WatchRun {
         case .created: return
         case .events(let events, let hasMoreFragments):
             try take(events, hasMoreFragments: hasMoreFragments, delivery: index)
+            if !hasMoreFragments, let next, next.keyValue.modRevision <= delivery.revision {
+                throw broken(
+                    .bookmarkable,
+                    "a header of revision \(delivery.revision) before \(describe(next)) was delivered")
+            }
         case .progress: try takeProgress(delivery)
         case .cancelled(let compacted, _):
             isCancelled = true

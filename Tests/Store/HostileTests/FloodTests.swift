@@ -19,7 +19,7 @@ import Testing
 
     private static let floods: [Flood] = [
         // CVE-2023-44487.
-        Flood(name: "10,000 streams that are reset at once", count: 10_000, expected: .goAway(2)) {
+        Flood(name: "110,000 streams that are reset at once", count: 110_000, expected: .goAway(2)) {
             stream in
             let id = UInt32(2 * stream + 1)
             return Frame(
@@ -100,6 +100,30 @@ import Testing
         }
         store.expectServesOthers("4,000 calls without an end")
         #expect(store.residentBytes - before < Self.growthMax)
+    }
+
+    @Test func `of 5,000 watches on streams of their own leave room for other calls`() throws {
+        let store = try StoreProcess()
+        let client = try Conversation(port: store.port)
+        let streams = (0..<5_000).map { _ in
+            client.open(Call("/etcdserverpb.Watch/Watch", body: [], ends: false))
+        }
+        #expect(client.call(Call()) == .served)
+        for stream in streams { client.send(Frame(Frame.Kind.reset, stream: stream, Frame.word(8))) }
+        #expect(client.call(Call()) == .served)
+    }
+
+    @Test func `of incomplete messages are bounded by the memory of a connection`() throws {
+        let store = try StoreProcess()
+        let before = store.residentBytes
+        let client = try Conversation(port: store.port)
+        let body: Bytes = [0, 0, 31, 255, 255] + Bytes(repeating: 0, count: 1 << 20)
+        let streams = (0..<300).map { _ in
+            client.open(Call("/etcdserverpb.KV/Put", headers: [], body: body, ends: false))
+        }
+        #expect([.reset(7), .reset(11)].contains(client.answer(streams[299])))
+        #expect(store.residentBytes - before < 600 << 20)
+        store.expectServesOthers("300 MiB of incomplete messages")
     }
 
     @Test func `of 1,000 connections that come and go leave nothing`() throws {

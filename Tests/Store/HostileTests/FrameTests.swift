@@ -25,7 +25,7 @@ struct HostileFrames: CustomStringConvertible {
 /// HTTP/2 that breaks RFC 9113: the stream or the connection ends with the RFC's error code.
 @Suite(.ownThreads) struct `Wrong HTTP/2` {
     @Test func `ends the stream or the connection, and nobody else notices`() throws {
-        let store = try StoreProcess()
+        let store = try StoreProcess(["--max-concurrent-streams", "1024"])
         for row in Self.sizes + Self.places + Self.values + Self.headerBlocks + Self.requests {
             let client = try Conversation(port: store.port)
             client.connection.send(row.bytes)

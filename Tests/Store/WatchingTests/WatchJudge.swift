@@ -113,6 +113,7 @@ struct WatchJudge {
             if !one.request.allowsFragments { violations.append("W4: unwanted fragment") }
         }
         if one.lastRevision > delivery.revision { violations.append("a header from the past") }
+        if !hasMoreFragments { checkProgress(one, delivery.watchID, delivery.revision, history) }
     }
 
     /// W5: nothing at or below the revision is still to come.

@@ -36,8 +36,8 @@ func delivery(_ revision: Int64, _ body: WatchDelivery.Body, watchID: Int64 = 0)
         stream: WatchStreamID(1), watchID: watchID, revision: Revision(revision), body: body)
 }
 
-func events(_ events: [Event], more: Bool = false, header: Int64 = 6) -> WatchDelivery {
-    delivery(header, .events(events, hasMoreFragments: more))
+func events(_ events: [Event], more: Bool = false, header: Int64? = nil) -> WatchDelivery {
+    delivery(header ?? events.last?.keyValue.modRevision.rawValue ?? 6, .events(events, hasMoreFragments: more))
 }
 
 func watchVerdict(
@@ -211,6 +211,10 @@ func watchVerdict(
     }
 
     // RELIABILITY B48: a watch at a future revision is told of older ones.
+    @Test func `W5 a header ahead of events that are still to come`() {
+        expect(.bookmarkable, watchVerdict([events(logged(2), header: 6), events(logged(3))]))
+    }
+
     @Test func `W5 and W6 news from before a future start`() {
         expect(.bookmarkable, watchVerdict([delivery(3, .progress)], from: 6))
         expect(.resumable, watchVerdict([events(logged(4))], from: 6))

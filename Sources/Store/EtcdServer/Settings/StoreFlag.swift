@@ -155,7 +155,7 @@ package struct StoreFlag: Sendable {
             $0.transactionOperationsMax = $1
         },
         number("max-request-bytes", "maximum request size in bytes") { $0.requestBytesMax = $1 },
-        number("max-concurrent-streams", "streams per connection (1024)", atLeast: 0) {
+        number("max-concurrent-streams", "streams per connection (no limit)", atLeast: 0) {
             if $1 > 0 { $0.concurrentStreamsMax = min($1, Int(Int32.max)) }
         },
         duration(

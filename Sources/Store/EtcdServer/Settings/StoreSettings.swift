@@ -49,8 +49,8 @@ package struct StoreSettings: Sendable, Equatable {
     package var transactionOperationsMax = 128
     /// Bytes of one request.
     package var requestBytesMax = 1_572_864
-    /// Streams that one connection may have open.
-    package var concurrentStreamsMax = 1_024
+    /// Streams that one connection may have open; nil for any number.
+    package var concurrentStreamsMax: Int?
     /// Pings of and to clients.
     package var keepAlive = KeepAliveSettings()
     /// Members without a vote.
