@@ -118,7 +118,8 @@ struct ImageRoutes {
                 }
                 let items: [KeelsonV1.SavedImage] = given.items.map {
                     KeelsonV1.SavedImage(
-                        id: $0.id, names: $0.names, bytes: $0.bytes, pieces: $0.pieces)
+                        id: $0.id, names: $0.names, bytes: $0.bytes, pieces: $0.pieces,
+                        failure: $0.failure.map { String($0.prefix(500)) })
                 }
                 // A node sets this once it has sent all its images again, after a change of the key.
                 list = KeelsonV1.ImageList(
@@ -161,8 +162,10 @@ struct ImageRoutes {
                     name: "image \(image.names.first ?? image.id) of node \(node)",
                     digests: image.pieces)
                 if !image.isSaved {
-                    file.missing = image.refusal ?? "its node has not sent it yet"
-                    file.isPending = image.refusal == nil && isUp
+                    let reason: String? = image.refusal ?? image.failure
+                    file.missing = reason ?? "its node has not sent it yet"
+                    file.isPending = reason == nil && isUp
+                    if image.refusal == nil, image.failure != nil { file.hasFailed = true }
                 }
                 files.append(file)
             }

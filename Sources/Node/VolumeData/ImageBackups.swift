@@ -116,16 +116,22 @@ actor ImageBackups {
         let due: [Int] = items.indices.filter {
             !items[$0].isSaved && items[$0].refusal == nil && present.contains(items[$0].id)
         }
+        var failure: VolumeError?
         for index in due {
             do {
                 items[index].pieces = try await upload(items[index])
+                items[index].failure = nil
             } catch let error where ![503, 504].contains((error as? APIFailure)?.code) {
-                throw VolumeError(
-                    "the image \(items[index].names.first ?? "") cannot be backed up: \(VolumeError.text(of: error))"
-                )
+                try Task.checkCancellation()
+                // The server learns of it, so that `backup now` does not wait. The other images go on.
+                let reason: String = VolumeError.text(of: error)
+                items[index].failure = reason
+                failure = VolumeError(
+                    "the image \(items[index].names.first ?? "") cannot be backed up: \(reason)")
             }
-            _ = try await put(items, isWhole: index == due.last)
+            _ = try await put(items, isWhole: index == due.last && failure == nil)
         }
+        if let failure { throw failure }
     }
 
     /// - Parameter isWhole: all pieces are under the present key.

@@ -14,6 +14,14 @@ with_bucket() { local -x ${S3?}; "$@"; }
 with_bucket cluster s1 a1 -- --backup-dir s3://bucket/prod --encryption-key-file "$T/old/key" --manifests "$T/manifests" \
     --encryption-provider-config "$T/old/at-rest.yaml" --token-auth-file "$T/old/tokens" --node-label rack=one
 import_hello
+# An image of 40 MiB has three pieces, each larger than a request of the API may be.
+mkdir "$T/large" && head -c 40M /dev/urandom > "$T/large/blob" && cp /bin/busybox "$T/large/"
+must umoci init --layout "$T/oci"
+must umoci new --image "$T/oci:large"
+must umoci insert --image "$T/oci:large" "$T/large" /
+must skopeo --insecure-policy copy -q "oci:$T/oci:large" "docker-archive:$T/large.tar:localhost/large:1"
+must k image import --data-dir "$T/s1" "$T/large.tar"
+digest=$(sha256sum < "$T/large/blob" | cut -c 1-64)
 must k create secret generic login --from-literal password=hunter2
 rows() { k exec -n "$1" app-0 -- cat /data/rows; }
 for pair in shop:a1 bank:s1; do
@@ -27,7 +35,8 @@ done
 step "a backup says what it holds, and a tenant sees only its own claims"
 must k backup now monday
 must says 'monday: complete' k backup list monday
-for line in 'claim shop/data-app-0 +the backup of' 'image localhost/hello:1 of node a1 +its files' 'manifestset manifests +commit'; do
+for line in 'claim shop/data-app-0 +the backup of' 'image localhost/hello:1 of node a1 +its files' 'image localhost/large:1 of node s1 +its files' \
+    'manifestset manifests +commit'; do
     must grep -E "$line" "$T/heard"
 done
 must says 'claim shop/data-app-0' as_tenant shop k backup list monday
@@ -55,7 +64,7 @@ for name in s1 a1; do
     eventually on $name "$KEELSON" down --purge --data-dir "$T/$name"
     unset "PIDS[$name]"
 done
-rm -rf "$T/s1" "$T/a1" "$T/old" "$T/manifests" "$T/hello.tar"
+rm -rf "$T/s1" "$T/a1" "$T/old" "$T/manifests" "$T/hello.tar" "$T/large.tar" "$T/oci"
 at_exit 'on new "$KEELSON" down --purge --data-dir "$T/new" > /dev/null'
 diagnose() { tail --lines 30 "$T/new/server.log"; }
 recover() { on new unshare --uts sh -c 'hostname blank && exec "$@"' sh "$KEELSON" recover --data-dir "$T/new" "$@"; }
@@ -71,6 +80,9 @@ export KUBECONFIG=$T/new/kubeconfig
 must says '^Running: 2 pods' recover "$T/cluster.recovery" --alone
 must says '^shop tuesday $' eval 'rows shop | tr "\n" " "'
 must says '^bank$' rows bank
+must k run large --image localhost/large:1 --restart Never --command -- /busybox sha256sum /blob
+eventually says "^$digest " k logs large
+must k delete pod large
 must says '^aHVudGVyMg==$' field secret/login .data.password
 must says one field node/s1 .metadata.labels.rack
 eventually test -s "$T/manifests/declared.yaml"

@@ -94,11 +94,12 @@ extension SharedBudget.Client {
 }
 
 extension HTTPRequest {
-    /// Whether it is for a file of a restic repository or a piece of an upload, which may be larger
-    /// than any object.
+    /// Whether it is for a file of a restic repository, or for a piece of an upload or an image.
+    /// These may be larger than any object.
     package var isVolumeFile: Bool {
         segments.count > 6 && segments.starts(with: ["keelson", "v1", "volumes", "node"])
             || segments.count == 6 && segments.starts(with: ["keelson", "v1", "uploads"])
+            || segments.count == 6 && segments.starts(with: ["keelson", "v1", "volumes", "images"])
     }
 
     /// What the limits on memory and concurrency go by: such a file is only passed on.

@@ -16,7 +16,7 @@ struct BackupNowCommand: ClusterCommand {
         abstract: "Back up the cluster's volumes and objects now, under a name.",
         discussion: """
             Retention does not remove this backup before its time is over. Exits with 1 if the backup of a volume \
-            fails. A volume whose backups are turned off only gets a warning.
+            or an image fails. A volume whose backups are turned off only gets a warning.
 
             keelson backup now before-upgrade --keep-for 90d
             keelson restore -n shop --to before-upgrade
@@ -65,7 +65,9 @@ struct BackupNowCommand: ClusterCommand {
             "To restore it, run: keelson restore --all --to \(name)",
         ])
         for file in taken.record?.files ?? [] where !file.isExempt {
-            if let reason = file.missing {
+            if let reason = file.missing, file.hasFailed {
+                session.tell(PlainText.line("error: cannot back up the \(file.name): \(reason)"))
+            } else if let reason = file.missing {
                 Standard.complain(
                     PlainText.line("Warning: the \(file.name) is not backed up: \(reason)"))
             }

@@ -103,7 +103,7 @@ extension MessageSchema {
             RecordedClaim: The volume backup of a claim, or why there is none.
               namespace name uid backup? place? missing? isExempt:Bool
             RecordedFile: An uploaded model or an imported image, as the digests of its pieces.
-              name digests:[String] missing? isExempt:Bool isPending:Bool
+              name digests:[String] missing? isExempt:Bool isPending:Bool hasFailed:Bool
             RecordedSet: The commit of a ManifestSet.
               name commit
             RecoveryFile: All that a blank machine needs to become the cluster.
@@ -190,7 +190,7 @@ extension MessageSchema {
             ImageList: The imported images of a node, at `volumes/images/NODE`.
               items:[SavedImage] isEnabled:Bool keyMark? uploaded:[String] from?
             SavedImage: An image archive, as the digests of its pieces in the backup location.
-              id names:[String] bytes:Int64 pieces:[String] isSaved:Bool refusal?
+              id names:[String] bytes:Int64 pieces:[String] isSaved:Bool refusal? failure?
 
             # Uploads
             UploadState: The response to `GET` and `PUT` of an upload.
