@@ -15,6 +15,7 @@ package enum RecordKey {
     package static let restorePoint: String = root + "restore-point"
     package static let lineage: String = root + "lineage"
     package static let backupFlags: String = root + "backup-flags"
+    package static let backupSpace: String = root + "backup-space"
     package static let recoveryFile: String = root + "recovery-file"
     package static let recordingScope: String = root + "recording/scope"
 

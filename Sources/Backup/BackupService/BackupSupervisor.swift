@@ -247,6 +247,12 @@ package actor BackupSupervisor {
             }
             errors += [stamp.problem(comparedTo: present)].compactMap(\.self)
         }
+        if let shortage = try await store.document(RecordKey.backupSpace, isLocal: true).value
+            .map(StoredV1.SpaceShortage.init), shortage.applies(to: BackupPolicy(object.json)),
+            running?.resolved.policy.backsUpVolumes == true
+        {
+            errors.append(shortage.problem)
+        }
         if let problem { errors.append("backuppolicy/default is not in effect: \(problem.text)") }
         status[optional: \.errors] = errors.isEmpty ? nil : errors
         let result: BackupV1alpha1.DrillResult? = drillResult

@@ -1,5 +1,6 @@
 internal import BackupPolicies
 internal import FoundationEssentials
+internal import Messages
 internal import Primitives
 internal import VolumeProtocol
 
@@ -13,8 +14,29 @@ struct LocalSpace {
     /// What the disk has beyond the reserve.
     let spareBytes: Int64
 
-    /// Older backups make room from here on.
-    var isShort: Bool { usedBytes > bytesMax / 4 * 3 }
+    /// For how long `keelson status` reports that backups were removed early.
+    private static let trimReportSeconds: Int64 = 7 * 86_400
+
+    /// Whether a volume gives up the older half of its backups. Its newest backup needs no more than the size of
+    /// its files, so whatever the repository has beyond that is certain to be history.
+    func needsTrimming(repositoryBytes: Int64, dataBytes: Int64) -> Bool {
+        usedBytes > bytesMax / 10 * 9 && repositoryBytes - dataBytes > bytesMax / 20
+    }
+
+    /// What `keelson status` has to report; nil if there is enough room.
+    func shortage(in location: String, after earlier: StoredV1.SpaceShortage?, nowSeconds: Int64)
+        -> StoredV1.SpaceShortage?
+    {
+        var shortage = StoredV1.SpaceShortage(
+            location: location, bytesMax: bytesMax, percent: Int(usedBytes * 100 / max(1, bytesMax)))
+        if let earlier, earlier.location == location, earlier.bytesMax == bytesMax,
+            earlier.trimmedClaim != nil, nowSeconds - earlier.trimmedSeconds < Self.trimReportSeconds
+        {
+            shortage.trimmedClaim = earlier.trimmedClaim
+            shortage.trimmedSeconds = earlier.trimmedSeconds
+        }
+        return usedBytes > bytesMax / 4 * 3 || shortage.trimmedClaim != nil ? shortage : nil
+    }
 
     /// Nil if so much more fits.
     /// - Parameter share: the part of the limit that may be used.

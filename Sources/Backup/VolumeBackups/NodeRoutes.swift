@@ -309,12 +309,14 @@ struct NodeRoutes {
         let pruned: Int64 = situation.annotation(Self.lastPrune).flatMap(Timestamp.seconds) ?? 0
         let isDue: Bool = abs(situation.nowSeconds - pruned) > Self.pruneSeconds
         let own: VolumeLocation = try await service.locations().own
-        let prunes: Bool = try await VolumeArchive.with(own) { [backup] in
+        let mayTrim: Bool = try await service.isShortageReported()
+        let (prunes, isTrimmed): (Bool, Bool) = try await VolumeArchive.with(own) { [backup] in
             try $0.commit(
                 backup, of: situation.identity, isRepaired: body.isRepaired,
                 mayExpire: situation.request?.precedesRestore != true,
-                mayPrune: isDue && situation.request == nil)
+                mayPrune: isDue && situation.request == nil, mayTrim: mayTrim)
         }
+        try await service.noteSpace(trimmed: isTrimmed ? situation.identity : nil)
         if let role = situation.safetyRole {
             try await VolumeArchive.with(own) { [backup] in
                 try $0.mark(backup.milliseconds, of: situation.identity, as: role)

@@ -164,12 +164,13 @@ struct VolumeArchive {
 
     /// Records a backup and applies the retention.
     /// - Parameter isRepaired: whether the node has rebuilt the index before it.
-    /// - Returns: whether restic should prune.
+    /// - Parameter mayTrim: whether backups that the retention keeps may be removed to make room.
+    /// - Returns: whether restic should prune, and whether such backups were removed.
     func commit(
         _ backup: VolumeBackup, of claim: ClaimIdentity, isRepaired: Bool, mayExpire: Bool,
-        mayPrune: Bool
+        mayPrune: Bool, mayTrim: Bool = false
     )
-        throws -> Bool
+        throws -> (prunes: Bool, isTrimmed: Bool)
     {
         let root: String = claim.repository
         guard try storage.size(of: "\(root)/snapshots/\(backup.snapshot)") != nil else {
@@ -185,7 +186,11 @@ struct VolumeArchive {
         }
         let history: ClaimHistory = try history(of: claim)
         let all: [VolumeBackup] = history.backups.map(\.backup)
-        let isShort: Bool = try mayExpire && LocalSpace(self)?.isShort == true
+        let space: LocalSpace? = mayExpire && mayTrim ? try LocalSpace(self) : nil
+        let isShort: Bool =
+            try space?.needsTrimming(
+                repositoryBytes: storage.list(root + "/data").reduce(0) { $0 + Int64($1.bytes) },
+                dataBytes: Int64(backup.dataBytes)) == true
         let expired: Set<String> =
             mayExpire
             ? try expired(history, of: claim, isShort: isShort, nowSeconds: backup.seconds) : []
@@ -203,7 +208,7 @@ struct VolumeArchive {
             .allSatisfy { try storage.remove("\(root)/\($0)") }
         // restic does not prune while a snapshot lacks data.
         let prunes: Bool =
-            (mayPrune || isShort) && isRemoved && !expired.isEmpty && !inventory.needsIndex
+            (mayPrune || space != nil) && isRemoved && !expired.isEmpty && !inventory.needsIndex
             && kept.allSatisfy { $0.milliseconds >= inventory.wholeSinceMilliseconds }
         var names: [String] = kept.map(\.name)
         if isShort || inventory.backups?.allSatisfy(Set(all.map(\.name)).contains) != true {
@@ -215,7 +220,7 @@ struct VolumeArchive {
         }
         inventory.backups = names
         try take(inventory, of: root, isPruning: prunes)
-        return prunes
+        return (prunes, isShort && !expired.isEmpty)
     }
 
     /// The whole location, with its snapshots and records.

@@ -142,6 +142,7 @@ package struct VolumeService: Sendable {
                     nextSearch = .now + .seconds(settings.policy.isRemote ? 600 : 20)
                     // The backups themselves report a location that cannot be read.
                     _ = try? await findLostBackups()
+                    try? await noteSpace()
                 }
                 if let last, last.duration(to: .now) < period { continue }
                 last = .now

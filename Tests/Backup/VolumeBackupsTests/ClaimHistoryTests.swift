@@ -155,4 +155,29 @@ struct ClaimHistoryTests {
             (LocalSpace(usedBytes: used, bytesMax: 100, spareBytes: spare).refusal(
                 of: bytes, share: share) == nil) == fits)
     }
+
+    @Test(
+        arguments: [
+            (95, 1, 0, false), (95, 90, 90, false), (95, 30, 80, false), (85, 80, 10, false),
+            (95, 80, 10, true),
+        ] as [(Int64, Int64, Int64, Bool)])
+    func `only a volume whose history takes the room loses backups for it`(
+        used: Int64, repository: Int64, data: Int64, isTrimmed: Bool
+    ) {
+        let space = LocalSpace(usedBytes: used, bytesMax: 100, spareBytes: 1_000)
+        #expect(space.needsTrimming(repositoryBytes: repository, dataBytes: data) == isTrimmed)
+    }
+
+    @Test func `a shortage is reported before a removal, and for a week after it`() throws {
+        func space(_ used: Int64, of limit: Int64 = 100) -> LocalSpace {
+            LocalSpace(usedBytes: used, bytesMax: limit, spareBytes: 1_000)
+        }
+        #expect(space(75).shortage(in: "/b", after: nil, nowSeconds: 0) == nil)
+        var shortage = try #require(space(80).shortage(in: "/b", after: nil, nowSeconds: 0))
+        #expect(shortage.problem.hasPrefix("volume backups take 80% of their limit"))
+        shortage.trimmedClaim = "shop/data"
+        #expect(space(40).shortage(in: "/b", after: shortage, nowSeconds: 86_400) != nil)
+        #expect(space(40).shortage(in: "/b", after: shortage, nowSeconds: 8 * 86_400) == nil)
+        #expect(space(40, of: 200).shortage(in: "/b", after: shortage, nowSeconds: 1) == nil)
+    }
 }

@@ -19,6 +19,15 @@ must says '^cramped .* partial$' k backup list
 must not says /data/ find "$BACKUPS/volumes"
 must limit 1Gi
 
+step "a directory that is nearly full is a problem, and costs no backup that would free nothing"
+for _ in 1 2 3 4; do must k volume backup data-app-0 -n shop; done
+must limit 3200Ki
+for _ in 1 2; do must k volume backup data-app-0 -n shop; done
+eventually fails_with 'volume backups take 9[0-9]% of their limit' k status
+must test "$(k volume list data-app-0 -n shop | tail -n +2 | wc -l)" -ge 6
+must limit 1Gi
+eventually not says 'of their limit' k backup status
+
 step "backups leave room on their disk"
 mkdir "$T/small" && must mount -t tmpfs -o size=3m tmpfs "$T/small"
 at_exit 'umount --lazy "$T/small"'

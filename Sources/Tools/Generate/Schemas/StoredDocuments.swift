@@ -18,6 +18,8 @@ extension MessageSchema {
               location directory claim backup password
             VolumeRun: How far a backup or a restore of a volume has got.
               id kind phase pods:[String] source? backup?
+            SpaceShortage: A backup directory that has too little room for the retention of volumes.
+              location bytesMax:Int64 percent:Int trimmedClaim? trimmedSeconds:Int64
             RecoveryStamp: Digests of what the last recovery file holds.
               time access member flags
             RecoveredFlags: The files flags.json and restore.json of a recovered data directory.
