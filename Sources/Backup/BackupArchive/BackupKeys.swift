@@ -54,6 +54,14 @@ package struct BackupKeys: Sendable, Equatable, CustomStringConvertible {
         try self.init(parsing: count < bytes.count ? Bytes(bytes[..<count]) : [], path: path)
     }
 
+    private init(all: [Bytes]) { self.all = all }
+
+    /// These keys, and before them the others if one of those is new.
+    package func adding(_ others: BackupKeys) -> BackupKeys {
+        others.all.allSatisfy(all.contains)
+            ? self : BackupKeys(all: others.all + all.filter { !others.all.contains($0) })
+    }
+
     package var isEmpty: Bool { all.isEmpty }
 
     /// As a key file has them: one a line, in base64.

@@ -1,6 +1,14 @@
 internal import ClusterRecords
+internal import Objects
 package import ResourceModel
 package import StoreModel
+
+extension KeyValueClient {
+    /// The UID of kube-system, which a cluster keeps through every restore. Nil until the namespace exists.
+    package func clusterUID() async throws -> String? {
+        try await document("/registry/core/namespaces/kube-system").value.map { Resource($0).uid }
+    }
+}
 
 /// Tells a restored cluster from those that it descends from, which may still run
 /// (docs/internals/formats/volume-backups.md).

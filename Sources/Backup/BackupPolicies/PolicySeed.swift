@@ -28,6 +28,8 @@ package struct PolicySeed: Sendable {
     private let keys: BackupKeys
     private var s3: [String: String] = [:]
     package var isNewCluster: Bool = false
+    /// The keys of a recovery file. They are added to those that the restored cluster has.
+    package var recoveredKeys: BackupKeys = BackupKeys()
 
     /// - Parameter given: the names of the flags that were given.
     package init(
@@ -78,6 +80,7 @@ package struct PolicySeed: Sendable {
     /// Needs a quorum.
     /// - Returns: the fields in which the policy overrides the flags.
     package func plant(in store: any KeyValueClient, nowSeconds: Int64) async throws -> [String] {
+        try await addRecoveredKeys(to: store, nowSeconds: nowSeconds)
         guard !fields.isEmpty || defaultLocation != nil || !keys.isEmpty else { return [] }
         while true {
             var policy: StoredDocument = try await store.document(BackupPolicy.key)
@@ -87,6 +90,28 @@ package struct PolicySeed: Sendable {
             let overridden: [String] = merge(
                 into: &policy.value, &secret.value, &record.value, nowSeconds: nowSeconds)
             if try await store.save([policy, secret, record]) { return overridden }
+        }
+    }
+
+    /// A cluster that went back to before a change of the key still has to read the later backups.
+    private func addRecoveredKeys(to store: any KeyValueClient, nowSeconds: Int64) async throws {
+        while !recoveredKeys.isEmpty {
+            var policy: StoredDocument = try await store.document(BackupPolicy.key)
+            guard var object = policy.value.map(BackupV1alpha1.BackupPolicy.init) else { return }
+            let name: String = BackupPolicy(object.json).secretName ?? BackupPolicy.seededSecretName
+            var stored: StoredDocument = try await store.document(BackupSecret.key(name))
+            var secret = CoreV1.Secret(filled(stored.value, [], nowSeconds))
+            // A key that cannot be parsed opens nothing, and is replaced.
+            let restored: BackupKeys? = secret.data[BackupSecret.encryptionKey].flatMap(Base64.decode)
+                .flatMap { try? BackupKeys(parsing: $0, path: name) }
+            let merged: BackupKeys = (restored ?? BackupKeys()).adding(recoveredKeys)
+            guard merged != restored else { return }
+            if secret.data.isAbsent { secret.data = [:] }
+            secret.metadata.name = name
+            secret.data[BackupSecret.encryptionKey] = Base64.encode(merged.text.utf8)
+            object.spec.secretName = name
+            (policy.value, stored.value) = (object.json, secret.json)
+            if try await store.save([policy, stored]) { return }
         }
     }
 

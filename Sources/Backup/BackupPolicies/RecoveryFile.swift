@@ -54,6 +54,10 @@ extension StoredV1.RecoveredFlags {
     package static func directory(in dataDirectory: String) -> String {
         dataDirectory + "/recovery"
     }
+    /// The keys of the recovery file, until the cluster has them.
+    package static func keyFile(in dataDirectory: String) -> String {
+        directory(in: dataDirectory) + "/backup.key"
+    }
     /// The flags of every later start.
     package static let lasting: String = "flags.json"
     /// The flags and credentials of the start that restores.

@@ -115,10 +115,12 @@ package actor BackupSupervisor {
     /// Remembers what the file holds, so that a later change is reported.
     func issueRecoveryFile() async throws -> RecoveryFile {
         await follow()
-        guard let file = recoveryFile, problem == nil else {
+        guard var file = recoveryFile, let service, problem == nil else {
             throw BackupError(
                 description: "backuppolicy/default is not in effect: see keelson backup status")
         }
+        file.cluster = try await runBlocking { [node] in try service.identity(BackupSource(node)) }
+        file.clusterUID = try await store.clusterUID()
         let hasAtRestKey: Bool = file.files.contains { $0.flag == "encryption-provider-config" }
         while true {
             var stamp: StoredDocument = try await store.document(RecordKey.recoveryFile)

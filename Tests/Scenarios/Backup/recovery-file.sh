@@ -96,4 +96,10 @@ eventually k restore -n shop --to monday --overwrite-volumes --yes
 eventually says '^shop $' eval 'rows shop | tr "\n" " "'
 eventually says 'last recovery file' k backup status
 must not grep outdated "$T/heard"
+
+step "a recovery to before the change of the key keeps the newer key"
+must on new "$KEELSON" down --data-dir "$T/new"
+must says '^Running' recover "$T/cluster.recovery" --replace --to monday --timeout 1s
+keys() { k get secret keelson-backup -n kube-system -o 'jsonpath={.data.encryptionKey}' | base64 -d | grep -c .; }
+eventually says '^2$' keys
 passed

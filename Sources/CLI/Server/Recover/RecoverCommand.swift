@@ -97,7 +97,7 @@ struct RecoverCommand: ParsableCommand {
             }
             do {
                 try place.prepare(
-                    recovery, location: from ?? recovery.location, to: to, cluster: fromCluster,
+                    recovery, location: from ?? recovery.location, to: moment, cluster: fromCluster,
                     flags: flags,
                     defaultBackups: usesUnit ? "/var/lib/keelson/backups" : directory.backups)
             } catch {

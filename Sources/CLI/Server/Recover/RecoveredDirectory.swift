@@ -1,6 +1,7 @@
 internal import BackupArchive
 internal import BackupPolicies
 internal import BackupService
+internal import Backups
 internal import Certificates
 internal import ClusterHost
 internal import FoundationEssentials
@@ -24,6 +25,7 @@ struct RecoveredDirectory {
     private var restorePath: String { path + "/" + StoredV1.RecoveredFlags.once }
     /// Holds the files of an earlier recovery until this one has succeeded.
     private var formerPath: String { path + ".before" }
+    private var keyPath: String { StoredV1.RecoveredFlags.keyFile(in: dataDirectory) }
     private var lossPath: String { path + "/loss.txt" }
 
     var isRecovered: Bool { HostFiles.status(path + "/" + StoredV1.RecoveredFlags.lasting) != nil }
@@ -67,11 +69,12 @@ struct RecoveredDirectory {
             try recovery.encryptionKey.map {
                 try BackupKeys(parsing: Bytes($0.utf8), path: "the recovery file's key")
             } ?? BackupKeys()
-        let cluster: String? =
-            try chosen
-            ?? (moment == nil ? Self.author(of: recovery, in: openBackupStore(location)) : nil)
-        let losses: [String] = try Self.losses(
-            in: try openBackupStore(location), keys: keys, to: moment, cluster: cluster)
+        let store: any BackupStore = try openBackupStore(location)
+        let choice: (cluster: String?, notes: [String]) =
+            try chosen.map { ($0, []) } ?? Self.choose(recovery, in: store, keys: keys, to: moment)
+        let cluster: String? = choice.cluster
+        let losses: [String] =
+            try Self.losses(in: store, keys: keys, to: moment, cluster: cluster) + choice.notes
 
         var lasting: [String] = try recovery.flags.filter { flag in
             guard RecoveryFlags.isCarried(RecoveryFlags.name(of: flag)) else {
@@ -106,8 +109,8 @@ struct RecoveredDirectory {
             + [moment.map { "--to=" + $0 }, cluster.map { "--from-cluster=" + $0 }].compactMap(
                 \.self)
         if let key = recovery.encryptionKey {
-            files.append((path + "/backup.key", key))
-            once.append("--encryption-key-file=\(path)/backup.key")
+            files.append((keyPath, key))
+            once.append("--encryption-key-file=" + keyPath)
         }
         files += [
             (lossPath, losses.map { $0 + "\n" }.joined()),
@@ -127,7 +130,7 @@ struct RecoveredDirectory {
 
     /// The cluster has its key and its credentials again, and must not be restored a second time.
     func finish() throws {
-        for file in [restorePath, path + "/backup.key"] { try HostFiles.remove(file) }
+        for file in [restorePath, keyPath] { try HostFiles.remove(file) }
         try HostFiles.removeTree(formerPath)
     }
 
@@ -150,19 +153,33 @@ struct RecoveredDirectory {
         return environment
     }
 
-    /// The cluster that wrote the file, if it is the last one in the location. It may have a lower revision than
-    /// the one before it, after two restores of one backup.
-    private static func author(of recovery: RecoveryFile, in store: any BackupStore) throws
-        -> String?
-    {
-        let all: [Timeline] = try Timeline.all(in: store).sorted {
-            $0.oldestMilliseconds < $1.oldestMilliseconds
+    /// The cluster to recover, and what the report says of the others. Nil for a location without backups.
+    private static func choose(
+        _ recovery: RecoveryFile, in store: any BackupStore, keys: BackupKeys, to moment: String?
+    ) throws -> (cluster: String?, notes: [String]) {
+        let all: [(timeline: Timeline, record: BackupRecord?)] = try Timeline.all(in: store).map {
+            // A record that cannot be read leaves its cluster unknown, which is refused where it matters.
+            ($0, $0.snapshots.reversed().lazy.compactMap { try? store.record(of: $0, keys: keys) }.first)
         }
-        guard all.count > 1, let last = all.last, let written = Timestamp.seconds(recovery.time),
-            last.oldestMilliseconds / 1_000 <= written,
-            all.dropLast().allSatisfy({ $0.newestMilliseconds < last.oldestMilliseconds })
-        else { return nil }
-        return last.cluster
+        guard !all.isEmpty else { return (nil, []) }
+        let location: String = store.path(of: "")
+        let choice = try RecoveryChoice(recovery, among: all, location: location)
+        let notes: [String] = choice.strangers.map {
+            "The location also has the backups of another cluster, which were left alone: \($0.summary)"
+        }
+        var target: RestoreTarget = .newest
+        if let moment, NamedBackup.isValid(moment) {
+            let named: [String] = try store.namedBackups().filter { $0.name == moment }
+                .map(\.snapshot.cluster)
+            if let timeline = choice.own.last(where: { named.contains($0.cluster) }) {
+                return (timeline.cluster, notes)
+            }
+        } else if let moment, let revision = Int64(moment.dropFirst()), moment.hasPrefix("r") {
+            target = .revision(Revision(revision))
+        } else if let time = moment.flatMap(ArchiveTime.milliseconds) {
+            target = .time(milliseconds: time)
+        }
+        return (try choice.timeline(for: target, location: location).cluster, notes)
     }
 
     private static func losses(

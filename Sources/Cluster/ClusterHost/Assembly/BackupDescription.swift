@@ -1,4 +1,5 @@
 internal import APIClient
+internal import BackupPolicies
 internal import Backups
 internal import Messages
 internal import ModelKinds
@@ -38,6 +39,7 @@ struct BackupDescription: Sendable {
         record.sets = try await list("keelson.dev/v1alpha1/manifestsets").map {
             KeelsonV1.RecordedSet(name: ManifestSet($0).name, commit: ManifestSet($0).status.commit)
         }
+        record.clusterUID = try await store.clusterUID()
         return record
     }
 }

@@ -97,9 +97,14 @@ package enum ClusterServer {
         _ log: Logger
     ) throws -> BackupSupervisor {
         let store: StoreSettings = settings.store
+        let isRecovering: Bool =
+            settings.restoreKeyFile ?? store.backups.keyFile
+            == StoredV1.RecoveredFlags.keyFile(in: settings.api.dataDirectory)
         var seed: PolicySeed = try PolicySeed(
             store.backups, given: store.givenFlags,
-            keys: store.backups.keyFile.isEmpty ? BackupKeys() : keys, member: store.name)
+            keys: store.backups.keyFile.isEmpty || isRecovering ? BackupKeys() : keys,
+            member: store.name)
+        if isRecovering { seed.recoveredKeys = keys }
         seed.isNewCluster = isNewCluster
         var flags: RecoveryFile = settings.recoveryFlags
         flags.flags += [

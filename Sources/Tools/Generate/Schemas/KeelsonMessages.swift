@@ -98,7 +98,7 @@ extension MessageSchema {
               time revision:Int64 cluster file name? expires? purpose? state? gaps:[String]
               record:BackupRecord?
             BackupRecord: Exactly what a backup holds. A location has one beside each snapshot.
-              version:Int purpose time revision:Int64 cluster parent? locationMark?
+              version:Int purpose time revision:Int64 cluster clusterUID? parent? locationMark?
               claims:[RecordedClaim] files:[RecordedFile] sets:[RecordedSet]
             RecordedClaim: The volume backup of a claim, or why there is none.
               namespace name uid backup? place? missing? isExempt:Bool
@@ -108,7 +108,7 @@ extension MessageSchema {
               name commit
             RecoveryFile: All that a blank machine needs to become the cluster.
               version:Int time location encryptionKey? credentials:StringMap flags:[String]
-              files:[FlagFile]
+              files:[FlagFile] cluster? clusterUID?
             FlagFile: The content, in base64, of a file that a flag names after a prefix.
               flag prefix content
             TimeRange: A period in which every moment can be restored.
