@@ -259,6 +259,12 @@ package actor BackupSupervisor {
         status[optional: \.errors] = errors.isEmpty ? nil : errors
         let result: BackupV1alpha1.DrillResult? = drillResult
         if let result { status.lastDrill = result }
+        // A drill proves nothing of another location. One of an earlier release does not name its own.
+        if let location = running?.resolved.policy.location, !status.lastDrill.time.isEmpty {
+            if status.lastDrill.location.isEmpty { status.lastDrill.location = location }
+            if status.lastDrill.location != location { status.json["lastDrill"] = nil }
+        }
+        status[optional: \.awaitsVolumes] = report?.awaitsVolumes == true ? true : nil
         object.status = status
         policy.value = object.json
         if try await store.save([policy]), drillResult?.json == result?.json { drillResult = nil }
@@ -279,6 +285,7 @@ package actor BackupSupervisor {
             else { continue }
             let location: String = running.service.settings.location
             var result = BackupV1alpha1.DrillResult(.emptyObject)
+            result.location = running.resolved.policy.location
             // Retention may remove a snapshot while it is being read.
             for _ in 0..<2 where !result.passed {
                 do {

@@ -192,6 +192,7 @@ extension ObjectSchema {
             Field(3, "lastSnapshotRevision", .int64, "The revision of that snapshot."),
             Field(4, "lastDrill", .object(backupDrillResult), "The result of the last drill."),
             Field(5, "errors", .list(.text), "What fails now."),
+            Field(6, "awaitsVolumes", .boolean, "Whether the scheduled backup is waiting for its volumes."),
         ])
 
     private static let backupDrillResult: ObjectSchema = ObjectSchema(
@@ -200,5 +201,6 @@ extension ObjectSchema {
             Field(1, "time", .text, "When it ended."),
             Field(2, "passed", .boolean, "Whether the backup was restored and its hash matched."),
             Field(3, "message", .text, "What was restored, or the error."),
+            Field(4, "location", .text, "The location of the policy that was tried."),
         ])
 }
