@@ -145,7 +145,8 @@ package struct BackupPolicy: Sendable, Equatable {
         let due: Int64 = max(created, last.map { schedule.next(after: [$0], now: $0) } ?? 0)
         // A snapshot takes time, and so does the election of a leader.
         let grace: Int64 = min(max(schedule.next(after: [due], now: due) - due, 20_000), 600_000)
-        guard now - due > grace else { return found }
+        let wait: Int64 = status.awaitsVolumes ? schedule.volumeWait(at: due) : 0
+        guard now - due > grace + wait else { return found }
         let message: String =
             "backup is overdue: \(text.map { "the last good one is of \($0)" } ?? "there is none")."
             + " See the log of the store's leader; with --store-endpoints, servers take none"

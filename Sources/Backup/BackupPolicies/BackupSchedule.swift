@@ -32,6 +32,11 @@ package struct BackupSchedule: Sendable {
         return cron.next(after: last / 1_000).map { $0 * 1_000 } ?? .max
     }
 
+    /// For how long the run that is due at a moment waits for its volumes: half the period, from a minute to an hour.
+    package func volumeWait(at due: Int64) -> Int64 {
+        min(max((next(after: [due], now: due) - due) / 2, 60_000), 3_600_000)
+    }
+
     /// After so many failures in a row: 1 s, 2 s, 4 s, up to a minute or the interval.
     package func retryDelay(failures: Int) -> Int64 {
         Backoff(

@@ -29,6 +29,8 @@ struct BackupReport: Sendable, Equatable {
     var failures: [Job: Int] = [:]
     /// The errors of the jobs whose last attempt failed.
     var problems: [Job: String] = [:]
+    /// The scheduled backup that is due is waiting for its volumes.
+    var awaitsVolumes: Bool = false
     /// What `LocationAudit` has found.
     var findings: [String] = []
     var notices: [String: Notice] = [:]

@@ -28,6 +28,8 @@ final class Snapshotter {
     private var isIdle: Bool = false
     private var audit: LocationAudit = LocationAudit()
     private var retry: ContinuousClock.Instant = .now
+    /// Since when the run that is due has been waiting for its volumes.
+    private var waitingSince: ContinuousClock.Instant?
 
     init(_ service: BackupService, _ source: any ChangeSource) {
         self.service = service
@@ -58,6 +60,7 @@ final class Snapshotter {
         }
         guard isActive else {
             (due, failures, retry) = (nil, 0, .now)
+            noteWaiting(false)
             return
         }
         // Without a leader, this member's data may be stale.
@@ -85,9 +88,17 @@ final class Snapshotter {
         note(own)
         review(own, cluster, store)
         if try isDue(own, wanted, store) {
+            // As in `backup now`, the volumes go first, because the record names the backups that exist by then.
+            let late: [String] = wanted == nil && !own.isEmpty ? pendingClaims() : []
+            let waited: Duration = .now - (waitingSince ?? .now)
+            if !late.isEmpty, waited < .milliseconds(service.schedule.volumeWait(at: now)) {
+                noteWaiting(true)
+                retry = .now + min(max(waited / 10, .milliseconds(500)), .seconds(30))
+                return
+            }
             let name: SnapshotName = try take(cluster, store)
             do {
-                try record(name, .scheduled, since: nil, in: store)
+                try record(name, .scheduled, since: nil, late: late, in: store)
             } catch {
                 // The snapshot restores all the same, and is listed as unknown.
                 service.log.warning(
@@ -99,9 +110,23 @@ final class Snapshotter {
             prune(own, cluster, store)
             review(own, cluster, store)
         }
+        noteWaiting(false)
         service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
         failures = 0
         service.succeeded(.snapshot)
+    }
+
+    /// The UIDs of the claims whose backup for the run that is due is under way.
+    private func pendingClaims() -> [String] {
+        guard let due, due <= BackupService.now else { return [] }
+        // The objects are saved even if the volumes cannot be listed.
+        let record: BackupRecord? = try? service.describe(at: BackupService.now / 1_000, since: due)
+        return (record?.claims ?? []).filter(\.isPending).map(\.uid)
+    }
+
+    private func noteWaiting(_ isWaiting: Bool) {
+        waitingSince = isWaiting ? waitingSince ?? .now : nil
+        service.report.withLock { $0.awaitsVolumes = isWaiting }
     }
 
     /// Answers `keelson backup now`, `list` and `prune`. Any member may, also one that takes no scheduled snapshots.
@@ -152,10 +177,13 @@ final class Snapshotter {
 
     private func record(
         _ snapshot: SnapshotName, _ purpose: BackupRecord.Purpose, since: Int64?,
-        in store: any BackupStore
+        late: [String] = [], in store: any BackupStore
     ) throws {
         guard var record = try service.describe(at: snapshot.milliseconds / 1_000, since: since)
         else { return }
+        for index in record.claims.indices where late.contains(record.claims[index].uid) {
+            record.claims[index].missing = "its backup of this run did not finish in time"
+        }
         record.version = BackupRecord.currentVersion
         record.purpose = purpose.rawValue
         record.time = ArchiveTime.text(snapshot.milliseconds)

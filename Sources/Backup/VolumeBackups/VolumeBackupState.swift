@@ -160,10 +160,23 @@ struct VolumeBackupState: Sendable {
         if let restored = annotation(Self.restoredAt).flatMap(Timestamp.seconds) {
             return min(next(after: restored), restored + 60)
         }
-        guard let last = annotation(VolumeKeys.lastBackup).flatMap(Timestamp.seconds) else {
-            return min(next(after: createdSeconds), createdSeconds + Self.firstBackupSeconds)
+        // Volumes are saved at the cluster's next run. They go on by themselves while its snapshots fail.
+        let run: Int64? = Timestamp.seconds(policy.object.status.lastSnapshotTime).map(next(after:))
+        func due(after seconds: Int64) -> Int64 {
+            run.flatMap { $0 > seconds ? $0 : nil } ?? next(after: seconds)
         }
-        return next(after: last)
+        guard let last = annotation(VolumeKeys.lastBackup).flatMap(Timestamp.seconds) else {
+            return min(due(after: createdSeconds), createdSeconds + Self.firstBackupSeconds)
+        }
+        return due(after: last)
+    }
+
+    /// Whether a backup that is due is being taken, or is about to be.
+    func isBackupUnderWay(isNodeReady: Bool) -> Bool {
+        guard isSupported, !isNew, annotation(VolumeKeys.error) == nil, let due = dueSeconds,
+            due <= nowSeconds
+        else { return false }
+        return isNodeReady || annotation(VolumeKeys.activity) != nil || nowSeconds - due < 30
     }
 
     /// What an operator has to act on.

@@ -34,6 +34,13 @@ extension VolumeService {
             if let found, entry.backup != nil {
                 (entry.uid, entry.place) = (found.claim.uid, found.location.place)
             }
+            if since != nil, entry.backup == nil, let state {
+                var isNodeReady: Bool = false
+                if recorder == nil, let node = VolumeBackupState.node(of: state.volume) {
+                    isNodeReady = try await Self.isReady(node, in: store)
+                }
+                if state.isBackupUnderWay(isNodeReady: isNodeReady) { entry.isPending = true }
+            }
             claims.append(entry)
         }
         guard recorder == nil else { return BackupRecord(claims: claims) }

@@ -101,7 +101,7 @@ extension MessageSchema {
               version:Int purpose time revision:Int64 cluster clusterUID? parent? locationMark?
               claims:[RecordedClaim] files:[RecordedFile] sets:[RecordedSet]
             RecordedClaim: The volume backup of a claim, or why there is none.
-              namespace name uid backup? place? missing? isExempt:Bool
+              namespace name uid backup? place? missing? isExempt:Bool isPending:Bool
             RecordedFile: An uploaded model or an imported image, as the digests of its pieces.
               name digests:[String] missing? isExempt:Bool isPending:Bool hasFailed:Bool
             RecordedSet: The commit of a ManifestSet.
