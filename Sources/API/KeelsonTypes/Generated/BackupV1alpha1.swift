@@ -53,6 +53,8 @@ package enum BackupV1alpha1 {
         package var lastDrill: BackupV1alpha1.DrillResult { get { json[view: "lastDrill"] } set { json[view: "lastDrill"] = newValue } }
         /// What fails now.
         package var errors: [String] { get { json[strings: "errors"] } set { json[strings: "errors"] = newValue } }
+        /// Whether the scheduled backup is waiting for its volumes.
+        package var awaitsVolumes: Bool { get { json[bool: "awaitsVolumes"] } set { json[bool: "awaitsVolumes"] = newValue } }
     }
 
     package struct Drill: JSONView {
@@ -73,6 +75,8 @@ package enum BackupV1alpha1 {
         package var passed: Bool { get { json[bool: "passed"] } set { json[bool: "passed"] = newValue } }
         /// What was restored, or the error.
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
+        /// The location of the policy that was tried.
+        package var location: String { get { json[string: "location"] } set { json[string: "location"] = newValue } }
     }
 
     package struct Retention: JSONView {

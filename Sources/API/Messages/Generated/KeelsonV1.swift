@@ -674,13 +674,14 @@ package enum KeelsonV1 {
     package struct BackupRecord: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(version: Int? = nil, purpose: String? = nil, time: String? = nil, revision: Int64? = nil, cluster: String? = nil, parent: String? = nil, locationMark: String? = nil, claims: [RecordedClaim]? = nil, files: [RecordedFile]? = nil, sets: [RecordedSet]? = nil) {
+        package init(version: Int? = nil, purpose: String? = nil, time: String? = nil, revision: Int64? = nil, cluster: String? = nil, clusterUID: String? = nil, parent: String? = nil, locationMark: String? = nil, claims: [RecordedClaim]? = nil, files: [RecordedFile]? = nil, sets: [RecordedSet]? = nil) {
             json = .emptyObject
             if let version { self.version = version }
             if let purpose { self.purpose = purpose }
             if let time { self.time = time }
             if let revision { self.revision = revision }
             if let cluster { self.cluster = cluster }
+            if let clusterUID { self.clusterUID = clusterUID }
             if let parent { self.parent = parent }
             if let locationMark { self.locationMark = locationMark }
             if let claims { self.claims = claims }
@@ -692,6 +693,7 @@ package enum KeelsonV1 {
         package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
         package var revision: Int64 { get { json[int64: "revision"] } set { json[int64: "revision"] = newValue } }
         package var cluster: String { get { json[string: "cluster"] } set { json[string: "cluster"] = newValue } }
+        package var clusterUID: String? { get { json[stringOrNil: "clusterUID"] } set { json[stringOrNil: "clusterUID"] = newValue } }
         package var parent: String? { get { json[stringOrNil: "parent"] } set { json[stringOrNil: "parent"] = newValue } }
         package var locationMark: String? { get { json[stringOrNil: "locationMark"] } set { json[stringOrNil: "locationMark"] = newValue } }
         package var claims: [RecordedClaim] { get { json[views: "claims"] } set { json[views: "claims"] = newValue } }
@@ -703,7 +705,7 @@ package enum KeelsonV1 {
     package struct RecordedClaim: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil) {
+        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil) {
             json = .emptyObject
             if let namespace { self.namespace = namespace }
             if let name { self.name = name }
@@ -712,6 +714,7 @@ package enum KeelsonV1 {
             if let place { self.place = place }
             if let missing { self.missing = missing }
             if let isExempt { self.isExempt = isExempt }
+            if let isPending { self.isPending = isPending }
         }
         package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
         package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
@@ -720,25 +723,28 @@ package enum KeelsonV1 {
         package var place: String? { get { json[stringOrNil: "place"] } set { json[stringOrNil: "place"] = newValue } }
         package var missing: String? { get { json[stringOrNil: "missing"] } set { json[stringOrNil: "missing"] = newValue } }
         package var isExempt: Bool { get { json[bool: "isExempt"] } set { json[bool: "isExempt"] = newValue } }
+        package var isPending: Bool { get { json[bool: "isPending"] } set { json[bool: "isPending"] = newValue } }
     }
 
     /// An uploaded model or an imported image, as the digests of its pieces.
     package struct RecordedFile: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(name: String? = nil, digests: [String]? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil) {
+        package init(name: String? = nil, digests: [String]? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil, hasFailed: Bool? = nil) {
             json = .emptyObject
             if let name { self.name = name }
             if let digests { self.digests = digests }
             if let missing { self.missing = missing }
             if let isExempt { self.isExempt = isExempt }
             if let isPending { self.isPending = isPending }
+            if let hasFailed { self.hasFailed = hasFailed }
         }
         package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
         package var digests: [String] { get { json[strings: "digests"] } set { json[strings: "digests"] = newValue } }
         package var missing: String? { get { json[stringOrNil: "missing"] } set { json[stringOrNil: "missing"] = newValue } }
         package var isExempt: Bool { get { json[bool: "isExempt"] } set { json[bool: "isExempt"] = newValue } }
         package var isPending: Bool { get { json[bool: "isPending"] } set { json[bool: "isPending"] = newValue } }
+        package var hasFailed: Bool { get { json[bool: "hasFailed"] } set { json[bool: "hasFailed"] = newValue } }
     }
 
     /// The commit of a ManifestSet.
@@ -758,7 +764,7 @@ package enum KeelsonV1 {
     package struct RecoveryFile: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(version: Int? = nil, time: String? = nil, location: String? = nil, encryptionKey: String? = nil, credentials: StringMap? = nil, flags: [String]? = nil, files: [FlagFile]? = nil) {
+        package init(version: Int? = nil, time: String? = nil, location: String? = nil, encryptionKey: String? = nil, credentials: StringMap? = nil, flags: [String]? = nil, files: [FlagFile]? = nil, cluster: String? = nil, clusterUID: String? = nil) {
             json = .emptyObject
             if let version { self.version = version }
             if let time { self.time = time }
@@ -767,6 +773,8 @@ package enum KeelsonV1 {
             if let credentials { self.credentials = credentials }
             if let flags { self.flags = flags }
             if let files { self.files = files }
+            if let cluster { self.cluster = cluster }
+            if let clusterUID { self.clusterUID = clusterUID }
         }
         package var version: Int { get { json[int: "version"] } set { json[int: "version"] = newValue } }
         package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
@@ -775,6 +783,8 @@ package enum KeelsonV1 {
         package var credentials: StringMap { get { json[view: "credentials"] } set { json[view: "credentials"] = newValue } }
         package var flags: [String] { get { json[strings: "flags"] } set { json[strings: "flags"] = newValue } }
         package var files: [FlagFile] { get { json[views: "files"] } set { json[views: "files"] = newValue } }
+        package var cluster: String? { get { json[stringOrNil: "cluster"] } set { json[stringOrNil: "cluster"] = newValue } }
+        package var clusterUID: String? { get { json[stringOrNil: "clusterUID"] } set { json[stringOrNil: "clusterUID"] = newValue } }
     }
 
     /// The content, in base64, of a file that a flag names after a prefix.
@@ -1419,7 +1429,7 @@ package enum KeelsonV1 {
     package struct SavedImage: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(id: String? = nil, names: [String]? = nil, bytes: Int64? = nil, pieces: [String]? = nil, isSaved: Bool? = nil, refusal: String? = nil) {
+        package init(id: String? = nil, names: [String]? = nil, bytes: Int64? = nil, pieces: [String]? = nil, isSaved: Bool? = nil, refusal: String? = nil, failure: String? = nil) {
             json = .emptyObject
             if let id { self.id = id }
             if let names { self.names = names }
@@ -1427,6 +1437,7 @@ package enum KeelsonV1 {
             if let pieces { self.pieces = pieces }
             if let isSaved { self.isSaved = isSaved }
             if let refusal { self.refusal = refusal }
+            if let failure { self.failure = failure }
         }
         package var id: String { get { json[string: "id"] } set { json[string: "id"] = newValue } }
         package var names: [String] { get { json[strings: "names"] } set { json[strings: "names"] = newValue } }
@@ -1434,6 +1445,7 @@ package enum KeelsonV1 {
         package var pieces: [String] { get { json[strings: "pieces"] } set { json[strings: "pieces"] = newValue } }
         package var isSaved: Bool { get { json[bool: "isSaved"] } set { json[bool: "isSaved"] = newValue } }
         package var refusal: String? { get { json[stringOrNil: "refusal"] } set { json[stringOrNil: "refusal"] = newValue } }
+        package var failure: String? { get { json[stringOrNil: "failure"] } set { json[stringOrNil: "failure"] = newValue } }
     }
 
     /// The response to `GET` and `PUT` of an upload.

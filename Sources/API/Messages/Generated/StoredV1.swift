@@ -143,6 +143,25 @@ package enum StoredV1 {
         package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
     }
 
+    /// A backup directory that has too little room for the retention of volumes.
+    package struct SpaceShortage: JSONView, Equatable {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        package init(location: String? = nil, bytesMax: Int64? = nil, percent: Int? = nil, trimmedClaim: String? = nil, trimmedSeconds: Int64? = nil) {
+            json = .emptyObject
+            if let location { self.location = location }
+            if let bytesMax { self.bytesMax = bytesMax }
+            if let percent { self.percent = percent }
+            if let trimmedClaim { self.trimmedClaim = trimmedClaim }
+            if let trimmedSeconds { self.trimmedSeconds = trimmedSeconds }
+        }
+        package var location: String { get { json[string: "location"] } set { json[string: "location"] = newValue } }
+        package var bytesMax: Int64 { get { json[int64: "bytesMax"] } set { json[int64: "bytesMax"] = newValue } }
+        package var percent: Int { get { json[int: "percent"] } set { json[int: "percent"] = newValue } }
+        package var trimmedClaim: String? { get { json[stringOrNil: "trimmedClaim"] } set { json[stringOrNil: "trimmedClaim"] = newValue } }
+        package var trimmedSeconds: Int64 { get { json[int64: "trimmedSeconds"] } set { json[int64: "trimmedSeconds"] = newValue } }
+    }
+
     /// Digests of what the last recovery file holds.
     package struct RecoveryStamp: JSONView, Equatable {
         package var json: JSON
