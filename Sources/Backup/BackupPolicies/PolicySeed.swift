@@ -102,8 +102,10 @@ package struct PolicySeed: Sendable {
             var stored: StoredDocument = try await store.document(BackupSecret.key(name))
             var secret = CoreV1.Secret(filled(stored.value, [], nowSeconds))
             // A key that cannot be parsed opens nothing, and is replaced.
-            let restored: BackupKeys? = secret.data[BackupSecret.encryptionKey].flatMap(Base64.decode)
-                .flatMap { try? BackupKeys(parsing: $0, path: name) }
+            let restored: BackupKeys? = secret.data[BackupSecret.encryptionKey].flatMap(
+                Base64.decode
+            )
+            .flatMap { try? BackupKeys(parsing: $0, path: name) }
             let merged: BackupKeys = (restored ?? BackupKeys()).adding(recoveredKeys)
             guard merged != restored else { return }
             if secret.data.isAbsent { secret.data = [:] }

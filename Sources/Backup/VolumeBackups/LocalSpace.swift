@@ -28,9 +28,11 @@ struct LocalSpace {
         -> StoredV1.SpaceShortage?
     {
         var shortage = StoredV1.SpaceShortage(
-            location: location, bytesMax: bytesMax, percent: Int(usedBytes * 100 / max(1, bytesMax)))
+            location: location, bytesMax: bytesMax, percent: Int(usedBytes * 100 / max(1, bytesMax))
+        )
         if let earlier, earlier.location == location, earlier.bytesMax == bytesMax,
-            earlier.trimmedClaim != nil, nowSeconds - earlier.trimmedSeconds < Self.trimReportSeconds
+            earlier.trimmedClaim != nil,
+            nowSeconds - earlier.trimmedSeconds < Self.trimReportSeconds
         {
             shortage.trimmedClaim = earlier.trimmedClaim
             shortage.trimmedSeconds = earlier.trimmedSeconds

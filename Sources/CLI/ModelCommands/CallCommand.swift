@@ -94,9 +94,11 @@ struct CallCommand: ClusterCommand {
             )
         }
         if let file = scoring.file {
+            let seconds: Int = deployment.spec[optional: \.timeoutSeconds]?.count ?? 0
             return try scoring.run(
                 file, on: served, model: model,
-                revision: revision ?? deployment.status[optional: \.latestReadyRevision])
+                revision: revision ?? deployment.status[optional: \.latestReadyRevision],
+                timeout: seconds > 0 ? Duration.seconds(seconds) : nil)
         }
         do {
             try print(served, target, body)

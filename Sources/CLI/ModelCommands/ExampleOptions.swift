@@ -28,7 +28,7 @@ struct ExampleOptions: ParsableArguments {
     var maxChanged: String?
     @Option(
         help: ArgumentHelp(
-            "How far a number or a probability may move and count as unchanged (default: 1, or 0.001 with --max-changed 0).",
+            "How far a number or a probability may move and count as unchanged (default: 1 for a number and 25 for a probability, or 0.001 with --max-changed 0).",
             valueName: "percent"))
     var tolerance: String?
     @Option(

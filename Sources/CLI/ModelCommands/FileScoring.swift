@@ -11,7 +11,6 @@ internal import ResourceModel
 
 /// `model call --file`: sends a file in batches, and writes each row's answer beside its ID columns.
 struct FileScoring: ParsableArguments {
-    private static let batchBytes: ClosedRange<Int> = 256...(1 << 20)
     /// How long a batch is repeated while the model is rate-limited or has no replica.
     private static let retryTime: Duration = .seconds(120)
 
@@ -63,7 +62,9 @@ struct FileScoring: ParsableArguments {
     }
 
     /// - Parameter revision: the one that answers all rows, even if a rollout begins meanwhile.
-    func run(_ path: String, on served: ServedModel, model: String, revision: String?) throws {
+    func run(
+        _ path: String, on served: ServedModel, model: String, revision: String?, timeout: Duration?
+    ) throws {
         let rows = try RowFile(path, hasHeader: !noHeader, charset: charset)
         guard rows.format == .csv || type.isEmpty && !noHeader,
             rows.format != .parquet || charset == nil
@@ -77,7 +78,7 @@ struct FileScoring: ParsableArguments {
         }
         guard let output else {
             // A model must not steer the terminal.
-            return try score(rows, ask) {
+            return try score(rows, ask, timeout: timeout) {
                 Standard.write(
                     Standard.isTerminal ? $0.map { $0 == 0x0A ? $0 : max($0, 0x20) } : $0)
             }
@@ -93,7 +94,9 @@ struct FileScoring: ParsableArguments {
             draft, O_WRONLY | O_CREAT | O_TRUNC, mode: 0o666)
         // The error that stopped the scoring matters more than a draft that stays.
         defer { try? HostFiles.remove(draft) }
-        try score(rows, ask) { try HostFiles.write($0, to: target.number, path: draft) }
+        try score(rows, ask, timeout: timeout) {
+            try HostFiles.write($0, to: target.number, path: draft)
+        }
         try HostFiles.rename(draft, to: output)
     }
 
@@ -112,15 +115,15 @@ struct FileScoring: ParsableArguments {
     }
 
     private func score(
-        _ rows: RowFile, _ ask: (Bytes, Int) throws -> Bytes, write: (Bytes) throws -> Void
+        _ rows: RowFile, _ ask: (Bytes, Int) throws -> Bytes, timeout: Duration?,
+        write: (Bytes) throws -> Void
     ) throws {
         var progress = ScoringProgress(isShown: output != nil || !Standard.isTerminal)
         defer { progress.clear() }
-        var size: Int = Self.batchBytes.lowerBound
+        var size = BatchSize(timeout: timeout)
         var count: Int = 0
-        var fastest: Duration = .seconds(2)
         var first: ServingV1.ScoredBatch?
-        while let body = try rows.next(bytes: size) {
+        while let body = try rows.next(bytes: size.bytes) {
             let start: ContinuousClock.Instant = .now
             let response: Bytes = try ask(body, count)
             // The message covers what is no JSON.
@@ -144,15 +147,7 @@ struct FileScoring: ParsableArguments {
             try write(Bytes(response[(end + 1)...]))
             count += batch.rows
             progress.show(rows: count, percent: rows.percent)
-            // Other clients wait behind a batch, so its rows should add half a second to a round trip.
-            let elapsed: Duration = start.duration(to: .now)
-            fastest = min(fastest, elapsed)
-            let factor: Double = min(
-                8, (fastest + Duration.milliseconds(500)) / elapsed,
-                Double(8 << 20) / Double(response.count))
-            size = min(
-                Self.batchBytes.upperBound,
-                max(Self.batchBytes.lowerBound, Int(Double(size) * factor)))
+            size.record(elapsed: start.duration(to: .now), responseBytes: response.count)
         }
         guard count > 0 else { throw CommandFailure("\(file ?? "") has no rows") }
         progress.clear()

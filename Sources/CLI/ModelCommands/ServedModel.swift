@@ -81,6 +81,7 @@ struct ServedModel {
         defer { line?.end() }
         let deadline: ContinuousClock.Instant = .now + waitTimeout
         var failingSince: ContinuousClock.Instant?
+        var step: String?
         while ContinuousClock.now < deadline {
             var seen: ModelsV1alpha1.ModelDeployment = .absent
             // Time alone can decide, so the watch ends every few seconds.
@@ -90,9 +91,10 @@ struct ServedModel {
                 seen.json = object
                 guard case .waiting(let text) = ModelFindings.progress(object) else { return true }
                 if Self.failure(of: seen).exitCode != nil { return true }
-                line?.show(PlainText.line(text))
+                line?.show(PlainText.line(ModelFindings.isStarting(object) ? step ?? text : text))
                 return false
             }
+            if isSaid, ModelFindings.isStarting(seen.json) { step = latestStep(of: seen) ?? step }
             let failure: ModelsV1alpha1.FailureInfo = Self.failure(of: seen)
             failingSince = failure.isAbsent ? nil : failingSince ?? .now
             let lasted: Duration = failingSince?.duration(to: .now) ?? .zero
@@ -119,6 +121,23 @@ struct ServedModel {
         throw CommandFailure(
             "timed out; follow the rollout with: keelson rollout status modeldeployment/\(place.name)"
         )
+    }
+
+    /// What the new revision's replica is doing, from its log.
+    private func latestStep(of deployment: ModelsV1alpha1.ModelDeployment) -> String? {
+        // The command works without the steps, so it needs no permission for pods or their logs.
+        let pods: [JSON]? = try? session.list(
+            session.directory.kind(named: "pods"), namespace: place.namespace,
+            labels: "\(ModelAPI.revisionLabel)=\(deployment.status.latestCreatedRevision)"
+        ).items
+        guard let pod = pods?.first else { return nil }
+        var request = ClusterClient.Request(
+            "GET", "/api/v1/namespaces/\(place.namespace)/pods/\(pod.objectName)/log")
+        request.accept = "*/*"
+        request.query = [("container", "server"), ("tailLines", "20"), ("limitBytes", "20000")]
+        guard let log = try? session.client.bytes(request) else { return nil }
+        let lines: [Substring] = String(decoding: log, as: UTF8.self).split(separator: "\n")
+        return lines.last { $0.hasPrefix(PythonServer.stepPrefix) }.map { String($0) }
     }
 
     /// Absent unless the status is about the present spec.

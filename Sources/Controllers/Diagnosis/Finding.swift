@@ -73,6 +73,8 @@ package struct Finding: Sendable {
     /// When a request last succeeded, for a finding about failing requests.
     package var lastSuccess: WallTime?
     package var logSource: LogSource?
+    /// A workload whose owner is still waiting for it, so that its readiness probes are expected to fail.
+    package var startingWorkload: ObjectID?
 
     // The caller adds these to the findings that it prints.
     package var logLines: [String] = []

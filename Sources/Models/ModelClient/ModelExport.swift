@@ -68,9 +68,7 @@ package struct ModelExport {
                 stored.definition.schema.isAbsent ? environment.schema : stored.definition.schema
             source.example = environment.example
             // Another cluster has no earlier version from which to inherit the contract.
-            if spec.contract.isAbsent, environment.comparison.adapted {
-                spec.contract = environment.contract
-            }
+            if environment.comparison.adapted { spec.contract = environment.contract }
         }
         model = .init(
             ModelsV1alpha1.Model.named(stored.isAbsent ? live.name + "-1" : stored.name) {

@@ -151,7 +151,7 @@ extension ObjectSchema {
             ).keepingZero,
             Field(
                 13, "tolerancePercent", .number,
-                "How far a number or a probability may move and count as unchanged. Defaults to 1, or 0.001 if maxChangedPercent is 0."
+                "How far a number or a probability may move and count as unchanged. Defaults to 1 for a number and 25 for a probability, or 0.001 if maxChangedPercent is 0."
             ).keepingZero,
         ])
 

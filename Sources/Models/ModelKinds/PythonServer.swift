@@ -14,6 +14,8 @@ package enum PythonServer {
     package static let schemaBytesMax: Int = 80_000
     package static let examplePath: String = "/keelson/example"
     package static let baselinePath: String = "/keelson/baseline"
+    /// Begins each line of a replica's log that names a step of its start.
+    package static let stepPrefix: String = "Starting: "
     /// Of `spec.example.data` as a JSON string. All must fit in a ConfigMap's 1 MiB.
     package static let exampleBytesMax: Int = 450_000
     private static let baselineBytesMax: Int = 320_000

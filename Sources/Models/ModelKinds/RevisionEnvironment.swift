@@ -17,6 +17,8 @@ package struct RevisionEnvironment: ObjectView {
     private static let tokenKey: String = "KEELSON_TOKEN"
     private static let statedContractKey: String = "KEELSON_STATED_CONTRACT"
     private static let toleranceKey: String = "KEELSON_TOLERANCE_PERCENT"
+    private static let defaultToleranceKey: String = "KEELSON_DEFAULT_TOLERANCE"
+    private static let presentAnnotation: String = "models.keelson.dev/present-contract"
     private static let stableAnnotation: String = "models.keelson.dev/compared-with"
     private static let reportAnnotation: String = "models.keelson.dev/lock-problem"
     private static let workerAnnotation: String = "models.keelson.dev/worker-problem"
@@ -49,15 +51,23 @@ package struct RevisionEnvironment: ObjectView {
         json = map.json
     }
 
-    /// With the contract that the revision must keep, and the tolerance of its comparison.
+    /// With the contract that the revision must keep.
     /// - Parameter isStated: false for the stable revision's contract, whose breach the controller may allow.
     package func requiring(
-        _ contract: ModelsV1alpha1.ModelContract, isStated: Bool, tolerancePercent: Double
+        _ contract: ModelsV1alpha1.ModelContract, isStated: Bool, presentHash: String
     ) -> RevisionEnvironment {
         var map = CoreV1.ConfigMap(json)
         if !contract.isAbsent { Self.write(contract.json.encodedText, as: .contract, to: &map) }
         if isStated { map.data[Self.statedContractKey] = "true" }
-        map.data[Self.toleranceKey] = String(tolerancePercent)
+        map.metadata.annotations[Self.presentAnnotation] = presentHash
+        return RevisionEnvironment(map.json)
+    }
+
+    /// With the tolerance of its comparison.
+    package func tolerating(percent: Double, isDefault: Bool) -> RevisionEnvironment {
+        var map = CoreV1.ConfigMap(json)
+        map.data[Self.toleranceKey] = String(percent)
+        map.data[Self.defaultToleranceKey] = String(isDefault)
         return RevisionEnvironment(map.json)
     }
 
@@ -86,6 +96,10 @@ package struct RevisionEnvironment: ObjectView {
     }
     /// Nil for a revision of an earlier release.
     package var tolerancePercent: Double? { data[Self.toleranceKey].flatMap { Double($0) } }
+    /// Nil for a revision of an earlier release.
+    package var hasDefaultTolerance: Bool? { data[Self.defaultToleranceKey].map { $0 == "true" } }
+    /// Identifies the contract that the deployment had when this revision was checked.
+    package var presentContractHash: String? { annotation(Self.presentAnnotation) }
     package var example: ModelsV1alpha1.ModelRows {
         ModelsV1alpha1.ModelExample(Self.parse(text(of: .example))).rows
     }
@@ -142,6 +156,31 @@ package struct RevisionEnvironment: ObjectView {
             $0.data[Self.comparisonKey] = report.comparison.json.encodedText
             $0.data.json[Self.previousLockKey] = .null
             $0.metadata.annotations.json[Self.reportAnnotation] = .null
+        }
+    }
+
+    /// Starts the revision's checks again.
+    package func patch(becoming new: RevisionEnvironment) -> JSON {
+        patch { map in
+            for entry in data.entries { map.data.json[entry.key] = .null }
+            for entry in new.data.entries { map.data[entry.key] = entry.value }
+            for key in [
+                Self.stableAnnotation, Self.presentAnnotation, Self.reportAnnotation,
+                Self.workerAnnotation,
+            ] {
+                map.metadata.annotations.json[key] = new.annotation(key).map(JSON.string) ?? .null
+            }
+        }
+    }
+
+    /// The contract no longer counts as stated, because the server may refuse to start under a stated one.
+    package func patch(adaptedTo contract: ModelsV1alpha1.ModelContract) -> JSON {
+        var found: ServingV1.Comparison = comparison
+        found.adapted = true
+        return patch(replacing: [.contract: contract.json.encodedText]) {
+            $0.data[Self.comparisonKey] = found.json.encodedText
+            $0.data.json[Self.statedContractKey] = .null
+            $0.metadata.annotations.json[Self.presentAnnotation] = .null
         }
     }
 

@@ -10,8 +10,11 @@ package enum ModelFindings {
         case modelDeleted = "ModelDeleted"
         case modelNotLoaded = "ModelNotLoaded"
         case rolledBack = "RolledBack"
+        case starting = "Starting"
     }
 
+    /// Of the condition ModelLoaded, while a new revision's Python server prepares to listen.
+    package static let startingReason: String = Reason.starting.rawValue
     package static let kind: String = "ModelDeployment"
 
     package static var rules: DiagnosisRules {
@@ -29,6 +32,11 @@ package enum ModelFindings {
             return (progress(object), ["Progressing", "Shadowing"].contains(phase))
         }
         return rules
+    }
+
+    package static func isStarting(_ object: JSON) -> Bool {
+        let model = ModelsV1alpha1.ModelDeployment(object)
+        return MetaV1.Condition(Conditions(model)["ModelLoaded"] ?? .null).reason == startingReason
     }
 
     package static func progress(_ object: JSON) -> Readiness.Progress {
@@ -85,6 +93,15 @@ package enum ModelFindings {
         {
             findings.append(
                 Finding(id, Finding.ReportedReason(rawValue: problem.reason), problem.message))
+        }
+        if isStarting(model.json) {
+            var finding = Finding(
+                id, Reason.starting, "is starting: it installs the model's packages and loads it")
+            finding.isNote = true
+            finding.startingWorkload = ObjectID(
+                "Deployment", model.namespace, model.status.latestCreatedRevision)
+            finding.nextCommand = "keelson logs " + id.arguments
+            findings.append(finding)
         }
         let failure: String = model.status.modelStatus.lastFailureInfo.message
         let ready = MetaV1.Condition(Conditions(model)["Ready"] ?? .null)

@@ -18,28 +18,35 @@ extension ModelRollout {
         deployment.spec.rollout.tolerancePercent ?? (changeLimit == 0 ? 0.001 : 1)
     }
 
-    func hasOtherTolerance(_ name: String) -> Bool {
-        environment(of: name)?.tolerancePercent ?? tolerancePercent != tolerancePercent
+    /// By default, a probability may move further than another number.
+    var hasDefaultTolerance: Bool {
+        deployment.spec.rollout.tolerancePercent == nil && changeLimit != 0
     }
 
-    /// Nil if there is none. Going back to a revision that has served needs no comparison.
+    func hasOtherTolerance(_ name: String) -> Bool {
+        guard let found = environment(of: name) else { return false }
+        return (found.tolerancePercent ?? tolerancePercent) != tolerancePercent
+            || (found.hasDefaultTolerance ?? hasDefaultTolerance) != hasDefaultTolerance
+    }
+
+    /// Nil if there is none. An undo must not wait for the revision that it is to replace.
     func revisionToCompare(with name: String) -> String? {
-        let entry: Resource? = observed[.controllerRevision][ObjectKey(deployment.namespace, name)]
-        let hasServed: Bool =
-            entry?.annotation(ModelDeploymentPlanner.outcomeAnnotation) == "Promoted"
-        return hasServed || stable == name || deployment.spec.rollout.compare == false
+        isUndo(to: name) || stable == name || deployment.spec.rollout.compare == false
             ? nil : stable
     }
 
+    /// The fallback has a Deployment already, but without replicas.
+    private func isUnstarted(_ name: String) -> Bool { (revisions[name]?.replicas ?? 0) == 0 }
+
     func lacksBaseline(_ name: String) -> Bool {
-        revisions[name] == nil && revisionToCompare(with: name) != nil
-            && environment(of: name)?.hasBaseline == false
+        isUnstarted(name) && revisionToCompare(with: name) != nil
+            && environment(of: name)?.hasBaseline == false && environment(of: name)?.lock == nil
     }
 
     /// Keeps a replica of the stable revision until it has given its answers, or records why it cannot.
     /// - Returns: whether the new revision must wait.
     mutating func awaitBaseline(for revision: ModelRevision) -> Bool {
-        guard revisions[revision.name] == nil, let stable = revisionToCompare(with: revision.name),
+        guard isUnstarted(revision.name), let stable = revisionToCompare(with: revision.name),
             Self.awaitsLock(revision.name, revision.template, of: deployment, in: observed)
         else { return false }
         guard let own = environment(of: revision.name) else { return true }

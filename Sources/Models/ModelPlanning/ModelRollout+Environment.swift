@@ -28,48 +28,39 @@ extension ModelRollout {
         Self.environment(name, of: deployment, in: observed)
     }
 
-    var servingContract: ModelsV1alpha1.ModelContract {
-        stable.flatMap(environment(of:))?.contract ?? .absent
-    }
-
     /// It comes before the Deployment in a plan, so no pod starts from the ConfigMap of an earlier owner.
     mutating func prepareEnvironment(of revision: ModelRevision) {
         guard PythonServer.isUsed(by: CoreV1.PodTemplateSpec(revision.template).server.json) else {
             return
         }
         guard environment(of: revision.name) == nil else { return recordDefinition(of: revision) }
+        plan.append(.create(newEnvironment(of: revision, previousLock: nil).json))
+    }
+
+    /// - Parameter previousLock: what to try first, in place of the stable revision's lock.
+    func newEnvironment(of revision: ModelRevision, previousLock: String?) -> RevisionEnvironment {
         var definition: ModelsV1alpha1.ModelSpec = revision.model.definition
         if definition.example.isAbsent {
             definition.example =
                 ModelsV1alpha1.ModelDeploymentSpec(revision.pinnedSpec).example.rows
         }
-        let stated: ModelsV1alpha1.ModelContract = deployment.spec.contract
-        // The status still has the contract if someone has deleted the stable revision's ConfigMap.
-        let inherited: ModelsV1alpha1.ModelContract =
-            servingContract.isAbsent ? deployment.status.contract : servingContract
-        let new: RevisionEnvironment = RevisionEnvironment(
+        return RevisionEnvironment(
             childMetadata(revision.name), modules: settings.pythonModules(), definition: definition,
-            previousLock: stable.flatMap(environment(of:))?.lock,
+            previousLock: previousLock ?? stable.flatMap(environment(of:))?.lock,
             stable: revisionToCompare(with: revision.name)
         ).requiring(
-            stated.isAbsent ? inherited : stated, isStated: !stated.isAbsent,
-            tolerancePercent: tolerancePercent)
-        plan.append(.create(new.json))
+            requiredContract, isStated: !deployment.spec.contract.isAbsent,
+            presentHash: presentContractHash
+        ).tolerating(percent: tolerancePercent, isDefault: hasDefaultTolerance)
     }
 
-    /// Removes a ConfigMap that an earlier release left without a lock, or whose comparison is with another
-    /// revision or tolerance.
+    /// Removes a ConfigMap that an earlier release left without a lock.
     /// - Returns: whether it did, after which the revision is planned again.
     mutating func discardOutdatedEnvironment() -> Bool {
         guard let name = targetName, let old = environment(of: name),
-            !isBlocked || lastFailure.modelRevisionName != name || stable == nil
+            !isBlocked || lastFailure.modelRevisionName != name || stable == nil,
+            old.lock == nil, old.token == nil
         else { return false }
-        let hasOtherBaseline: Bool =
-            revisions[name] == nil
-            && revisionToCompare(with: name).map {
-                $0 != old.comparedRevision || hasOtherTolerance(name)
-            } == true
-        guard hasOtherBaseline || old.lock == nil && old.token == nil else { return false }
         if let present = revisions[name]?.resource {
             plan.append(.delete(present.reference, uid: present.uid, .background))
         }
@@ -92,6 +83,12 @@ extension ModelRollout {
         }
         if model.definition.schema.isAbsent, !found.schema.isAbsent { status.schema = found.schema }
         if status.json != model.status.json { plan.updateStatus(of: model, to: status.json) }
+    }
+
+    /// Whether the first replica of a new revision is installing its packages or loading its model.
+    func isStarting(_ name: String) -> Bool {
+        name != stable && environment(of: name) != nil
+            && pods(of: name).contains { $0.isActive && !$0.isReady && $0.phase == .running }
     }
 
     func readyPods(of name: String) -> [Pod] { pods(of: name).filter { $0.isActive && $0.isReady } }

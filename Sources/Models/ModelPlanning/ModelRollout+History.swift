@@ -32,9 +32,12 @@ extension ModelRollout {
         let next: Int = min(entries.last?.revision ?? 0, Int.max - 1) + 1
         for entry in entries {
             var patch: ControllerRevision = .absent
+            // An undo may still return to a revision that has served, and only differs from the stable one.
+            let hasFailed: Bool =
+                entry.name == revision.name && isBlocked
+                && (entry.annotation(key) == nil || lastFailure.reason != Self.comparisonReason)
             let outcome: String? =
-                entry.name == stable
-                ? "Promoted" : entry.name == revision.name && isBlocked ? "RolledBack" : nil
+                entry.name == stable ? "Promoted" : hasFailed ? "RolledBack" : nil
             if let outcome, entry.annotation(key) != outcome {
                 patch.metadata.annotations[key] = outcome
             }

@@ -136,6 +136,10 @@ extension ModelRollout {
             set("ModelLoaded", "Unknown", "Resolving", problem.message)
         } else if let progress = targetName.flatMap(download(of:)) {
             set("ModelLoaded", "Unknown", "Fetching", "Downloading \(progress)")
+        } else if let name = targetName, isStarting(name) {
+            set(
+                "ModelLoaded", "Unknown", ModelFindings.startingReason,
+                "A replica is installing the model's packages and loading it")
         } else {
             set("ModelLoaded", "Unknown", "Loading", "The model is being loaded")
         }

@@ -125,6 +125,7 @@ struct ModelRollout {
 
     mutating func step() {
         if adoptHistory() || recordLibraries() || discardOutdatedEnvironment() { return }
+        if updateReturningRevisions() { return }
         publishKeys()
         settleSupersededTrial()
         watchPromoted()
@@ -163,6 +164,7 @@ struct ModelRollout {
             recordHistory(of: revision)
         }
         if let seconds = scaling.recheckSeconds { plan.append(.requeue(afterSeconds: seconds)) }
+        tellOfChangedContract()
         writeStatus()
     }
 

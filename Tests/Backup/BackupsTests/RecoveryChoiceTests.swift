@@ -35,7 +35,9 @@ import Testing
 
     @Test(arguments: [BackupRecord(clusterUID: "one"), BackupRecord(parent: "aa")])
     func `a restored cluster succeeds the one that wrote the file`(record: BackupRecord) throws {
-        let all = [cluster("aa", at: 100, revision: 50), cluster("bb", at: 200, revision: 9, record)]
+        let all = [
+            cluster("aa", at: 100, revision: 50), cluster("bb", at: 200, revision: 9, record),
+        ]
         #expect(try chosen(named, all) == "bb")
     }
 

@@ -171,6 +171,104 @@ import Testing
             RevisionEnvironment(loop.cluster.objects[environment] ?? .null).contract.json == stated)
     }
 
+    private func contract(_ names: String...) -> JSON {
+        ["inputs": .array(names.map { ["name": .string($0), "type": "number"] })]
+    }
+
+    /// Serves the file x, and then y with a wider contract.
+    /// - Returns: the ConfigMap of the first revision.
+    private mutating func serveTwo(fallbackSeconds: JSON) throws -> ObjectReference {
+        try serve("python", ["rollout": ["fallbackSeconds": fallbackSeconds]])
+        let (first, narrow, wide) = (environment, contract("a", "b"), contract("b", "a", "c"))
+        edit(first) { $0["data"]["KEELSON_CONTRACT_100"] = .string(narrow.encodedText) }
+        report()
+        edit(reference) { $0["spec"]["model"]["uri"] = "data:,y" }
+        edit(environment) {
+            $0["data"]["KEELSON_BASELINE_100"] = "{}"
+            $0["data"]["KEELSON_CONTRACT_100"] = .string(wide.encodedText)
+        }
+        report(lock: "a==2")
+        #expect(status["contract"] == wide)
+        edit(reference) { $0["spec"]["rollout"]["maxChangedPercent"] = 10 }
+        return first
+    }
+
+    private func inputs(of map: ObjectReference) -> [String] {
+        RevisionEnvironment(loop.cluster.objects[map] ?? .null).contract.inputs.map {
+            $0.name + ($0.optional ? "?" : "")
+        }
+    }
+
+    @Test(arguments: [0, 600] as [JSON])
+    mutating func `a file that has served before is compared again`(fallbackSeconds: JSON) throws {
+        let first = try serveTwo(fallbackSeconds: fallbackSeconds)
+        let fallback = status["fallback"]
+        edit(reference) { $0["spec"]["model"]["uri"] = "data:,x" }
+        #expect(environment == first && queries.first == "Baseline")
+        #expect(inputs(of: first) == ["b", "a", "c"])
+        #expect(
+            loop.cluster.objects[first]["data"]["KEELSON_PREVIOUS_LOCK"] == "# python 3.12\na==1")
+        edit(first) { $0["data"]["KEELSON_BASELINE_100"] = "{}" }
+        report(["rows": 4, "changed": 4])
+        #expect(status["rollout"]["phase"] == "RolledBack" && status["fallback"] == fallback)
+        let entry = loop.cluster.objects[ObjectReference(.controllerRevision, "a", first.name)]
+        #expect(
+            Resource(entry ?? .null).annotation(ModelDeploymentPlanner.outcomeAnnotation)
+                == "Promoted")
+    }
+
+    @Test(arguments: [0, 600] as [JSON])
+    mutating func `an undo and a fallback get the present contract without a comparison`(
+        fallbackSeconds: JSON
+    ) throws {
+        let first = try serveTwo(fallbackSeconds: fallbackSeconds)
+        #expect(inputs(of: first) == (fallbackSeconds == 0 ? ["a", "b"] : ["b", "a", "c?"]))
+        let rollback: JSON = ["to": .string(first.name), "from": .string(environment.name)]
+        edit(reference) {
+            $0["spec"]["model"]["uri"] = "data:,x"
+            $0["spec"]["rollback"] = rollback
+        }
+        #expect(status["latestReadyRevision"].stringValue == first.name)
+        #expect(inputs(of: first) == ["b", "a", "c?"])
+    }
+
+    @Test
+    func `a returning revision takes the order of classes, and keeps inputs that nobody sends`() {
+        func classes(_ inputs: JSON, _ names: JSON) -> ModelsV1alpha1.ModelContract {
+            var json = inputs
+            json["outputs"] = [["name": "predict_proba", "type": "number", "categories": names]]
+            return .init(json)
+        }
+        let own = classes(contract("a", "b"), ["no", "yes"])
+        let swapped = classes(contract("b", "a"), ["yes", "no"])
+        #expect(own.adapted(to: swapped, schema: .absent).json == swapped.json)
+        #expect(own.breaches(of: swapped).isEmpty)
+        let other = classes(contract("c", "b"), ["no", "maybe"])
+        #expect(own.adapted(to: other, schema: .absent).json == own.json)
+        #expect(
+            own.breaches(of: other) == [
+                "it needs the input a", "the output predict_proba has other classes",
+            ])
+    }
+
+    @Test mutating func `an upgrade does not retry a revision that its comparison has refused`()
+        throws
+    {
+        try serve("python", ["rollout": ["maxChangedPercent": 10]])
+        report()
+        edit(reference) { $0["spec"]["model"]["uri"] = "data:,y" }
+        edit(environment) { $0["data"]["KEELSON_BASELINE_100"] = "{}" }
+        report(["rows": 4, "changed": 1])
+        let pods = loop.cluster.all(.pod).map(\.uid)
+        for map in loop.cluster.all(ModelDeploymentPlanner.configMapKind) {
+            edit(map.reference) {
+                $0["data"]["KEELSON_DEFAULT_TOLERANCE"] = nil
+                $0["metadata"]["annotations"]["models.keelson.dev/present-contract"] = nil
+            }
+        }
+        #expect(ready == "False" && loop.cluster.all(.pod).map(\.uid) == pods)
+    }
+
     @Test mutating func `another tolerance repeats a comparison that has failed`() throws {
         try serve("python", ["rollout": ["maxChangedPercent": 0]])
         report()

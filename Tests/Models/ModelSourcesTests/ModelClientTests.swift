@@ -22,6 +22,23 @@ import Testing
         #expect(VersionChoice(spec, among: [first], for: .absent).model.name == name)
     }
 
+    @Test(arguments: [0.01, 2.6, 100])
+    func `batches grow however slow a call is`(seconds: Double) {
+        var size = BatchSize(timeout: nil)
+        for _ in 0..<4 { size.record(elapsed: .seconds(seconds), responseBytes: 100) }
+        #expect(size.bytes == 1 << 20)
+    }
+
+    @Test(arguments: [(0.001, 1), (1, 3), (2, 60)] as [(Double, Int)])
+    func `a batch of slow rows ends before the timeout`(secondsPerRow: Double, timeout: Int) {
+        var size = BatchSize(timeout: .seconds(timeout))
+        for _ in 0..<20 {
+            let elapsed = Duration.seconds(secondsPerRow * Double((size.bytes + 255) / 256))
+            #expect(elapsed < .seconds(timeout))
+            size.record(elapsed: elapsed, responseBytes: 100)
+        }
+    }
+
     @Test func `the limit of the flag holds for one version, and that of a manifest stays`() {
         var draft = DeploymentDraft(name: "m", format: "python")
         draft.changeLimit = 5

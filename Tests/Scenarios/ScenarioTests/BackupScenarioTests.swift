@@ -6,7 +6,9 @@ import Testing
 /// Backups, volumes, and the data of earlier releases.
 @Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct BackupScenarioTests {
-    @Test(arguments: ["Backup/recovery", "Backup/volumes", "Backup/recovery-file", "Backup/schedule"])
+    @Test(arguments: [
+        "Backup/recovery", "Backup/volumes", "Backup/recovery-file", "Backup/schedule",
+    ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test func `teams lose no committed row that is not reported`() throws {

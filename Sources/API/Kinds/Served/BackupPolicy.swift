@@ -192,7 +192,9 @@ extension ObjectSchema {
             Field(3, "lastSnapshotRevision", .int64, "The revision of that snapshot."),
             Field(4, "lastDrill", .object(backupDrillResult), "The result of the last drill."),
             Field(5, "errors", .list(.text), "What fails now."),
-            Field(6, "awaitsVolumes", .boolean, "Whether the scheduled backup is waiting for its volumes."),
+            Field(
+                6, "awaitsVolumes", .boolean,
+                "Whether the scheduled backup is waiting for its volumes."),
         ])
 
     private static let backupDrillResult: ObjectSchema = ObjectSchema(

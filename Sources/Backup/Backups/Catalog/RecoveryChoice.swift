@@ -51,7 +51,8 @@ package struct RecoveryChoice {
 
     /// For a file that does not name its cluster: the last one that had begun when it was written. If retention has
     /// removed all backups of that time, it is the first.
-    private static func author(of file: KeelsonV1.RecoveryFile, among sorted: [Timeline]) -> String {
+    private static func author(of file: KeelsonV1.RecoveryFile, among sorted: [Timeline]) -> String
+    {
         let written: Int64 = Timestamp.seconds(file.time) ?? 0
         return (sorted.last { $0.oldestMilliseconds / 1_000 <= written } ?? sorted[0]).cluster
     }

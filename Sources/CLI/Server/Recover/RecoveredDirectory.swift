@@ -159,7 +159,11 @@ struct RecoveredDirectory {
     ) throws -> (cluster: String?, notes: [String]) {
         let all: [(timeline: Timeline, record: BackupRecord?)] = try Timeline.all(in: store).map {
             // A record that cannot be read leaves its cluster unknown, which is refused where it matters.
-            ($0, $0.snapshots.reversed().lazy.compactMap { try? store.record(of: $0, keys: keys) }.first)
+            (
+                $0,
+                $0.snapshots.reversed().lazy.compactMap { try? store.record(of: $0, keys: keys) }
+                    .first
+            )
         }
         guard !all.isEmpty else { return (nil, []) }
         let location: String = store.path(of: "")

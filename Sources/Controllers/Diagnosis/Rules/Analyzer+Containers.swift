@@ -143,7 +143,9 @@ extension Analyzer {
         _ status: ContainerStatus, since start: WallTime?, of pod: Pod, _ workload: Workload
     ) -> Finding? {
         let container: Container = pod.spec.container(status.name)
-        guard let probe = container.readinessProbe else { return nil }
+        guard let probe = container.readinessProbe,
+            !snapshot.reported.contains(where: { $0.startingWorkload == workload.id })
+        else { return nil }
         let probed: Int = age(start) - probe.initialDelaySeconds.count
         var finding: Finding = probeFailure(.readinessProbe, probe, status, of: pod, workload)
         // Waiting does not help a wrong path or port, and a pod that was ready is no longer starting.

@@ -574,7 +574,7 @@ package enum ModelsV1alpha1 {
         package var compare: Bool? { get { json[boolOrNil: "compare"] } set { json[boolOrNil: "compare"] = newValue } }
         /// The share of the example's answers that may differ from the serving version's.
         package var maxChangedPercent: Int? { get { json[intOrNil: "maxChangedPercent"] } set { json[intOrNil: "maxChangedPercent"] = newValue } }
-        /// How far a number or a probability may move and count as unchanged. Defaults to 1, or 0.001 if maxChangedPercent is 0.
+        /// How far a number or a probability may move and count as unchanged. Defaults to 1 for a number and 25 for a probability, or 0.001 if maxChangedPercent is 0.
         package var tolerancePercent: Double? { get { json[number: "tolerancePercent"] } set { json[number: "tolerancePercent"] = newValue } }
     }
 
