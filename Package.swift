@@ -394,8 +394,9 @@ let dashboard: [Module] = [
 
 let cli: [Module] = [
     module(.cli, "CBuildInfo", .c),
-    module(.cli, "Server", .library, "CBuildInfo ClusterHost CommandSupport ModelContainers StoreCommands", release: "-Onone"),
+    module(.cli, "Server", .library, "CBuildInfo ClusterHost CommandSupport ModelContainers StoreCommands SystemdUnits", release: "-Onone"),
     module(.cli, "keelson", .executable, "Commands Server", release: "-Onone"),
+    module(.cli, "SystemdUnits", .library, "HostNetwork", release: "-Onone"),
     module(.cli, "Printing", .pure, "ResourceModel"),
     module(.cli, "Describing", .pure, "Objects", release: "-Onone"),
     module(
@@ -409,7 +410,7 @@ let cli: [Module] = [
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),
     module(.cli, "ModelCommands", .library, "CommandSupport KServe ModelClient StockServing", release: "-Onone"),
     module(.cli, "BackupCommands", .library, "BackupSource InstalledRecorder", release: "-Onone"),
-    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer HealthChecks", release: "-Onone"),
+    module(.cli, "ClusterCommands", .library, "BackupSource Containerd DashboardServer HealthChecks SystemdUnits", release: "-Onone"),
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",

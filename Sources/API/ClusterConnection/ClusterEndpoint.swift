@@ -18,6 +18,10 @@ package struct ClusterEndpoint: Sendable {
     package var namespace = "default"
     /// The name of the context in its file; empty without one.
     package var contextName = ""
+    /// The kubeconfig that defines that context, or else the first one; nil without one.
+    package var file: String?
+    /// The server's data directory, if `keelson up` added the context on this machine.
+    package var dataDirectory: String?
     /// Whether a token or password is configured, but not sent because the server has no TLS.
     package var withholdsCredentials: Bool = false
     /// Whether each response is logged, without headers or bodies, which may hold credentials.
@@ -29,6 +33,17 @@ package struct ClusterEndpoint: Sendable {
     package init(server: String) {
         let address = server.contains("://") ? server : "https://" + server
         self.server = String(address.reversed().drop { $0 == "/" }.reversed())
+    }
+
+    /// Whether a URL leads to the machine that uses it.
+    package static func isLoopback(_ url: String) -> Bool {
+        let place: String = ClusterEndpoint(server: url).place
+        return place == "localhost" || ["127.", "localhost:", "[::1]", "0.0.0.0"].contains(where: place.hasPrefix)
+    }
+
+    /// The file and the context, for messages; empty without a file.
+    package var source: String {
+        file.map { "kubeconfig \($0)" + (contextName.isEmpty ? "" : ", context \(contextName)") } ?? ""
     }
 
     /// The host and port, for messages.

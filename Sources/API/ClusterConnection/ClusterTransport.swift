@@ -25,7 +25,7 @@ public final class ClusterTransport: APITransport {
     ) throws {
         var overrides: Kubeconfig.Overrides = Kubeconfig.Overrides()
         overrides.context = context
-        endpoint = try Kubeconfig.load(kubeconfig, inCluster: .first)
+        endpoint = try Kubeconfig.load(kubeconfig, inCluster: .first, context: context)
             .access(overrides, readFile: Kubeconfig.read)
         self.onWarning = onWarning
         accept = "application/json"

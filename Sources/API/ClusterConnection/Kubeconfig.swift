@@ -17,10 +17,19 @@ package struct Kubeconfig: Sendable {
     private var clusters: [String: JSON] = [:]
     private var users: [String: JSON] = [:]
     private var contexts: [String: JSON] = [:]
+    /// By context, the file that defines it.
+    private var homes: [String: Home] = [:]
     /// The context that counts if none is asked for.
     package private(set) var currentContext = ""
     /// The files that were merged, in order; none for a pod's service account.
     package private(set) var files: [String] = []
+
+    /// A file with its own entries, which those of an earlier file may hide.
+    private struct Home: Sendable {
+        let path: String
+        var clusters: [String: JSON] = [:]
+        var users: [String: JSON] = [:]
+    }
 
     /// Knows no cluster.
     package init() {}
@@ -53,6 +62,10 @@ package struct Kubeconfig: Sendable {
         add(document["clusters"], "cluster", to: &clusters, folder)
         add(document["users"], "user", to: &users, folder)
         add(document["contexts"], "context", to: &contexts, folder)
+        var home = Home(path: path)
+        add(document["clusters"], "cluster", to: &home.clusters, folder)
+        add(document["users"], "user", to: &home.users, folder)
+        for name in contexts.keys where homes[name] == nil { homes[name] = home }
         if currentContext.isEmpty {
             currentContext = document["current-context"].stringValue ?? ""
         }
@@ -76,6 +89,38 @@ package struct Kubeconfig: Sendable {
             }
             known[name] = value
         }
+    }
+
+    /// The file of a context, if an earlier file gives the name of its cluster to another cluster.
+    /// kubectl would then send the context's requests to that other cluster.
+    package func fileWithHiddenCluster(ofContext name: String) -> String? {
+        guard let cluster = contexts[name]["cluster"].stringValue, let home = homes[name],
+            let own = home.clusters[cluster], own != clusters[cluster]
+        else { return nil }
+        return home.path
+    }
+
+    /// The cluster and the user of a context. A hidden cluster and its user come from the context's own file.
+    private func entries(ofContext name: String, _ overrides: Overrides) throws(Failure) -> (cluster: JSON?, user: JSON?) {
+        var (clusters, users): ([String: JSON], [String: JSON]) = (self.clusters, self.users)
+        if fileWithHiddenCluster(ofContext: name) != nil, let home = homes[name] {
+            clusters.merge(home.clusters) { _, own in own }
+            users.merge(home.users) { _, own in own }
+        }
+        return (
+            try Self.entry(overrides.cluster ?? contexts[name]["cluster"].stringValue, clusters, "cluster"),
+            try Self.entry(overrides.user ?? contexts[name]["user"].stringValue, users, "auth info")
+        )
+    }
+
+    /// The entries that a server keeps current in its data directory; nil unless this user can read them.
+    private static func serverEntries(in directory: String, _ readFile: FileReader) -> (cluster: JSON, user: JSON)? {
+        var live = Kubeconfig()
+        let path: String = directory + "/kubeconfig"
+        guard (try? live.merge(readFile(path), from: path, allowsPlugins: false)) != nil,
+            let cluster = live.clusters[AddedContext.serverCluster], let user = live.users[AddedContext.serverUser]
+        else { return nil }
+        return (cluster, user)
     }
 
     /// A part of a file.
@@ -137,9 +182,14 @@ package struct Kubeconfig: Sendable {
         guard context != nil || overrides.context == nil else {
             throw Failure(description: "context \"\(name)\" does not exist")
         }
-        let cluster = try Self.entry(
-            overrides.cluster ?? context["cluster"].stringValue, clusters, "cluster")
-        let user = try Self.entry(overrides.user ?? context["user"].stringValue, users, "auth info")
+        var (cluster, user): (JSON?, JSON?) = try entries(ofContext: name, overrides)
+        var dataDirectory: String?
+        if overrides.cluster == nil, let added = AddedContext(of: context),
+            added.isUnchanged(cluster: cluster, user: user), added.machine == AddedContext.machine(readFile)
+        {
+            dataDirectory = added.directory
+            if let live = Self.serverEntries(in: added.directory, readFile) { (cluster, user) = (live.cluster, live.user) }
+        }
         guard let server = overrides.server ?? cluster["server"].stringValue, !server.isEmpty else {
             throw Failure(
                 description: "no server is configured: pass a file with --kubeconfig or KUBECONFIG,"
@@ -155,6 +205,8 @@ package struct Kubeconfig: Sendable {
         // Another address may be that of a restored copy, whose requests must not reach the original.
         if overrides.server == nil, servers.contains(endpoint.server) { endpoint.servers = Set(servers).sorted() }
         endpoint.contextName = context == nil ? "" : name
+        endpoint.file = files.isEmpty ? nil : homes[name]?.path ?? files[0]
+        endpoint.dataDirectory = dataDirectory
         endpoint.namespace =
             Self.given(overrides.namespace, context["namespace"].stringValue) ?? "default"
         // With Go's clients the proxy looks names up, for which libcurl has a scheme of its own.

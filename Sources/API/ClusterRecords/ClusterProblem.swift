@@ -18,6 +18,7 @@ package struct ClusterProblem: Sendable {
         case upgradeFailed = "UpgradeFailed"
         case unservedObjects = "UnservedObjects"
         case privilegedPort = "PrivilegedPort"
+        case unitDisabled = "UnitDisabled"
         /// A warning: `keelson status` shows it and does not fail.
         case loopbackNetwork = "LoopbackNetwork"
     }
@@ -31,6 +32,17 @@ package struct ClusterProblem: Sendable {
         self.reason = reason
         self.message = message
         self.node = node
+    }
+
+    /// A machine whose systemd unit runs, but is not enabled.
+    /// - Parameter agent: its node; nil for the server that reports it.
+    package static func unitDisabled(agent: String?) -> ClusterProblem {
+        let role: String = agent == nil ? "server" : "agent"
+        return ClusterProblem(
+            .unitDisabled,
+            (agent.map { "agent \($0): " } ?? "")
+                + "the unit keelson-\(role) is not enabled, so it will not start at boot. "
+                + "On that machine, run: sudo keelson up --service \(role)", node: agent)
     }
 
     package var report: KeelsonV1.Problem {

@@ -13,6 +13,12 @@ package enum PEM {
         return (lines + ["-----END \(label)-----"]).joined(separator: "\n") + "\n"
     }
 
+    /// A private key in the form for a kubeconfig. Java's fabric8 client takes every key that is
+    /// labelled `PRIVATE KEY` for RSA, so an EC key is written as in SEC 1.
+    package static func kubeconfigKey(_ pem: String) throws(CertificateError) -> String {
+        try SigningKey(pem: pem).sec1PEM ?? pem
+    }
+
     /// The bytes of the first block with this label.
     /// - Throws: `.notPEM` if there is none.
     package static func bytes(_ label: String, in text: String) throws(CertificateError) -> Bytes {

@@ -59,6 +59,15 @@ final class SigningKey: @unchecked Sendable {
         }
     }
 
+    /// `EC PRIVATE KEY` (SEC 1, RFC 5915); nil unless the key is on P-256.
+    var sec1PEM: String? {
+        get throws(CertificateError) {
+            guard isOnP256 else { return nil }
+            return PEM.text(
+                "EC PRIVATE KEY", try unsafe Self.take { unsafe i2d_PrivateKey(key, &$0) })
+        }
+    }
+
     /// SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
     var publicInformation: Bytes {
         get throws(CertificateError) { try unsafe Self.take { unsafe i2d_PUBKEY(key, &$0) } }

@@ -56,7 +56,7 @@ package enum KubectlHandover {
         guard let null = try? HostFiles.open("/dev/null", O_RDWR) else { return refusal }
         var trial = Spawn(
             path: program, arguments: arguments, standard: Array(repeating: null.number, count: 3))
-        trial.environment = environment
+        trial.environment = connection(of: given).environment
         // A kubectl that cannot start leaves the refusal as it is.
         guard let process = try? withExtendedLifetime(null, { try trial.start() }),
             Spawn.wait(for: process) == 0
@@ -68,16 +68,37 @@ package enum KubectlHandover {
         Standard.variable(guardVariable) == nil ? Spawn.find("kubectl") : nil
     }
 
-    private static var environment: [String] {
+    /// The environment and the further flags that lead kubectl to the cluster that `keelson` would use.
+    private static func connection(of given: [String]) -> (environment: [String], flags: [String]) {
+        let words: [String] = Array(given.prefix { $0 != "--" })
+        func value(of flag: String) -> String? {
+            zip(words, words.dropFirst() + [""]).compactMap { word, next in
+                word == flag
+                    ? next
+                    : word.hasPrefix(flag + "=") ? String(word.dropFirst(flag.count + 1)) : nil
+            }.last.flatMap { $0.isEmpty ? nil : $0 }
+        }
+        let context: String? = value(of: "--context")
+        var flags: [String] = []
         var environment: [String: String] = ProcessInfo.processInfo.environment
         environment[guardVariable] = "1"
         // kubectl reports a file that cannot be read itself.
-        let files: [String] = (try? Kubeconfig.load(nil, inCluster: .last))?.files ?? []
+        let configuration: Kubeconfig =
+            (try? Kubeconfig.load(nil, inCluster: .last, context: context)) ?? Kubeconfig()
+        let files: [String] = configuration.files
         if Standard.variable("KUBECONFIG") == nil, let file = files.first {
             environment["KUBECONFIG"] = file
         }
+        let name: String = context ?? configuration.currentContext
+        if value(of: "--kubeconfig") == nil, ConnectionFlags.removed(from: words).first != "config",
+            let home = configuration.fileWithHiddenCluster(ofContext: name)
+        {
+            environment["KUBECONFIG"] = ([home] + files.filter { $0 != home }).joined(
+                separator: ":")
+            if context == nil { flags = ["--context=" + name] }
+        }
         environment["KUBECTL_APPLYSET"] = "true"
-        return environment.map { "\($0)=\($1)" }
+        return (environment.map { "\($0)=\($1)" }, flags)
     }
 
     private static func run(_ program: String, _ given: [String]) -> Never {
@@ -86,7 +107,8 @@ package enum KubectlHandover {
             Standard.complain(
                 "Warning: kubectl runs this command, and its --wait does not wait for readiness")
         }
-        var spawn = Spawn(path: program, arguments: ["kubectl"] + given)
+        let (environment, flags): ([String], [String]) = connection(of: given)
+        var spawn = Spawn(path: program, arguments: ["kubectl"] + flags + given)
         (spawn.environment, spawn.keepsSession) = (environment, true)
         Standard.complain("error: \(spawn.replaceThisProcess())")
         exit(1)

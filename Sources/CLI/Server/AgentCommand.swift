@@ -10,7 +10,7 @@ struct AgentCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "agent", abstract: "Run a worker node of a cluster in the foreground.")
 
-    @Argument(parsing: .captureForPassthrough)
+    @Argument(parsing: .captureForPassthrough, completion: FlagCompletion.of(.agent))
     var arguments: [String] = []
 
     func run() throws {

@@ -8,15 +8,19 @@ internal import HostNetwork
 internal import HostSystem
 internal import Runtimes
 internal import StoreCommands
+internal import SystemdUnits
 
-/// `keelson down`: stops what `keelson up` started. It deletes no data.
+/// `keelson down`: stops what `keelson up` started. Only `--delete` deletes data.
 struct DownCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "down", abstract: "Stop the cluster on this machine and its pods.",
         discussion: """
-            The data directory and the backups are kept; keelson up starts them again.
+            The data directory and the backups are kept; keelson up starts them again. \
+            The context that keelson up added leaves your kubeconfig.
 
             keelson down --purge
+            keelson down --cluster test --delete
+            keelson down --service
             """)
 
     @Option(
@@ -25,35 +29,107 @@ struct DownCommand: ParsableCommand {
     var dataDir: String?
     @Flag(help: "Also remove containerd and its pods, mounts, the bridge, routes and rules.")
     var purge: Bool = false
+    @Option(help: ArgumentHelp("Stop the cluster of keelson up --cluster.", valueName: "name"))
+    var cluster: String?
+    @Flag(help: "With --cluster: purge it, and delete its data and backups.")
+    var delete: Bool = false
+    @Flag(help: "Stop and disable the systemd unit. Its pods keep running without --purge.")
+    var service: Bool = false
+    @Argument(
+        help: "With --service: server, agent or store (default: the machine's role).",
+        completion: .list(SystemdUnit.allCases.map(\.rawValue)))
+    var role: String?
 
     /// After this time a server that ignores SIGTERM gets SIGKILL, which loses no data.
     private static let timeout: Duration = .seconds(120)
 
     func run() throws {
-        let path: String = DataDirectory(dataDir).path
-        let purges: Bool = purge
         do {
-            let wasRunning: Bool = try Self.stopServer(DataDirectory(path))
-            try runToEnd { try await Self.stopNode(DataDirectory(path).node, purges: purges) }
-            print(wasRunning ? "keelson has stopped" : "no server is running on \(path)")
-            // Other users cannot open its lock.
-            if !wasRunning, dataDir == nil,
-                let other = try? ServerLock.holder(of: DataDirectory(LocalStore.packagedDirectory)),
-                let unit = Self.unit(of: other.process)
-            {
-                print("\(unit) is running: systemctl stop \(unit) stops it")
+            guard [service, cluster != nil, dataDir != nil].count(where: { $0 }) <= 1 else {
+                throw LifecycleError("give only one of --service, --cluster and --data-dir")
             }
+            guard role == nil || service else {
+                throw LifecycleError("unexpected argument \"\(role ?? "")\"")
+            }
+            guard !delete || cluster != nil else {
+                throw LifecycleError("--delete needs --cluster")
+            }
+            if service { try stopService() } else { try stopInBackground() }
         } catch {
             StandardStream.error.offer("error: \(error)\n")
             throw ExitCode(1)
         }
     }
 
+    private func stopInBackground() throws {
+        let named: NamedCluster? = try cluster.map { try NamedCluster($0) }
+        let directory: DataDirectory = named?.directory ?? DataDirectory(dataDir)
+        let (node, purges): (String, Bool) = (directory.node, purge || delete)
+        let wasRunning: Bool = try Self.stopServer(directory)
+        try runToEnd { try await Self.stopNode(node, purges: purges) }
+        Self.stepAside(directory)
+        print(wasRunning ? "keelson has stopped" : "no server is running on \(directory.path)")
+        if let named, delete, HostFiles.isFolder(named.root) {
+            if let mount = try HostMounts.points(below: HostMounts.resolved(named.root)).first {
+                throw LifecycleError("the data is kept, because \(mount) is still mounted")
+            }
+            try HostFiles.removeTree(named.root)
+            print("deleted \(named.root)")
+        }
+        guard !wasRunning, dataDir == nil, named == nil else { return }
+        for unit in SystemdUnit.allCases where unit.state?.phase == .running {
+            print("\(unit.name) is running: sudo keelson down --service \(unit.rawValue) stops it")
+        }
+        for other in LocalStore.directories(ProcessInfo.processInfo.environment, kubeconfig: nil) {
+            // Other users cannot open its lock.
+            guard let holder = try? ServerLock.holder(of: DataDirectory(other)),
+                PackagedUnit(of: holder.process) == nil
+            else { continue }
+            print("a server is running on \(other): keelson down --data-dir \(other) stops it")
+        }
+    }
+
+    private func stopService() throws {
+        guard let unit = SystemdUnit(rawValue: role ?? ServiceUp.unitOfMachine().rawValue) else {
+            throw LifecycleError("invalid role \"\(role ?? "")\": expected server, agent or store")
+        }
+        guard !purge || unit != .store else {
+            throw LifecycleError("keelson-store has no pods: leave out --purge")
+        }
+        try ServiceLauncher.checkMachine()
+        guard let state = unit.state else {
+            throw LifecycleError("the unit \(unit.name) is not installed")
+        }
+        try unit.systemctl("disable")
+        try ServiceLauncher(unit).stop()
+        print(
+            "\(unit.name) \(state.phase == .stopped ? "is not running" : "has stopped"), and does not start at boot"
+        )
+        guard unit != .store else { return }
+        let flags: [String] = EnvironmentFile(HostFiles.text(unit.settingsFile) ?? "").flags
+        let directory: DataDirectory = try ServiceUp.dataDirectory(
+            in: state.command + flags, of: unit)
+        Self.stepAside(directory)
+        guard purge else { return print("Its pods keep running; --purge removes them.") }
+        try runToEnd { [node = directory.node] in try await Self.stopNode(node, purges: true) }
+    }
+
+    /// From now on, clients use the other clusters of the user's kubeconfig.
+    private static func stepAside(_ directory: DataDirectory) {
+        UserKubeconfig.withdraw(directory)
+        do {
+            try ServerLock.markStopped(directory)
+        } catch {
+            StandardStream.error.offer(
+                "warning: keelson may still choose the kubeconfig in \(directory.path): \(error)\n")
+        }
+    }
+
     private static func stopServer(_ directory: DataDirectory) throws -> Bool {
         guard let server = try ServerLock.holder(of: directory)?.process else { return false }
-        if let unit = unit(of: server) {
+        if let unit = PackagedUnit(of: server) {
             throw LifecycleError(
-                "systemd manages this server: first run systemctl stop \(unit)")
+                "systemd manages this server: run keelson down --service \(unit.rawValue)")
         }
         guard kill(server, SIGTERM) == 0 || errno == ESRCH else {
             throw LifecycleError("cannot stop process \(server): \(HostCalls.words(errno))")
@@ -64,15 +140,6 @@ struct DownCommand: ParsableCommand {
             usleep(20_000)
         }
         return true
-    }
-
-    /// The packaged unit that a process belongs to, which would restart it.
-    private static func unit(of process: Int32) -> String? {
-        let groups: [Substring] = (HostFiles.text("/proc/\(process)/cgroup") ?? "")
-            .split(separator: "\n")
-        return ["keelson-server", "keelson-agent"].first { unit in
-            groups.contains { $0.hasSuffix("/\(unit).service") }
-        }
     }
 
     private static func stopNode(_ directory: String, purges: Bool) async throws {

@@ -17,7 +17,7 @@ struct ServerCommand: ParsableCommand {
     static let wrongModeExitCode: Int32 = 3
 
     /// Everything: etcd's flags are read by the table that knows them.
-    @Argument(parsing: .captureForPassthrough)
+    @Argument(parsing: .captureForPassthrough, completion: FlagCompletion.of(.server))
     var arguments: [String] = []
 
     func run() throws {

@@ -28,21 +28,36 @@ enum ServerHelp {
         """
 
     static let up: String = """
-        Start a cluster on this machine, in the background.
+        Start a cluster on this machine, or join one.
 
-        Usage: keelson up [--data-dir DIR] [FLAGS OF keelson server]
+        Usage: keelson up [--cluster NAME | --data-dir DIR] [FLAGS OF keelson server]
+               keelson up --service [server|agent|store] [FLAGS OF THAT COMMAND]
 
         It runs containers with containerd where it can (root, containerd, runc, CNI plugins and
-        nftables). Otherwise it uses the process runtime, and says why.
+        nftables). Otherwise a server in the background uses the process runtime, and says why.
+        It adds a context to your kubeconfig, and selects it if none is selected.
 
-        These defaults differ from those of "keelson server":
+        In the background, until "keelson down" or a reboot:
+          --cluster NAME               A further cluster on free ports, with the context NAME
           --data-dir DIR               ~/.keelson/server; the log is DIR/server.log
           --backup-dir DIR             The data directory's path followed by -backups
           --pods-on-exit keep|stop     stop
 
+        As a systemd service, where Keelson is installed:
+          --service [ROLE]             Enable and start the unit, and wait until its node is ready
+                                       (default: the machine's role, or server). The unit remembers
+                                       each flag until you give it again, except for actions such
+                                       as --restore-from and --force-new-cluster
+          --env NAME[=VALUE]           Remember a variable too; may be repeated. Those of a proxy,
+                                       and AWS_* beside an s3:// location, are taken by themselves
+          --unset NAME                 Forget a flag or a variable; may be repeated
+          --reset                      Forget all earlier flags
+          --restart                    Restart the unit even if its flags are the same
+
         Example:
           keelson up
-          keelson create deployment nginx --image=nginx
-          keelson down
+          keelson up --cluster test
+          keelson up --service
+          keelson up --service agent --join https://10.0.0.1:6443 --token TOKEN
         """
 }

@@ -16,7 +16,7 @@ struct StoreCommand: ParsableCommand {
         commandName: "store", abstract: "Run a store member that speaks the etcd v3 API, or one of its tools.")
 
     /// Everything: etcd's flags are read by the table that knows them.
-    @Argument(parsing: .captureForPassthrough)
+    @Argument(parsing: .captureForPassthrough, completion: FlagCompletion.of(.store))
     var arguments: [String] = []
 
     func run() { Self.run(arguments, isCalledAsEtcd: false) }

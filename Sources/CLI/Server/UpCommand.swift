@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BackupPolicies
 internal import ClusterHost
 internal import Containerd
+internal import EtcdClient
 internal import EtcdServer
 internal import FoundationEssentials
 internal import Glibc
@@ -9,15 +10,16 @@ internal import HostNetwork
 internal import HostSystem
 internal import MachineChecks
 internal import Runtimes
+internal import SystemdUnits
 
 // SAFETY: `open` and `waitpid` are given a string and a variable that outlive the calls.
 
-/// `keelson up`: a server in the background, with the best runtime that the machine allows.
+/// `keelson up`: a server in the background, with the best runtime that the machine allows. `ServiceUp` has `--service`.
 struct UpCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "up", abstract: "Start a cluster on this machine, in the background.")
+        commandName: "up", abstract: "Start a cluster on this machine, or join one.")
 
-    @Argument(parsing: .captureForPassthrough)
+    @Argument(parsing: .captureForPassthrough, completion: FlagCompletion.of(.up))
     var arguments: [String] = []
 
     private static let timeout: Duration = .seconds(300)
@@ -33,7 +35,10 @@ struct UpCommand: ParsableCommand {
             return print(ServerHelp.up)
         }
         do {
-            try start()
+            let request: ServiceRequest? = try ServiceRequest(
+                arguments, environment: ProcessInfo.processInfo.environment,
+                directory: FileManager.default.currentDirectoryPath)
+            if let request { try ServiceUp.run(request) } else { try start() }
         } catch let error where !(error is ExitCode) {
             StandardStream.error.offer("error: \(error)\n")
             throw ExitCode(1)
@@ -42,7 +47,19 @@ struct UpCommand: ParsableCommand {
 
     private func start() throws {
         let (values, rest): ([String: String], [String]) = try OwnFlags.take(
-            ["data-dir"], from: arguments)
+            // Beside --restore-from, --cluster is the earlier spelling of --from-cluster.
+            ["data-dir"]
+                + (OwnFlags.names(arguments, [:]).contains("restore-from") ? [] : ["cluster"]),
+            from: arguments)
+        let named: NamedCluster? = try values["cluster"].map { try NamedCluster($0) }
+        guard named == nil || values["data-dir"] == nil else {
+            throw LifecycleError("give --cluster or --data-dir, not both")
+        }
+        if let flag = OwnFlags.names(rest, [:]).intersection(["env", "unset", "reset", "restart"])
+            .min()
+        {
+            throw LifecycleError("--\(flag) needs --service")
+        }
         guard values["data-dir"] != "" else { throw LifecycleError("--data-dir is empty") }
         guard OwnFlags.names(rest, [:]).isDisjoint(with: ["config", "default-config"]) else {
             throw LifecycleError(
@@ -52,7 +69,8 @@ struct UpCommand: ParsableCommand {
         guard !rest.contains("--check") else {
             throw LifecycleError("--check is a flag of keelson server")
         }
-        let directory: DataDirectory = DataDirectory(values["data-dir"])
+        let directory: DataDirectory = named?.directory ?? DataDirectory(values["data-dir"])
+        if let named { try UserKubeconfig(for: directory)?.checkIsFree(named.name) }
         if let running = try ServerLock.holder(of: directory) {
             let words: [String] = (HostFiles.text("/proc/\(running.process)/cmdline") ?? "").split(
                 separator: "\0", omittingEmptySubsequences: false
@@ -62,7 +80,8 @@ struct UpCommand: ParsableCommand {
                     "keelson is already running with other flags, so nothing was changed: run keelson down first"
                 )
             }
-            return print("keelson is already running as process \(running.process)")
+            print("keelson is already running as process \(running.process)")
+            return Self.addContext(of: directory, named)
         }
         let isNew: Bool = HostFiles.status(directory.path + "/kubeconfig") == nil
         try FileManager.default.createDirectory(
@@ -75,6 +94,7 @@ struct UpCommand: ParsableCommand {
         let given: Set<String> = OwnFlags.names(rest, ProcessInfo.processInfo.environment)
         var flags: [String] = ["--data-dir", directory.path, "--pods-on-exit", "stop"]
         flags += ["--default-backup-dir", directory.backups] + rest
+        if named != nil, !given.contains("api-listen") { flags += ["--api-listen", "127.0.0.1:0"] }
         var usesContainerd: Bool =
             given.contains("container-runtime-endpoint")
             || (try? OwnFlags.take(["runtime"], from: rest))?.values["runtime"] == "containerd"
@@ -100,6 +120,11 @@ struct UpCommand: ParsableCommand {
         switch outcome {
         case .failed(let exitCode, let log):
             StandardStream.error.offer("error: keelson did not start: \(Self.reason(in: log))\n")
+            if SystemdUnit.server.state?.phase == .running {
+                StandardStream.error.offer(
+                    "keelson-server is running on this machine. To start a further cluster, run: keelson up --cluster NAME\n"
+                )
+            }
             throw ExitCode(exitCode)
         case .ready(let url):
             for warning in usesContainerd ? FirewallInspection.problems().map(\.message) : [] {
@@ -115,7 +140,9 @@ struct UpCommand: ParsableCommand {
                     "warning: this server takes no backups; \(ExternalStore.backupAdvice)\n")
             }
             print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
+            print("It runs in the background, and does not start at boot.")
             print("kubeconfig: \(directory.path)/kubeconfig")
+            Self.addContext(of: directory, named)
             print("log:        \(directory.log)")
             if isNew, !RecoveredDirectory(directory.path).isRecovered,
                 !given.contains(where: { flag in
@@ -132,6 +159,17 @@ struct UpCommand: ParsableCommand {
                 print("If the cluster has other servers, they join again: keelson token create")
             }
         }
+    }
+
+    private static func addContext(of directory: DataDirectory, _ named: NamedCluster?) {
+        let own: String =
+            directory.path == DataDirectory(nil).path
+            ? "local" : URL(filePath: directory.path).lastPathComponent
+        // Without a current context, commands go to the installed server. They must not move to this cluster.
+        let isInstalled: Bool =
+            HostFiles.status(LocalStore.packagedDirectory + "/kubeconfig") != nil
+        UserKubeconfig.announce(
+            directory, as: named?.name ?? "keelson-" + own, maySelect: !isInstalled)
     }
 
     private static func obstacle(_ directory: DataDirectory) -> String? {
@@ -172,14 +210,13 @@ struct UpCommand: ParsableCommand {
 
     /// The reason of the fatal line, or else the end of the log.
     private static func reason(in log: String) -> String {
-        let lines: [Substring] = log.split(separator: "\n")
-        guard let line = lines.last(where: { $0.contains(" fatal ") }),
-            let mark = line.firstRange(of: " reason=\""), line.hasSuffix("\"")
+        let lines: [String] = log.split(separator: "\n").map(String.init)
+        guard !lines.isEmpty else { return "the server was killed" }
+        guard lines.contains(where: { $0.contains(" fatal ") }),
+            let reason = ServerLog.fatalReason(in: lines)
         else {
-            return lines.isEmpty
-                ? "the server was killed"
-                : String(lines.suffix(20).joined(separator: "\n").trimmingPrefix("error: "))
+            return String(lines.suffix(20).joined(separator: "\n").trimmingPrefix("error: "))
         }
-        return String(line[mark.upperBound...].dropLast()).replacing("\\\"", with: "\"")
+        return reason
     }
 }

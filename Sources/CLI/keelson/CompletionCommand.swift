@@ -19,7 +19,30 @@ struct CompletionCommand: ParsableCommand {
         guard let known = CompletionShell(rawValue: shell) else {
             throw Self.failure("unsupported shell type \"\(shell)\"")
         }
-        print(Keelson.completionScript(for: known))
+        print(Self.corrected(Keelson.completionScript(for: known), for: known))
+    }
+
+    /// ArgumentParser's scripts run the first word of the line, which fails for an alias. In fish 3, its way to
+    /// ask for the cursor's position replaces the word under the cursor.
+    private static func corrected(_ script: String, for shell: CompletionShell) -> String {
+        switch shell {
+        case .bash:
+            return script.replacing(
+                #""${COMP_WORDS[0]}" "${@}""#,
+                with: #"local -r program="${BASH_ALIASES[${COMP_WORDS[0]}]:-${COMP_WORDS[0]}}""# + "\n    "
+                    + #""${program%% *}" "${@}""#) + "\n" + #"""
+                for __keelson_alias in "${!BASH_ALIASES[@]}"; do
+                    case ${BASH_ALIASES[$__keelson_alias]} in
+                    keelson | */keelson) complete -o filenames -F _keelson "$__keelson_alias" ;;
+                    esac
+                done
+                unset __keelson_alias
+                """#
+        case .zsh:
+            return script.replacing(#"command_name="${words[1]}""#, with: #"command_name="${${aliases[${words[1]}]:-${words[1]}}%% *}""#)
+        default:
+            return script.replacing("(__keelson_tokens -tC)", with: #"(string length -- "$(commandline -ct)")"#)
+        }
     }
 
     private static func failure(_ message: String) -> ExitCode {

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import ClusterConnection
 package import ClusterPlanning
+internal import ClusterRecords
 internal import Diagnosis
 internal import DiagnosisClient
 internal import ProblemPlanning
@@ -21,9 +22,13 @@ extension ClusterHealth {
                 ObjectID("Resource", "", $0.key), ClusterReason.unreadable,
                 line: "API: cannot read \($0.key): \($0.value)")
         }
+        // The release that first reports a disabled unit has not caused that, and must not be rolled back for it.
+        let others: [Finding] = servers.others.filter {
+            $0.reason != ClusterProblem.Reason.unitDisabled.rawValue
+        }
         return ClusterHealth(
             storeProblems: servers.ofStore.map(\.headline),
-            problems: servers.others + unread + backups.findings + diagnosis.report.findings,
+            problems: others + unread + backups.findings + diagnosis.report.findings,
             impending: diagnosis.report.impending(in: diagnosis.reader.snapshot))
     }
 }

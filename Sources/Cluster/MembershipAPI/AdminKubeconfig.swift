@@ -22,6 +22,7 @@ struct AdminKubeconfig {
     ]
 
     func write(to files: ServerIdentity, log: Logger) throws {
+        let key: String = try PEM.kubeconfigKey(admin.key)
         try UserFile.withLock(on: [files.kubeconfigFile]) {
             var document: JSON = try Self.read(files.kubeconfigFile, log: log)
             let lastURL: String? = try PrivateFiles.read(files.kubeconfigURLFile)
@@ -39,7 +40,7 @@ struct AdminKubeconfig {
             Self.update("user", named: Self.user, in: &document) { user in
                 guard user == .emptyObject || user["client-certificate-data"] != nil else { return }
                 user["client-certificate-data"] = Self.data(admin.certificate)
-                user["client-key-data"] = Self.data(admin.key)
+                user["client-key-data"] = Self.data(key)
             }
             try UserFile.write(Bytes(Manifest.text(of: document).utf8), to: files.kubeconfigFile)
             if lastURL != serverURL {

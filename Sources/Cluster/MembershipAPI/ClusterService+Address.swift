@@ -17,6 +17,9 @@ extension ClusterService {
         var settled: String?
         while await Ticks.next(every: .seconds(2)) {
             if let outer = cluster.hooks.outerAddress?() { await move(to: outer, cluster) }
+            if let bridge = cluster.hooks.addressForPods() {
+                await cluster.certificates.cover(machine: [bridge])
+            }
             let address: String = cluster.way.address
             // What fails for lack of a quorum is tried again in the next round.
             if address != published, (try? await republish(from: published, cluster)) != nil {
@@ -35,6 +38,7 @@ extension ClusterService {
             nanoseconds: surroundings.monotonic(),
             staleAddresses: lines(body.staleAddresses, atMost: 4),
             componentProblems: lines(body.componentProblems, atMost: 25))
+        checkIn.isUnitDisabled = body.isUnitDisabled
         cluster.changing.withLock { state in
             checkIn.recorded = state.checkIns[node]?.recorded
             state.checkIns[node] = checkIn
@@ -48,6 +52,7 @@ extension ClusterService {
             problems += checkIn.componentProblems.map {
                 ClusterProblem(.componentFailing, "agent \(node): \($0)", node: node)
             }
+            if checkIn.isUnitDisabled { problems.append(.unitDisabled(agent: node)) }
             problems += checkIn.staleAddresses.map {
                 ClusterProblem(.staleAddress, "agent \(node): \($0)", node: node)
             }

@@ -169,6 +169,7 @@ extension ClusterService {
         }
         for text in cluster.hooks.componentProblems() { add(.componentFailing, text) }
         for text in cluster.hooks.staleAddresses() { add(.staleAddress, text) }
+        if cluster.hooks.isUnitDisabled() { found.append(.unitDisabled(agent: nil)) }
         found += agentProblems(cluster) + duplicateNodeProblems(cluster)
         for text in status?.duplicates ?? [] {
             add(

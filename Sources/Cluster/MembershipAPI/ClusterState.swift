@@ -37,6 +37,7 @@ final class ClusterState: Sendable {
         var nanoseconds: Int64
         var staleAddresses: [String]
         var componentProblems: [String]
+        var isUnitDisabled: Bool = false
         /// The hash of the last body that the store was found to agree with, and when.
         var recorded: (digest: Int, nanoseconds: Int64, needsTunnel: Bool)?
     }

@@ -95,6 +95,10 @@ package struct ClusterHooks: Sendable {
     package var privilegedPorts: @Sendable () -> (lowest: Int, remedy: String)? = { nil }
     /// For a server on all addresses, the one at which other machines reach it now.
     package var outerAddress: (@Sendable () -> String)?
+    /// For a server on loopback, the address at which its node relays pods to it.
+    package var addressForPods: @Sendable () -> [UInt8]? = { nil }
+    /// Whether the server runs as a systemd unit that will not start at boot.
+    package var isUnitDisabled: @Sendable () -> Bool = { false }
     /// Serves volume backups, with an administrator's access to the API.
     package var volumes:
         (@Sendable (VolumeCall, LocalTransport) async throws(APIFailure) -> [UInt8])?

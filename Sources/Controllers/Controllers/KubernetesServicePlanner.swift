@@ -41,9 +41,11 @@ struct KubernetesServicePlanner: Planner {
         guard CoreV1.Service(service.json).spec.clusterIP == clusterIP.stringValue else {
             return plan
         }
-        // No object announces a new address of the server.
-        plan.append(.requeue(afterSeconds: 5))
-        let addresses: [JSON] = Set([cluster.apiAddress()] + cluster.otherServers()).sorted().map {
+        // No object announces a new address of the server. On the pod network, loopback stands in only
+        // until the node has its bridge.
+        let own: IPv4Address = cluster.apiAddress()
+        plan.append(.requeue(afterSeconds: cluster.network.mode == .pod && own.isLoopback ? 1 : 5))
+        let addresses: [JSON] = Set([own] + cluster.otherServers()).sorted().map {
             .string("\($0)")
         }
         let ports: JSON = [["name": "https", "port": port, "protocol": "TCP"]]

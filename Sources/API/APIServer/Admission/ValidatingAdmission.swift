@@ -13,6 +13,8 @@ struct ValidatingAdmission: Sendable {
     let added: KindExtension
     /// Why a rehearsal takes no such pod.
     let podRefusal: (@Sendable (JSON) -> String?)?
+    /// Whether the server has a node of its own, which in loopback mode uses the process runtime.
+    let hasNode: Bool
 
     /// Besides the kinds that have a pod template.
     static let checkedKinds: Set<String> = [
@@ -155,7 +157,26 @@ struct ValidatingAdmission: Sendable {
             problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
     }
 
+    /// A container without a command does not start on the process runtime, and its pod says so.
+    private func warnOfIgnoredImages(in pod: JSON, _ call: ResourceCall) {
+        for container in Pod(pod).spec.initContainers + Pod(pod).spec.containers
+        where !HostAccess.isHostImage(container.image)
+            && (container.command + container.args).first?.hasPrefix("-") == false
+        {
+            call.warnings.add([
+                "container \(GoText.quoted(container.name)) will run its command on the host, not in the image "
+                    + "\(GoText.quoted(container.image)), because this cluster uses the process runtime. "
+                    + "Start it with --runtime containerd, or write \"image: host\""
+            ])
+        }
+    }
+
     private func warn(about pod: JSON, _ request: AdmissionRequest, _ call: ResourceCall) {
+        if hasNode, settledNetwork.network.mode != .pod,
+            request.object["spec"] != request.oldObject["spec"]
+        {
+            warnOfIgnoredImages(in: pod, call)
+        }
         if let complaint = PodSecurity("warn", namespace: request.namespaceObject).complaint(
             about: pod, added)
         {

@@ -76,7 +76,7 @@ package final class APIService: Sendable {
             builtInIngressClass: surroundings.builtInIngressClass)
         let validation: ValidatingAdmission = ValidatingAdmission(
             external: external, settledNetwork: settledNetwork, added: added,
-            podRefusal: facts.podRefusal)
+            podRefusal: facts.podRefusal, hasNode: facts.nodeName != nil)
         committer = ObjectCommitter(
             admission: admission, registry: registry, store: store, writeQueues: writeQueues,
             loop: loop, eventLeases: eventLeases,

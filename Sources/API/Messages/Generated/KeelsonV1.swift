@@ -60,7 +60,7 @@ package enum KeelsonV1 {
     package struct CheckIn: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(address: String? = nil, authority: String? = nil, token: String? = nil, staleAddresses: [String]? = nil, componentProblems: [String]? = nil, canTunnel: Bool? = nil, renew: Bool? = nil, certifyAddress: Bool? = nil, credentials: Credentials? = nil, claim: NodeClaim? = nil, release: Release? = nil) {
+        package init(address: String? = nil, authority: String? = nil, token: String? = nil, staleAddresses: [String]? = nil, componentProblems: [String]? = nil, canTunnel: Bool? = nil, renew: Bool? = nil, certifyAddress: Bool? = nil, credentials: Credentials? = nil, claim: NodeClaim? = nil, release: Release? = nil, isUnitDisabled: Bool? = nil) {
             json = .emptyObject
             if let address { self.address = address }
             if let authority { self.authority = authority }
@@ -73,6 +73,7 @@ package enum KeelsonV1 {
             if let credentials { self.credentials = credentials }
             if let claim { self.claim = claim }
             if let release { self.release = release }
+            if let isUnitDisabled { self.isUnitDisabled = isUnitDisabled }
         }
         package var address: String? { get { json[stringOrNil: "address"] } set { json[stringOrNil: "address"] = newValue } }
         package var authority: String? { get { json[stringOrNil: "authority"] } set { json[stringOrNil: "authority"] = newValue } }
@@ -85,6 +86,7 @@ package enum KeelsonV1 {
         package var credentials: Credentials { get { json[view: "credentials"] } set { json[view: "credentials"] = newValue } }
         package var claim: NodeClaim { get { json[view: "claim"] } set { json[view: "claim"] = newValue } }
         package var release: Release? { get { json[viewOrNil: "release"] } set { json[viewOrNil: "release"] = newValue } }
+        package var isUnitDisabled: Bool { get { json[bool: "isUnitDisabled"] } set { json[bool: "isUnitDisabled"] = newValue } }
     }
 
     /// The response to `POST node` and to `POST join?role=agent`.

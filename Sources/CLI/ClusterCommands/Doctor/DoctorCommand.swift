@@ -150,20 +150,26 @@ package struct DoctorCommand: ParsableCommand {
                 settings: ContainerdSettings())
             report.add("data directory", [obstacle].compactMap { $0 })
         }
-        let missing: [KernelModule] = KernelInspection.missing(of: KernelModule.allCases)
-        if missing.contains(.vxlan) { report.note(KernelInspection.problem(.vxlan).message) }
-        var kernel: [MachineProblem] =
-            missing.filter { $0 != .vxlan }.map(KernelInspection.problem)
-        if own != nil {
-            kernel += KernelInspection.disabledFeatures().filter { !kernel.contains($0) }
-        }
+        let (kernel, lacksVXLAN): ([MachineProblem], Bool) = Self.kernelProblems(isNode: own != nil)
+        if lacksVXLAN { report.note(KernelInspection.problem(.vxlan).message) }
         report.add("kernel", kernel.map(\.message))
         let firewall: [MachineProblem] = FirewallInspection.problems()
         report.add("firewall", firewall.map(\.message))
         return kernel + firewall
     }
 
-    private static func obstacle() -> String? {
+    /// VXLAN stands apart, since direct routes do without it.
+    static func kernelProblems(isNode: Bool) -> (problems: [MachineProblem], lacksVXLAN: Bool) {
+        let missing: [KernelModule] = KernelInspection.missing(of: KernelModule.allCases)
+        var problems: [MachineProblem] = missing.filter { $0 != .vxlan }.map(
+            KernelInspection.problem)
+        if isNode {
+            problems += KernelInspection.disabledFeatures().filter { !problems.contains($0) }
+        }
+        return (problems, missing.contains(.vxlan))
+    }
+
+    static func obstacle() -> String? {
         ContainerdHost.obstacle() ?? NodePackage.containerd.obstacle
             ?? PodNetworkHost.missingProgram()
     }

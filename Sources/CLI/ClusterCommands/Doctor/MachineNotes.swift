@@ -36,7 +36,7 @@ enum MachineNotes {
     private static var proxy: String? {
         ["HTTPS_PROXY", "https_proxy"].first { Standard.variable($0)?.isEmpty == false }.map {
             "\($0) is set here, but the systemd units read it from /etc/default/keelson-server "
-                + "or keelson-agent. List registries and servers of your own network in NO_PROXY"
+                + "or keelson-agent, where keelson up --service --env \($0) saves it. List registries and servers of your own network in NO_PROXY"
         }
     }
 

@@ -37,8 +37,9 @@ struct ClusterStatus {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         let named: String? = endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
         guard named != nil || !servers.isForeign else { return }
+        let added: String? = session.client.endpoint.dataDirectory.map { $0 + "/kubeconfig" }
         let place: String =
-            named ?? LocalStore.endpoint(environment, kubeconfig: cluster.kubeconfig)
+            named ?? LocalStore.endpoint(environment, kubeconfig: added ?? cluster.kubeconfig)
         // Members of joined servers have no client port, and a remote user has no socket.
         let asksStore: Bool =
             named != nil || (servers.count == 0 && !servers.isForbidden)
@@ -52,6 +53,24 @@ struct ClusterStatus {
         }
         if servers.isForbidden { forbidden.append("servers") }
     }
+
+    /// Adds what only this machine can tell. It follows `checkObjects`.
+    /// - Parameter isChosen: whether flags or `KUBECONFIG` chose the cluster, which may then be unrelated to this machine.
+    mutating func checkMachine(isChosen: Bool, _ session: Session) {
+        let endpoint: ClusterEndpoint = session.client.endpoint
+        let isInstalled: Bool =
+            endpoint.dataDirectory == LocalStore.packagedDirectory
+            || endpoint.file == LocalStore.packagedDirectory + "/kubeconfig"
+        let isAway: Bool =
+            version == nil && (isInstalled || ClusterEndpoint.isLoopback(endpoint.server))
+        if !isChosen || isInstalled || isAway {
+            problems += MachineStatus.unitProblems(isClusterAway: isAway)
+        }
+        guard !servers.isForeign else { return }
+        problems += MachineStatus.doctorProblems(nodes: nodes, besides: findings)
+    }
+
+    private var nodes: [JSON] { (diagnosis?.reader.snapshot.lists["Node"] ?? []).map(\.json) }
 
     /// - Parameter namespace: empty for all.
     mutating func checkObjects(in namespace: String, _ session: Session) {
@@ -70,6 +89,12 @@ struct ClusterStatus {
                 snapshot.lists["Namespace"]?.contains(where: { $0.name == namespace }) == false
             {
                 problems.append("namespace \(namespace) does not exist")
+            }
+            if !forbidden.contains("pods"),
+                let warning = try MachineStatus.ignoredImages(
+                    nodes: nodes, namespace: snapshot.namespace, session)
+            {
+                servers.warnings.insert(warning)
             }
             let survey: BackupSurvey = try session.withClient {
                 try await BackupSurvey($0, namespace: snapshot.namespace)

@@ -21,7 +21,7 @@ struct ServerReports {
     private(set) var rehearsal: String?
     /// By member name.
     private(set) var appliedIndexes: [String: Int64] = [:]
-    private(set) var warnings: Set<String> = []
+    var warnings: Set<String> = []
 
     init() {}
 

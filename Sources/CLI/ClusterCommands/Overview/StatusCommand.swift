@@ -38,6 +38,20 @@ package struct StatusCommand: ClusterCommand {
 
     package init() {}
 
+    private var isClusterChosen: Bool {
+        [cluster.kubeconfig, cluster.context, cluster.server, Standard.variable("KUBECONFIG")].contains { $0?.isEmpty == false }
+    }
+
+    /// An agent has no kubeconfig, and nor has a server that has never started.
+    func session() throws -> Session {
+        do {
+            return try cluster.session()
+        } catch let failure as Kubeconfig.Failure where !isClusterChosen {
+            let lines: [String] = MachineStatus.unitProblems(isClusterAway: true).map { "  " + PlainText.line($0) }
+            throw CommandFailure(([failure.description] + lines).joined(separator: "\n"))
+        }
+    }
+
     func run(_ session: Session) throws {
         guard output == nil || output == "json" else {
             throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
@@ -49,12 +63,13 @@ package struct StatusCommand: ClusterCommand {
         var status = ClusterStatus()
         let isWhole: Bool = allNamespaces || resources.isEmpty && !session.namespaceIsGiven
         if isWhole || endpoints != nil { try status.checkServers(cluster, endpoints: endpoints, session) }
-        for warning in status.servers.warnings { Standard.complain("Warning: " + warning) }
         if resources.isEmpty {
             status.checkObjects(in: isWhole ? "" : session.namespace, session)
         } else {
             try status.check(try ResourceArguments.places(resources, session), session)
         }
+        if isWhole { status.checkMachine(isChosen: isClusterChosen, session) }
+        for warning in status.servers.warnings.sorted() { Standard.complain("Warning: " + warning) }
         if let period {
             let places: [ObjectPlace] = resources.isEmpty ? [] : try ResourceArguments.places(resources, session)
             do {

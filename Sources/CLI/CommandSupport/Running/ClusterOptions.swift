@@ -92,6 +92,6 @@ package struct ClusterOptions: ParsableArguments {
 
     /// What the files say, or else the pod's service account.
     package func configuration() throws -> Kubeconfig {
-        try Kubeconfig.load(kubeconfig, inCluster: server == nil ? .last : .never)
+        try Kubeconfig.load(kubeconfig, inCluster: server == nil ? .last : .skipped, context: context == "" ? nil : context)
     }
 }

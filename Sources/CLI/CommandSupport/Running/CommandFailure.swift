@@ -1,4 +1,4 @@
-internal import ClusterAccess
+package import ClusterAccess
 internal import HTTPClient
 internal import Manifests
 internal import Printing
@@ -24,6 +24,17 @@ package struct CommandFailure: Error {
     package static func timedOut(_ place: ObjectPlace) -> CommandFailure {
         CommandFailure(
             "timed out waiting for the condition on \(place.kind.resource)/\(place.name)")
+    }
+
+    /// What kubectl says of a failure. If the server was not reached, it adds where the address came from.
+    package static func text(_ error: any Error, at endpoint: ClusterEndpoint?) -> String {
+        let message: String = text(error, place: endpoint?.place ?? "")
+        guard let source = endpoint?.source, !source.isEmpty else { return message }
+        switch (error as? LocatedFailure)?.cause ?? error {
+        case HTTPFailure.invalid: return message
+        case is HTTPFailure: return "\(message) (\(source))"
+        default: return message
+        }
     }
 
     /// What kubectl says of any failure.

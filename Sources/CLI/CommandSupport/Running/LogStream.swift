@@ -51,7 +51,7 @@ package struct LogStream: Sendable {
                     let client = ClusterClient(endpoint) { Standard.complain("Warning: \($0)") }
                     try stream.show(request, client)
                 } catch {
-                    problems.add(CommandFailure.text(error, place: endpoint.place))
+                    problems.add(CommandFailure.text(error, at: endpoint))
                 }
             }
         }

@@ -38,7 +38,7 @@ package final class Session {
 
     /// What kubectl says of an error.
     package func text(_ error: any Error) -> String {
-        CommandFailure.text(error, place: client.endpoint.place)
+        CommandFailure.text(error, at: client.endpoint)
     }
 
     /// Does something; what goes wrong is told, and does not keep others from being done.
@@ -227,7 +227,7 @@ extension ClusterCommand {
         } catch let code as ExitCode {
             throw code
         } catch {
-            let text = CommandFailure.text(error, place: begun?.client.endpoint.place ?? "")
+            let text = CommandFailure.text(error, at: begun?.client.endpoint)
             if !text.isEmpty { Standard.complain(text) }
             guard begun != nil else { throw ExitCode(Self.failureCode) }
             throw ExitCode((error as? CommandFailure)?.exitCode ?? 1)

@@ -4,6 +4,7 @@ internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import Manifests
+internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -35,9 +36,10 @@ struct CreateKubeconfigCommand: ClusterCommand {
             for: CertificateSubject(commonName: user, organizations: group))
         let credentials: JSON = [
             "client-certificate-data": try certificate(for: made.request, session),
-            "client-key-data": .string(Base64.encode(made.key.utf8)),
+            "client-key-data": .string(Base64.encode(try PEM.kubeconfigKey(made.key).utf8)),
         ]
-        Standard.write(Manifest.text(of: Self.kubeconfig(user, credentials, session)))
+        Standard.write(
+            Manifest.text(of: Self.kubeconfig(user, credentials, server: server(session), session)))
     }
 
     private func seconds() throws -> Int64 {
@@ -93,11 +95,30 @@ struct CreateKubeconfigCommand: ClusterCommand {
         return issued
     }
 
-    /// Leads to the server that was asked, and trusts it in the same way.
-    private static func kubeconfig(_ user: String, _ credentials: JSON, _ session: Session) -> JSON
-    {
+    /// The address that was asked. In place of a loopback address, the one that other machines use.
+    private func server(_ session: Session) -> String {
+        let asked: String = session.client.endpoint.server
+        guard connection.server == nil, ClusterEndpoint.isLoopback(asked) else { return asked }
+        // A stock Kubernetes does not tell its address.
+        let list: JSON? = try? session.client.json(
+            ClusterClient.Request("GET", "/keelson/v1/servers"))
+        if let url = list.flatMap({ KeelsonV1.ServerList($0).items.first?.url }),
+            !ClusterEndpoint.isLoopback(url)
+        {
+            return url
+        }
+        Standard.complain(
+            "Warning: this kubeconfig works only on this machine, since it names \(asked). "
+                + "A server is open to other machines with --api-listen 0.0.0.0:6443")
+        return asked
+    }
+
+    /// Trusts the server in the same way as the session does.
+    private static func kubeconfig(
+        _ user: String, _ credentials: JSON, server: String, _ session: Session
+    ) -> JSON {
         let endpoint: ClusterEndpoint = session.client.endpoint
-        var cluster: JSON = ["server": .string(endpoint.server)]
+        var cluster: JSON = ["server": .string(server)]
         cluster["certificate-authority-data"] = endpoint.identity.authorities.map {
             .string(Base64.encode($0))
         }

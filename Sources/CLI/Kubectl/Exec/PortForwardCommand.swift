@@ -128,7 +128,7 @@ package struct PortForwardCommand: ClusterCommand {
                         try PortTunnel(ClusterClient(endpoint) { _ in }, path).relay(
                             connection, to: remote)
                     } catch {
-                        Standard.complain(CommandFailure.text(error, place: endpoint.place))
+                        Standard.complain(CommandFailure.text(error, at: endpoint))
                     }
                 }
             }

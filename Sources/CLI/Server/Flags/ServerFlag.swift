@@ -16,6 +16,7 @@ struct ServerFlag: Sendable {
     var isRepeatable: Bool { lines.joined(separator: " ").hasSuffix("may be repeated") }
     /// Whether its value is a list between commas.
     var takesList: Bool { usage.hasSuffix(" LIST") || usage.hasSuffix(" URLS") }
+    var takesPath: Bool { ["FILE", " DIR", " PATH", " LOCATION"].contains(where: usage.hasSuffix) }
 
     static func help(of flags: [ServerFlag]) -> String {
         flags.map { flag in

@@ -11,6 +11,7 @@ internal import Messages
 internal import ObjectStorage
 internal import Primitives
 internal import ResourceModel
+internal import SystemdUnits
 
 /// `keelson recover`.
 struct RecoverCommand: ParsableCommand {
@@ -18,15 +19,14 @@ struct RecoverCommand: ParsableCommand {
         commandName: "recover", abstract: "Make this machine the cluster of a recovery file.",
         discussion: """
             It restores the cluster's objects, settings, manifests, imported images, models and volumes, under the node name \
-            of the server that wrote the file. It starts the systemd unit keelson-server if that is installed, and otherwise \
-            does what keelson up does. Then it waits, and says what runs and what was lost. It exits with 1 if a workload \
+            of the server that wrote the file. It does what keelson up --service does if Keelson is installed, and otherwise \
+            what keelson up does. Then it waits, and says what runs and what was lost. It exits with 1 if a workload \
             does not run or a claim lacks its data. Running it again only waits and reports.
 
             keelson backup recovery-file cluster.recovery
             keelson recover cluster.recovery
             keelson recover cluster.recovery --to before-upgrade -- --api-listen 10.0.0.7:6443
             """)
-    private static let unit: String = "keelson-server"
 
     @Argument(help: "The file that keelson backup recovery-file has written.", completion: .file())
     var file: String
@@ -78,8 +78,7 @@ struct RecoverCommand: ParsableCommand {
         let moment: String? =
             age.map { Timestamp.text(seconds: HostClock.unixSeconds - $0.components.seconds) } ?? to
         let usesUnit: Bool =
-            dataDirectory == nil && geteuid() == 0 && HostFiles.isFolder("/run/systemd/system")
-            && (try? Self.run("systemctl", ["cat", Self.unit], isQuiet: true)) == 0
+            dataDirectory == nil && geteuid() == 0 && SystemdUnit.server.state != nil
         let directory = DataDirectory(usesUnit ? "/var/lib/keelson/server" : dataDirectory)
         let place = RecoveredDirectory(directory.path)
         let hasStore: Bool = HostFiles.status(directory.path + "/member/identity") != nil
@@ -104,16 +103,16 @@ struct RecoverCommand: ParsableCommand {
                 try place.abandon()
                 throw error
             }
-            if usesUnit { try Self.run("systemctl", ["stop", Self.unit]) }
+            if usesUnit { try ServiceLauncher(.server).stop() }
         }
         do {
-            try usesUnit ? startUnit() : startProcess(directory, place)
+            try usesUnit ? startUnit(directory) : startProcess(directory, place)
         } catch {
             // A server that is still restoring goes on, and the next run of this command finishes.
             if !hasStore || replace, !place.hasRestoredStore,
                 try usesUnit || ServerLock.holder(of: directory) == nil
             {
-                if usesUnit { try Self.run("systemctl", ["stop", Self.unit]) }
+                if usesUnit { try ServiceLauncher(.server).stop() }
                 try place.abandon()
             }
             throw error
@@ -126,7 +125,6 @@ struct RecoverCommand: ParsableCommand {
         if alone {
             try report.adoptLostNodes {
                 try Self.run(
-                    nil,
                     ["node", "remove", $0, "--force", "--timeout=1s", "--kubeconfig", kubeconfig],
                     isQuiet: true) == 0
             }
@@ -158,32 +156,27 @@ struct RecoverCommand: ParsableCommand {
     private func startProcess(_ directory: DataDirectory, _ place: RecoveredDirectory) throws {
         guard try ServerLock.holder(of: directory) == nil else { return }
         let runtime: [String] = try place.flags().filter { RecoveryFlags.name(of: $0) == "runtime" }
-        guard try Self.run(nil, ["up", "--data-dir", directory.path] + runtime) == 0 else {
+        guard try Self.run(["up", "--data-dir", directory.path] + runtime) == 0 else {
             throw ExitCode(1)
         }
     }
 
-    private func startUnit() throws {
-        try Self.run("systemctl", ["enable", Self.unit], isQuiet: true)
-        guard try Self.run("systemctl", ["start", Self.unit]) == 0 else {
-            throw LifecycleError("the server did not start: see journalctl -u \(Self.unit)")
-        }
+    private func startUnit(_ directory: DataDirectory) throws {
+        var launcher = ServiceLauncher(.server)
+        // A restore takes as long as its backup needs.
+        launcher.timeout = nil
+        try launcher.start(ServiceRequest(.server))
+        ServiceUp.addContext(of: directory)
     }
 
-    /// - Parameter name: nil for this program.
-    @discardableResult
-    private static func run(_ name: String?, _ arguments: [String], isQuiet: Bool = false) throws
-        -> Int32
-    {
-        guard let path = name.map(Spawn.find) ?? HostFiles.link("/proc/self/exe") else {
-            throw LifecycleError("\(name ?? "keelson") is not installed")
+    /// Runs this program.
+    private static func run(_ arguments: [String], isQuiet: Bool = false) throws -> Int32 {
+        guard let path = HostFiles.link("/proc/self/exe") else {
+            throw LifecycleError("cannot find this program: /proc is not mounted")
         }
         let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDWR)
         defer { withExtendedLifetime(nothing) {} }
-        let standard: [Int32] = [
-            nothing.number, isQuiet ? nothing.number : 1,
-            isQuiet && name != nil ? nothing.number : 2,
-        ]
+        let standard: [Int32] = [nothing.number, isQuiet ? nothing.number : 1, 2]
         return Spawn.wait(
             for: try Spawn(path: path, arguments: [path] + arguments, standard: standard).start())
     }

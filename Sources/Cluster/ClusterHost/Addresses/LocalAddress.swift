@@ -1,5 +1,7 @@
 internal import Glibc
+internal import NIOCore
 internal import ServiceModel
+internal import ServiceRules
 
 /// Asks the kernel about this machine's addresses and ports. No packet is sent.
 ///
@@ -20,6 +22,13 @@ enum LocalAddress {
             throw LifecycleError("cannot reach \(host): \(lastError)")
         }
         return IPv4Address(bits: UInt32(bigEndian: name(of: file).sin_addr.s_addr))
+    }
+
+    /// The address of the pods' bridge; nil until the node has set it up.
+    static var ofBridge: IPv4Address? {
+        // The callers ask again.
+        ((try? System.enumerateDevices()) ?? []).filter { $0.name == NodeNetwork.bridge }
+            .compactMap { $0.address?.ipAddress.flatMap { IPv4Address($0) } }.first
     }
 
     /// Checks that a TCP port can be bound.

@@ -88,6 +88,12 @@ struct APIHost: Sendable {
             let rehearsal: Rehearsal = Rehearsal(options)
             hooks.rehearsal = (options.allowsRehearsalEgress, { rehearsal.refusal(ofPod: $0) })
         }
+        hooks.isUnitDisabled = { environment.isUnitDisabled }
+        if IPv4Address(api.host)?.isLoopback ?? true, machine.runtime.usesContainerd,
+            environment.hasDataPlane
+        {
+            hooks.addressForPods = { LocalAddress.ofBridge?.octets }
+        }
         hooks.staleAddresses = { address.problems }
         if machine.roles.contains(.node), environment.hasDataPlane {
             hooks.privilegedPorts = {

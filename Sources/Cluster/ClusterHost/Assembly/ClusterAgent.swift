@@ -56,6 +56,7 @@ package enum ClusterAgent {
                 report.awaitWay = { _ = await plane.awaitWay() }
                 report.canTunnel = environment.hasDataPlane
                 async let _: Void = environment.hasDataPlane ? session.keepTunnels() : ()
+                report.isUnitDisabled = { environment.isUnitDisabled }
                 report.problems = { plane.problems }
                 report.staleAddresses = { address.problems }
                 try await session.checkInUntilDismissed(report) { way in

@@ -15,6 +15,8 @@ package protocol HostEnvironment: Sendable {
     var failingJobs: FailingJobs { get }
     /// Whether a node runs the Service proxy, DNS and the gateway.
     var hasDataPlane: Bool { get }
+    /// Whether this process is that of a packaged systemd unit which will not start at boot.
+    var isUnitDisabled: Bool { get }
     /// Runs on a node in their place.
     func standInForDataPlane(_ api: any APITransport) async
 
@@ -58,5 +60,7 @@ package struct NodeRuntime: Sendable {
 }
 
 extension HostEnvironment {
+    package var isUnitDisabled: Bool { false }
+
     package func standInForDataPlane(_ api: any APITransport) async {}
 }

@@ -1,3 +1,4 @@
+internal import ClusterConnection
 internal import FoundationEssentials
 package import Glibc
 internal import HostSystem
@@ -21,6 +22,15 @@ package struct ServerLock: Sendable {
     /// Says that the server is ready, and where.
     func announce(_ url: String) {
         _ = unsafe write(file, url + "\n", url.utf8.count + 1)
+    }
+
+    /// Notes that the server was stopped on purpose, so that clients pass over its kubeconfig. It does nothing
+    /// if no server has run there, or if another one has started meanwhile.
+    package static func markStopped(_ directory: DataDirectory) throws {
+        guard HostFiles.status(directory.lock) != nil, try holder(of: directory) == nil else {
+            return
+        }
+        try HostFiles.write(Array(Kubeconfig.stoppedMark.utf8), at: directory.lock, mode: 0o600)
     }
 
     /// The server that runs on a directory, with its URL once it is ready.

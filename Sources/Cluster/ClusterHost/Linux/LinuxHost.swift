@@ -21,6 +21,8 @@ package struct LinuxHost: HostEnvironment {
     /// Call it before there is any other thread: threads inherit the signal mask.
     package init(commit: String = "") { self.commit = commit }
 
+    package var isUnitDisabled: Bool { PackagedUnit(of: getpid())?.isDisabled() == true }
+
     package func nextSignal() async throws -> String { try await signals.next() }
 
     package func interruptible<Value: Sendable>(_ body: @Sendable () async throws -> Value)

@@ -8,6 +8,7 @@ struct AgentReport: Sendable {
     /// Waits for a node agent that is starting.
     var awaitWay: @Sendable () async -> Void = {}
     var canTunnel: Bool = false
+    var isUnitDisabled: @Sendable () -> Bool = { false }
     var problems: @Sendable () -> [String] = { [] }
     var staleAddresses: @Sendable () -> [String] = { [] }
 }

@@ -245,6 +245,7 @@ actor AgentSession {
                 body.staleAddresses = node.staleAddresses()
                 body.componentProblems = problems + tunnelProblems
                 if node.canTunnel { body.canTunnel = true }
+                if node.isUnitDisabled() { body.isUnitDisabled = true }
                 body.release = release
                 if gate.isOpen {
                     try await checkInOrRejoin(body)

@@ -60,12 +60,18 @@ package struct NetworkSettings: Sendable {
 extension ServiceAgentSettings {
     /// An address at which the API server can be dialled.
     fileprivate var apiAddress: IPv4Address { apiHost.bits == 0 ? nodeAddress() : apiHost }
+
+    /// The same for pods. On the pod network, the node relays them from its bridge to a server on loopback.
+    fileprivate var apiAddressForPods: IPv4Address {
+        network.mode == .pod && apiAddress.isLoopback
+            ? LocalAddress.ofBridge ?? apiAddress : apiAddress
+    }
 }
 
 extension ControllerConfiguration {
     init(_ settings: ServiceAgentSettings) {
         self.init(
-            network: settings.network, apiAddress: { settings.apiAddress },
+            network: settings.network, apiAddress: { settings.apiAddressForPods },
             apiPort: settings.apiPort)
     }
 }

@@ -15,7 +15,7 @@ extension MessageSchema {
             CheckIn: The body of `POST node`, which an agent sends periodically.
               address? authority? token? staleAddresses:[String] componentProblems:[String]
               canTunnel:Bool renew:Bool certifyAddress:Bool credentials:Credentials claim:NodeClaim
-              release:Release?
+              release:Release? isUnitDisabled:Bool
             CheckInResponse: The response to `POST node` and to `POST join?role=agent`.
               servers:[String] network:Network authorities? certificate? key? tunnel:Bool?
               serving:KeyPair? holder:NodeHolder upgrade:UpgradeOrder? registryMirrors:JSON?

@@ -86,6 +86,7 @@ let unsafeFiles: [String] = [
     "Sources/CLI/Server/BuildInfo.swift",
     "Sources/CLI/Server/Flags/RecoveryFlags.swift",
     "Sources/CLI/Server/Flags/SecurityFlags.swift",
+    "Sources/CLI/Server/Up/UserKubeconfig.swift",
     "Sources/CLI/Server/UpCommand.swift",
     "Sources/Cluster/ChildProcesses/ChildRun.swift",
     "Sources/Cluster/ChildProcesses/ParentProcess.swift",
