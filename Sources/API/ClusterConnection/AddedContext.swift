@@ -52,7 +52,7 @@ package struct AddedContext: Sendable, Equatable {
     }
 
     /// A checksum of the host name and the machine ID.
-    package static func machine(_ readFile: Kubeconfig.FileReader) -> String {
+    package static func machine(_ readFile: (String) throws -> [UInt8]) -> String {
         // Not every system has a machine ID.
         text(
             of: ["/proc/sys/kernel/hostname", "/etc/machine-id"].flatMap {

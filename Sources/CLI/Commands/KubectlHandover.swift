@@ -72,7 +72,8 @@ package enum KubectlHandover {
     private static func connection(of given: [String]) -> (environment: [String], flags: [String]) {
         let words: [String] = Array(given.prefix { $0 != "--" })
         func value(of flag: String) -> String? {
-            zip(words, words.dropFirst() + [""]).compactMap { word, next in
+            zip(words, words.dropFirst() + [""]).compactMap {
+                (word: String, next: String) -> String? in
                 word == flag
                     ? next
                     : word.hasPrefix(flag + "=") ? String(word.dropFirst(flag.count + 1)) : nil

@@ -33,9 +33,10 @@ package enum SystemdUnit: String, CaseIterable, Sendable {
     package func log(lines: Int, since seconds: Int64? = nil) -> [String] {
         // It fails without root, and the journal may then lack the newest lines.
         _ = try? HostCommand.run(["journalctl", "--sync"])
-        let text: String? = try? HostCommand.run(
-            ["journalctl", "--quiet", "--no-pager", "--output=cat", "--boot", "--lines=\(lines)"]
-                + (seconds.map { ["--since=@\($0)"] } ?? []) + ["_SYSTEMD_UNIT=\(name).service"])
+        var arguments: [String] = ["journalctl", "--quiet", "--no-pager", "--output=cat", "--boot"]
+        arguments += ["--lines=\(lines)", "_SYSTEMD_UNIT=\(name).service"]
+        if let seconds { arguments.append("--since=@\(seconds)") }
+        let text: String? = try? HostCommand.run(arguments)
         return (text ?? "").split(separator: "\n").map(String.init)
     }
 

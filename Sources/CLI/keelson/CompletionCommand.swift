@@ -23,7 +23,7 @@ struct CompletionCommand: ParsableCommand {
     }
 
     /// ArgumentParser's scripts run the first word of the line, which fails for an alias. In fish 3, its way to
-    /// ask for the cursor's position replaces the word under the cursor.
+    /// ask for the cursor's position replaces the word under the cursor, and an empty word arrives as two quotes.
     private static func corrected(_ script: String, for shell: CompletionShell) -> String {
         switch shell {
         case .bash:
@@ -41,7 +41,7 @@ struct CompletionCommand: ParsableCommand {
         case .zsh:
             return script.replacing(#"command_name="${words[1]}""#, with: #"command_name="${${aliases[${words[1]}]:-${words[1]}}%% *}""#)
         default:
-            return script.replacing("(__keelson_tokens -tC)", with: #"(string length -- "$(commandline -ct)")"#)
+            return script.replacing(#"$tokens[..$index] \'\' "#, with: "$tokens[..$index] '' ").replacing("(__keelson_tokens -tC)", with: #"(string length -- "$(commandline -ct)")"#)
         }
     }
 

@@ -9,7 +9,7 @@ Usage: install.sh [--prefix DIR] [server|agent|store [FLAG...]]
 Installs Keelson under DIR (default /usr/local) with its systemd units, or upgrades it.
 Nothing starts or restarts unless a role is named; pods keep running in either case.
 
-  server, agent, store   Enable and restart that unit. FLAGs replace those in /etc/default
+  server, agent, store   Then run keelson up --service ROLE --restart. FLAGs replace all earlier ones
   --uninstall            Stop the units and their pods, and remove the files; data is kept
   --purge                Also delete the data, the backups beside it and the settings
 END
@@ -38,9 +38,6 @@ prefix=${prefix%/}
 case $prefix in
     *[!A-Za-z0-9/._+-]* | [!/]* | '') fail "--prefix must be an absolute path of letters, digits and / . _ + -" ;;
 esac
-for flag; do
-    case $flag in *[[:space:]\"\'\\\$]*) fail "put the flag $flag in /etc/default/keelson-$role yourself, quoted for systemd" ;; esac
-done
 [ -z "$purge" ] || [ -n "$uninstall" ] || fail "--purge needs --uninstall"
 [ -z "$role" ] || [ -z "$uninstall" ] || fail "--uninstall takes no role"
 [ "$(id -u)" = 0 ] || fail "run it with sudo; without root, run bin/keelson where it is"
@@ -113,35 +110,8 @@ copy() {
         echo "note: this replaces the Debian package's units. Removing that package stops the pods and disables them"
 }
 
-# Saves the flags, and the proxy and CA of this environment. The token stays out of `ps`.
-configure() {
-    settings=/etc/default/keelson-$role
-    flags='' lines=$(env | grep -E '^((HTTPS?|NO)_PROXY|(https?|no)_proxy|SSL_CERT_(FILE|DIR))=' || true)
-    [ $# != 0 ] || [ ! -f "$settings" ] || return 0
-    while [ $# != 0 ]; do
-        case $1 in
-            --token) [ $# != 1 ] || fail "--token needs a value"; lines=$(printf '%s\n' "$lines" "KEELSON_TOKEN=$2"); shift ;;
-            --token=*) lines=$(printf '%s\n' "$lines" "KEELSON_TOKEN=${1#*=}") ;;
-            *) flags="$flags $1" ;;
-        esac
-        shift
-    done
-    lines=$(printf '%s\n' "$lines" "KEELSON_FLAGS=\"${flags# }\"" | grep .)
-    mkdir -p /etc/default
-    names=$(printf '%s\n' "$lines" | cut -d= -f1 | tr '\n' '|')
-    rm -f "$settings.new"
-    (umask 077; grep -svE "^(${names%|})=" "$settings" > "$settings.new" || true)
-    printf '%s\n' "$lines" >> "$settings.new"
-    mv "$settings.new" "$settings"
-}
-
 if [ -n "$uninstall" ]; then remove; exit; fi
 copy
 [ -n "$role" ] || exit 0
-configure "$@"
-systemctl --quiet enable "keelson-$role.service"
-systemctl restart "keelson-$role.service" || {
-    journalctl --unit "keelson-$role" --lines 10 --no-pager >&2 || true
-    fail "keelson-$role did not start; check the machine with: $prefix/bin/keelson doctor"
-}
-echo "keelson-$role is running"
+[ $# = 0 ] || set -- --reset "$@"
+exec "$prefix/bin/keelson" up --service "$role" --restart "$@"

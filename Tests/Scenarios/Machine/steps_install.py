@@ -23,7 +23,6 @@ def install(lab: Lab) -> None:
     lab.connect()
     expect_in("condition met", follow(machine, "first-pod"))
     workloads.ready_pod(lab, "nginx")
-    follow(machine, "kubeconfig")
     expect(
         re.search(r"^one +Ready", follow(machine, "kubectl"), re.MULTILINE), "kubectl shows no node"
     )
@@ -51,7 +50,7 @@ def backup(lab: Lab) -> None:
 
 def join_agent(lab: Lab) -> Machine:
     printed: str = follow(lab.server, "listen")
-    command: re.Match[str] | None = re.search(r"--join (\S+) --token (\S+)", printed)
+    command: re.Match[str] | None = re.search(r"agent --join (\S+) --token (\S+)", printed)
     expect(command, f"no command to join with in:\n{printed}")
     agent: Machine = lab.boot(3)
     agent.run("echo two > /etc/hostname; hostname two")

@@ -189,16 +189,17 @@ USERS() {
 VOLUME-BACKUPS() { up; run 'volume backup'; run 'annotate namespace'; }
 # These two come last, since they leave the one machine for several.
 FORM-A-CLUSTER() {
-    omit 'restart keelson-server' 'Machine/main.py runs it under systemd'
-    omit 'now keelson-agent' 'Machine/main.py runs it under systemd'
+    omit 'create --open' 'Packaging/systemd.sh runs it under systemd'
+    omit 'service server --join' 'Backup/recovery.sh runs it under systemd'
+    omit 'service agent --join' 'Backup/recovery.sh runs it under systemd'
     plug s1 0 1; plug s2 0 2; plug a1 0 3
     commands 'server --api-listen'
     start s1 $(cut -d' ' -f2- "$script")
     # The reader's second shell is on that machine, and this one is not.
     sed -i 's/127.0.0.1/10.9.0.1/' "$KUBECONFIG"
-    commands 'agent --join' "s/10.0.0.1/10.9.0.1/; s/K1[^ ]*/$(invitation server | grep -o 'K1[^ ]*')/"
+    commands 'keelson agent --join' "s/10.0.0.1/10.9.0.1/; s/K1[^ ]*/$(invitation server | grep -o 'K1[^ ]*')/"
     start s2 $(sed -n '1s/keelson//p' "$script")
-    commands 'agent --join' "s/10.0.0.1/10.9.0.1/; s/K1[^ ]*/$(invitation agent | grep -o 'K1[^ ]*')/"
+    commands 'keelson agent --join' "s/10.0.0.1/10.9.0.1/; s/K1[^ ]*/$(invitation agent | grep -o 'K1[^ ]*')/"
     start a1 $(sed -n '2s/keelson//p' "$script")
     eventually ready_nodes 3
 }

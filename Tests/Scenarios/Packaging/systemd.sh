@@ -13,20 +13,61 @@ quickstart=/usr/share/doc/keelson/manifests/quickstart
 step "install and start"
 must inside tee /tmp/keelson.deb < "$T"/package/keelson_*.deb
 must inside dpkg --install /tmp/keelson.deb
-must inside systemctl enable --now keelson-server keelson-store
+must fails_with 'needs root' as_user keelson up --service
+must fails_with 'nothing was changed' inside keelson up --service --api-lisen 0.0.0.0:6443
+must says 'node .* is ready' inside keelson up --service
+must inside keelson up --service store
+must inside systemctl is-enabled keelson-server keelson-store
 must inside $quickstart/containers/build-image /tmp/hello.tar
 must inside keelson image import /tmp/hello.tar
 must inside keelson apply -f $quickstart/containers
 eventually hello_responds
 must says "needs sudo, or a copy of $D/kubeconfig" as_user keelson get nodes
 must says 'ermission denied' as_user keelson get nodes --kubeconfig $D/kubeconfig
-must says 'systemctl stop keelson-server' inside keelson down
+must says 'keelson down --service server' inside keelson down
 must says 'systemd manages this server' inside keelson down --data-dir $D
 must says 'cannot listen on 127.0.0.1:6443: [Aa]ddress already in use' inside keelson up
 
-step "pods outlive a restart"
+step "the user who ran sudo gets a context"
+must inside useradd --create-home jane
+must says 'already running' inside env SUDO_UID="$(inside id -u jane)" keelson up --service
+must inside setpriv --reuid jane --regid jane --clear-groups env HOME=/home/jane keelson get nodes
+must inside rm /root/.kube/config
+must inside keelson get nodes --server https://localhost:6443
+
+step "a pod reaches and verifies the API at its Endpoints"
+api=$(inside keelson get endpoints kubernetes -o 'jsonpath={.subsets[0].addresses[0].ip}')
+must test "${api%%.*}" != 127
+eventually inside keelson exec deployment/hello -- busybox nc -w 3 "$api" 6443 -e busybox true
+eventually inside $CURL --cacert $D/pki/ca.crt "https://$api:6443/readyz"
+
+step "status tells of a unit that is disabled, or fails"
 pods=$(inside pgrep --exact httpd)
-must inside systemctl restart keelson-server
+must inside systemctl disable keelson-server
+eventually fails_with 'keelson-server is not enabled' inside keelson status
+must inside sh -c 'echo KEELSON_FLAGS=--api-lisen > /etc/default/keelson-server; ! systemctl restart keelson-server'
+eventually fails_with 'keelson-server fails: .*api-lisen' inside keelson status
+must inside keelson up --service --unset api-lisen
+eventually inside keelson status
+
+step "flags are remembered, and a start that fails is taken back"
+must inside keelson up --service --max-pods 77 --env "NOTE=a 'b' \"c\" \$d"
+must fails_with 'did not start: cannot listen on 127.0.0.1:2379' inside keelson up --service --api-listen 127.0.0.1:2379
+eventually inside keelson get nodes
+must inside ip link add lan up type bridge
+must inside sh -c 'ip address add 192.0.2.2/24 dev lan && ip route add default via 192.0.2.1'
+must says 'token create --open' inside keelson token create
+must says '^sudo keelson up --service agent --join https://192.0.2.2:6443 --token K1' inside keelson token create --open
+must says 'server: https://192.0.2.2:6443' inside keelson create kubeconfig --user joe
+main=/proc/$(inside systemctl show --property MainPID --value keelson-server)
+must says ' --max-pods 77 --api-listen 0.0.0.0:6443 $' inside sh -c "tr '\\0' ' ' < $main/cmdline"
+must inside grep -zxF "NOTE=a 'b' \"c\" \$d" "$main/environ"
+must fails_with 'runs keelson-server' inside keelson up --service agent
+
+step "pods outlive a restart"
+must inside keelson down --service
+must fails_with 'keelson-server is stopped' inside keelson status
+must inside keelson up --service
 eventually hello_responds
 must test "$(inside pgrep --exact httpd)" = "$pods"
 
@@ -49,6 +90,11 @@ must inside keelson create configmap later
 must inside systemctl restart keelson-server
 must inside keelson get configmap later
 eventually hello_responds
+
+step "go on with the last server, for one start"
+must inside keelson up --service --reset --force-new-cluster
+must not says force-new inside sh -c 'cat /etc/default/keelson-server; systemctl cat keelson-server'
+must inside keelson get configmap later
 
 step "recover the server from its recovery file, with the image and without the flags"
 must inside rm /etc/default/keelson-server

@@ -2,9 +2,9 @@
 declare -A BOOTS=()
 group=keelson-test-$RANDOM$RANDOM
 inside() { nsenter --all --target "$(pgrep --parent "${BOOTS[$1]}" --exact systemd)" env HOME=/root KUBECONFIG= PATH="/usr/local/bin:$PATH" "${@:2}"; }
-unit() { [[ $1 = s* ]] && echo keelson-server || echo keelson-agent; }
+unit() { [[ $1 = s* || $1 = machine-[123] ]] && echo keelson-server || echo keelson-agent; }
 boot() {
-    case $1 in s*) plug "$1" 0 "${1#s}" ;; *) plug "$1" "${1#a}" 1 ;; esac
+    case $1 in machine-*) plug "$1" 0 "${1#*-}" ;; s*) plug "$1" 0 "${1#s}" ;; *) plug "$1" "${1#a}" 1 ;; esac
     mkdir -p "$T/$1"
     MACHINE=$1 setsid nsenter --net="/run/netns/$1" bash "$SCENARIOS/Harness/systemd-boot.sh" "$T/$1" "$group-$1" >> "$T/$1.boot" 2>&1 &
     BOOTS[$1]=$!; disown

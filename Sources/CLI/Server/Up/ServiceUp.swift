@@ -32,8 +32,9 @@ enum ServiceUp {
         guard unit != .store else { return }
         var flags: [String] = try arguments(in: command, of: unit)
         let directory: String = try dataDirectory(in: command, of: unit).path
-        let roles: ServerRoles = try ServerRoles(
-            try OwnFlags.take(["roles"], from: flags).values["roles"], needsStore: false)
+        let listed: String? = try OwnFlags.take(["roles"], from: flags).values["roles"]
+        let roles = try ServerRoles(
+            listed, needsStore: !OwnFlags.names(flags, [:]).contains("store-endpoints"))
         guard roles.contains(.api) else { return }
         if unit == .server { addContext(of: DataDirectory(directory)) }
         guard roles.contains(.node) else { return }

@@ -37,6 +37,9 @@ import Testing
         ("logs id", "idle"),
         ("create secret g", "generic"),
         ("create deployment web --im", "--image"),
+        ("up --servi", "--service --service-cidr"),
+        ("up --service a", "agent"),
+        ("server --api-l", "--api-listen"),
         ("completion ''", "bash fish zsh"),
     ]
 

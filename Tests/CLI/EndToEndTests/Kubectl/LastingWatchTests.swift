@@ -132,7 +132,8 @@ import Testing
         #expect(answer.exitCode == 1)
         #expect(
             answer.errors == "The connection to the server 127.0.0.1:\(plane.apiPort) was"
-                + " refused - did you specify the right host or port?\n")
+                + " refused - did you specify the right host or port?"
+                + " (kubeconfig \(plane.kubeconfig), context keelson)\n")
         try plane.start()
         try plane("create", "configmap", "b")
         for wait in waits {
