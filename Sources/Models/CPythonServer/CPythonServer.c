@@ -97,6 +97,9 @@ static const struct keelson_python_module modules[] = {
     {"package_tools", (const unsigned char[]){
 #embed "keelson_serve/package_tools.py" suffix(, 0)
     }},
+    {"polars_frames", (const unsigned char[]){
+#embed "keelson_serve/polars_frames.py" suffix(, 0)
+    }},
     {"pool", (const unsigned char[]){
 #embed "keelson_serve/pool.py" suffix(, 0)
     }},
@@ -111,6 +114,9 @@ static const struct keelson_python_module modules[] = {
     }},
     {"resolver", (const unsigned char[]){
 #embed "keelson_serve/resolver.py" suffix(, 0)
+    }},
+    {"row_order", (const unsigned char[]){
+#embed "keelson_serve/row_order.py" suffix(, 0)
     }},
     {"rows", (const unsigned char[]){
 #embed "keelson_serve/rows.py" suffix(, 0)

@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import pathlib
+import random
 import subprocess
 import sys
 import tempfile
@@ -14,7 +15,7 @@ from unittest import mock
 import numpy
 import pandas
 import PIL.Image
-from sklearn import compose, ensemble, linear_model, pipeline, preprocessing
+from sklearn import compose, ensemble, linear_model, pipeline, preprocessing, svm, tree
 
 from in_process import answers, code, post, started
 from keelson_serve import images, protocols, tensor_codec
@@ -61,6 +62,11 @@ class Types(unittest.TestCase):
         self.assertEqual(answers(started(each(rule), example, after=first), example.encode(), "text/csv"), [True, False])
         self.assertRaisesRegex(Refusal, "'zap'", started, each(rule), example, [{"name": "zap", "type": "string"}])
         self.assertEqual(answers(started(each("row['x'] * 2"), "x\n1\n2"), {"x": 4}), [8])
+
+    def test_two_columns_that_could_each_repair_the_example_are_named(self):
+        model = each("isinstance(row['a'], str) or isinstance(row['b'], str)")
+        self.assertRaisesRegex(Refusal, "--type a=string or --type b=string", started, model, "a,b,c,expected\n1,2,3,true")
+        self.assertEqual(answers(started(model, "a,b,c,expected\n1,2,3,true", [{"name": "b", "type": "string"}]), {"a": 1, "b": "2", "c": 3}), [True])
 
     def test_an_offset_is_not_a_time_zone(self):
         example, summer = "t,expected\n2024-01-05 07:00:00+01:00,7", {"t": "2024-07-05T07:00:00+02:00"}
@@ -138,6 +144,33 @@ class Contracts(unittest.TestCase):
         self.assertEqual((swapped["classes"], swapped["probabilities"]), (["no", "yes"], [[0.07, 0.93]]))
         self.assertIn("the classes are", started(classifier(never=0.07, yes=0.93), after=first).comparison["breach"])
 
+    def test_by_default_a_probability_may_move_by_25_points(self):
+        def classifier(share, classes):
+            model = each(f"'yes' if {share} > 0.5 else 'no'" if classes else share)
+            model.classes, model.methods["predict_proba"] = classes, lambda rows: [[1 - share, share]] * len(rows)
+            return model
+
+        for classes, (before, now, labels, moved) in itertools.product((["no", "yes"], None), ((0.93, 0.7, 0, 0), (0.93, 0.51, 0, 1), (0.55, 0.45, 1, 0))):
+            found = started(classifier(now, classes), after=started(classifier(before, classes), "[1]")).comparison
+            self.assertEqual(found["changed"], labels + moved)
+            self.assertRegex(found["table"], f"Labels that changed: {labels}. .* 25 points: {moved}" if labels + moved else "^$")
+
+    def test_labels_and_their_classes_belong_to_predict(self):
+        def labels(*classes):
+            return model_of(svm.LinearSVC().fit(HOUSES, [*classes, *classes, classes[0]]))
+
+        def breach(first, second, **fields):
+            return started(second, after=started(first, HOUSES.to_csv()), **fields).comparison.get("breach", "")
+
+        self.assertIn("holds scores in the contract, and labels", breach(prices(*HOUSES, factor=0.0011), labels(0, 1)))
+        self.assertIn("holds labels in the contract, and scores", breach(labels(0, 1), prices(*HOUSES, factor=0.0011)))
+        self.assertIn("holds labels in the contract, and scores", breach(frame("1 * (rows.age > 2)"), frame("rows.age / 7")))
+        self.assertIn("the classes are '0', '1' in the contract", breach(labels(0, 1), labels(1, 2)))
+        self.assertIn("this version answers 'c'", breach(labels("a", "b"), each("'c'")))
+        self.assertIn("holds scores", breach(frame("rows.age / 7"), labels(0, 1), contract={"outputs": [{"name": "predict", "type": "number"}]}))
+        for first, second in ((labels(0, 1), labels(1.0, 0.0)), (labels("a", "b"), each("'b'")), (each("20"), each("20.5"))):
+            self.assertEqual(breach(first, second), "")
+
     def test_a_number_may_move_within_the_tolerance(self):
         first = started(prices(*HOUSES), HOUSES.to_csv())
         self.assertEqual([started(prices(*HOUSES, factor=1.001), after=first, tolerance_percent=percent).comparison["changed"] for percent in (1, 0.05)], [0, 5])
@@ -158,6 +191,39 @@ class Answers(unittest.TestCase):
                     self.assertEqual(answers(replica, [{"x": value} for value in values]), values, expression)
         self.assertRaisesRegex(BadAnswer, "order of its rows", answers, started(frame("sorted(rows.x)")), [{"x": -value} for value in range(1001)])
         self.assertEqual(answers(started(frame("rows.x.cumsum()")), [{"x": 2}, {"x": 1}]), [2, 3])
+
+    def test_sorted_rows_with_random_fields_get_their_own_answers(self):
+        """The first batches have one day, so they show no sort."""
+        forms = ("{'y': Y, 'upper': Y + R}", "{'day': row['day'], 'y': Y, 'upper': Y + R}", "{'y': Y, 'id': str(R), 'coin': R < 0.5}", "[Y, Y + R]", "Y + R")
+        for form, seed in itertools.product(forms, range(8)):
+            answer = form.replace("Y", "(100.0 * row['day'] + 1000 * row['shop'])").replace("R", "source.random()")
+            replica = started(code(f"import random\nsource = random.Random({seed})\ndef predict(rows): return [{answer} for row in sorted(rows, key=lambda row: row['day'])]"))
+            source = random.Random(seed)
+            for days in [1] * 4 + [5] * 6:
+                rows = [{"day": source.randrange(days), "shop": source.randrange(3)} for _ in range(source.choice([2, 3, 5, 40]))]
+                found = [answer["y"] if isinstance(answer, dict) else numpy.min(answer) for answer in answers(replica, rows)]
+                self.assertEqual(list(map(int, found)), [100 * row["day"] + 1000 * row["shop"] for row in rows], (form, seed))
+
+    def test_rows_that_are_only_grouped_get_their_own_answers(self):
+        replica = started(frame("[x for _, group in rows.groupby('x', sort=False) for x in group.x]"))
+        for values in [[2, 1, 3]] * 4 + [[1, 2, 1, 3]]:
+            self.assertEqual(answers(replica, [{"x": value} for value in values]), values)
+
+    def test_a_large_sorted_batch_is_matched_by_the_columns_that_it_repeats(self):
+        replica = started(frame("rows.assign(ds=pandas.to_datetime(rows.ds), y=rows.x, upper=numpy.random.rand(len(rows))).drop(columns='x').sort_values('ds', ignore_index=True)"))
+        rows = [{"ds": str(numpy.datetime64("2024-01-01") - number % 1100), "x": number % 1100} for number in range(1500)]
+        self.assertEqual([answer["y"] for answer in answers(replica, rows)], [row["x"] for row in rows])
+        self.assertRaisesRegex(BadAnswer, "order of its rows", answers, replica, [*rows, {**rows[0], "x": -1}])
+
+    def test_answers_that_are_random_or_count_the_rows_are_not_refused(self):
+        for answer, seed in itertools.product(("source.random()", "source.randrange(2)", "source.choice('abc')", "{'x': row, 'position': index}"), range(20)):
+            model = code(f"import random\nsource = random.Random({seed})\ndef predict(rows): return [{answer} for index, row in enumerate(rows)]")
+            replica = started(model)
+            for count in ((2, 3, 30), (1001, 2, 5))[seed % 10 == 0]:
+                found = answers(replica, list(range(count)))
+                self.assertEqual(len(found), count)
+                if "position" in answer:
+                    self.assertEqual(found, [{"x": index, "position": index} for index in range(count)])
 
     def test_dropped_rows_are_an_error(self):
         replica, rows = started(frame("rows.x[rows.x > 0]")), [{"x": 0}, {"x": 1}]
@@ -196,6 +262,19 @@ class Files(unittest.TestCase):
         self.assertEqual(self.score(replica, b"\n\t\n1\t2\n", "absent"), 'prediction\n""\n3\n')
         texts = started(each("len(row)", "list[str]"))
         self.assertEqual([self.score(texts, content, "absent") for content in (b"\nab\n", b"\n")], ["prediction\n0\n2\n", "prediction\n0\n"])
+
+    def test_na_is_missing_unless_the_model_knows_it(self):
+        def scored(model, example):
+            lines = self.score(started(model, example), b"id,x\n1,NA\n2,null\n3,a\n", "present").split()[1:]
+            return [line.split(",")[-1] for line in lines]
+
+        for example in ("", "x\na", "x\na\nNA", "x,expected\na,1\nNA,0"):
+            self.assertEqual(scored(frame("1 * rows.x.notna()"), example), ["0", "0", "1"], example)
+        for example in ('[{"x": "NA"}]', "x,expected\na,1\nNA,1"):
+            self.assertEqual(scored(frame("1 * rows.x.notna()"), example), ["1", "0", "1"], example)
+        steps = preprocessing.FunctionTransformer(lambda rows: rows), preprocessing.OneHotEncoder(handle_unknown="ignore"), tree.DecisionTreeClassifier()
+        model = pipeline.make_pipeline(*steps).fit(pandas.DataFrame({"x": ["NA", "a", numpy.nan]}), ["Namibia", "other", "missing"])
+        self.assertEqual(scored(model_of(model), "x\na"), ["Namibia", "missing", "other"])
 
     def test_every_column_without_a_name_is_kept(self):
         replica = started(frame("rows.a + rows.b"), '[{"a": 1, "b": 2}]')

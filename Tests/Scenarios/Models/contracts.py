@@ -1,10 +1,12 @@
 """A Python model's contract in a cluster: stock clients through the gateway, new versions, and scored files.
 EXAMPLES in the environment is the number of generated tables for each model."""
 
+import concurrent.futures
 import csv
 import io
 import json
 import os
+import re
 import subprocess
 
 import images
@@ -69,8 +71,21 @@ def a_version_is_adapted_or_refused():
     same(call("price", [[2, 50, 7]])["predictions"], [127])
     k("rollout", "undo", "modeldeployment/price")
     k("rollout", "status", "modeldeployment/price")
-    same((call("price", [[2, 50]])["predictions"], order()), ([121], ["rooms", "area"]))
+    until(lambda: same((call("price", [[2, 50], [2, 50, 7]])["predictions"], order()), ([121, 121], ["rooms", "area", "age"])))
+    fails("more than the limit of 10%", *version([10, 2], "rooms,area\n1,30"), "--max-changed", "10", "--tolerance", "0.1")
+    k("rollout", "undo", "modeldeployment/price")
+    k("rollout", "status", "modeldeployment/price")
     assert "It runs on Python" in k("logs", "modeldeployment/price")
+
+
+def a_slow_start_shows_its_steps():
+    source = write("late/predict.py", "import time\ntime.sleep(70)\ndef predict(rows): return rows\n")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        serving, seen = pool.submit(k, "model", "serve", source, "--name", "late"), ""
+        while not concurrent.futures.wait([serving], 2).done:
+            seen += attempt("status")[1]
+    assert "Starting: loading the model" in serving.result(), serving.result()
+    assert re.search("late.*is starting", seen) and not re.search("late.*(probe|ready)", seen), seen
 
 
 def a_file_is_scored_beside_its_ids():
@@ -111,4 +126,4 @@ for number in range(20 * IS_STOCK):
 os.environ["PATH"] = f"{CLIENTS}:{os.environ['PATH']}"
 k("create", "secret", "generic", "python-index", "--from-literal=UV_INDEX_URL=" + Index("192.0.2.2").url)
 run([each_client_delivers_its_values, the_unit_tests_pass, a_version_is_adapted_or_refused, a_file_is_scored_beside_its_ids,
-     the_other_containers_get_them_too, a_worker_that_runs_out_of_memory_says_so])
+     the_other_containers_get_them_too, a_worker_that_runs_out_of_memory_says_so, a_slow_start_shows_its_steps])

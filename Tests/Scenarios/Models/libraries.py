@@ -6,6 +6,7 @@ import contextlib
 import inspect
 import pathlib
 import re
+import sys
 import tempfile
 import unittest
 import warnings
@@ -14,7 +15,7 @@ import joblib
 import numpy
 import pandas
 
-from in_process import answers, post, started
+from in_process import answers, code, post, started
 from keelson_serve import worker
 from keelson_serve.errors import BadAnswer, BadInput
 
@@ -143,6 +144,70 @@ class Library(unittest.TestCase):
 
         # It takes one column.
         self.assertEqual(self.sweep(list(kinds), [train], "m.joblib", "sklearn", joblib.dump), {"IsotonicRegression"})
+
+    def compare_rows(self, replica, rows, alone):
+        """Sends the rows sorted, shuffled, repeated and singly. `alone` gives the library's answers, each to its own row."""
+        order = random.permutation(len(rows)).tolist()
+        for positions in [range(len(rows))] * 4 + [order, order[:2], order[:9] * 2, order[:1]]:
+            found = answers(replica, [rows[index] for index in positions])
+            numpy.testing.assert_allclose([answer.get("yhat", list(answer.values())) if isinstance(answer, dict) else answer for answer in found], numpy.array(alone)[list(positions)], rtol=1e-6)
+
+    def test_prophet(self):
+        import prophet
+
+        days = pandas.DataFrame({"ds": pandas.date_range("2024-01-01", periods=60), "price": ROWS.a})
+        model = prophet.Prophet(uncertainty_samples=50).add_regressor("price").fit(days.assign(y=numpy.arange(60) + 9 * ROWS.a))
+        joblib.dump(model, "m.pkl")
+        # The last rows have the days of others, with other prices.
+        for future in (days[:12], pandas.concat([days[:9], days[:3].assign(price=5)])):
+            rows = future.assign(ds=future.ds.dt.strftime("%Y-%m-%d")).to_dict("records")
+            alone, example = [model.predict(pandas.DataFrame([row])).yhat[0] for row in rows], future[:1].to_csv(index=False)
+            self.compare_rows(self.serve("m.pkl", "sklearn", example), rows, alone)
+            for result in ("[['ds', 'yhat', 'yhat_lower']]", "[['yhat', 'yhat_upper']]", ".yhat"):
+                self.compare_rows(started(code(f"import joblib\nmodel = joblib.load('m.pkl')\ndef predict(rows: pandas.DataFrame): return model.predict(rows){result}"), example), rows, alone)
+
+    def test_statsmodels(self):
+        import statsmodels.api
+
+        api, table = statsmodels.api, ROWS.assign(y=KINDS % 2 ^ (GROUPS == 1), plan=numpy.array(list("xyz"))[GROUPS % 3])
+        for name in ("ols", "wls", "gls", "glm", "rlm", "logit", "probit", "poisson", "quantreg", "mnlogit", "mixedlm"):
+            with self.subTest(name):
+                options = {"groups": GROUPS} if name == "mixedlm" else {}
+                model = getattr(api.formula, name)("y ~ a + I(b ** 2) + C(plan)", table, **options).fit()
+                model.save("m.pkl")
+                rows = table[["a", "b", "plan"]]
+                self.compare_rows(self.serve("m.pkl", "sklearn"), rows.to_dict("records"), numpy.asarray(model.predict(rows)))
+        model = api.Logit(table.y, api.add_constant(ROWS)).fit(disp=0)
+        model.save("m.pkl")
+        self.compare_rows(self.serve("m.pkl", "sklearn"), ROWS.to_dict("records"), model.predict(api.add_constant(ROWS)))
+
+    def test_polars(self):
+        import polars
+        from sklearn import compose, impute, linear_model, pipeline, preprocessing
+
+        rows = [{"size": None if index == 5 else row.a, "count": None if index == 7 else index % 4, "plan": None if index == 9 else "xyz"[index % 3],
+                 "day": f"2024-{index % 12 + 1:02}-01"} for index, row in ROWS.iterrows()]
+        table = polars.DataFrame(rows).with_columns(polars.col("day").str.to_datetime())
+        pathlib.Path("steps.py").write_text("import polars as pl\ndef clean(rows):\n return rows.with_columns(pl.col('day').dt.month(), pl.col('plan').str.to_uppercase(), pl.col('count').cast(pl.String))\n")
+        sys.path.insert(0, str(self.home))
+        import steps
+
+        def encoder(*texts):
+            return compose.make_column_transformer((impute.SimpleImputer(), ["size"]), (preprocessing.OneHotEncoder(sparse_output=False), list(texts)))
+
+        own = [preprocessing.FunctionTransformer(steps.clean), encoder("plan", "day", "count")]
+        for first, data, output in [(own, table, "default"), (own, table, "polars"), ([encoder("plan")], table, "polars"), ([encoder("plan")], pandas.DataFrame(rows), "polars")]:
+            with self.subTest(steps=len(first), data=type(data), output=output):
+                model = pipeline.make_pipeline(*first, linear_model.Ridge()).set_output(transform=output).fit(data, KINDS)
+                joblib.dump(model, "m.joblib")
+                example = polars.DataFrame(rows).with_columns(expected=model.predict(data)).write_csv() if first is own else ""
+                self.compare_rows(self.serve("m.joblib", "sklearn", example), rows, model.predict(data))
+        score = "(pl.col('day').dt.month() + pl.col('count').cast(pl.String).str.len_chars().fill_null(9) + pl.col('size').fill_null(-1) + pl.col('plan').is_null()).alias('yhat')"
+        expected = table.select(eval(score, {"pl": polars}))["yhat"]
+        for annotation, result in (("pl.DataFrame", "rows.select(S)['yhat']"), ("pl.LazyFrame", "rows.select(S)"), ("pl.DataFrame", "rows.sort('day').select(S)")):
+            with self.subTest(result):
+                model = code(f"import polars as pl\ndef predict(rows: {annotation}): return {result.replace('S', score)}")
+                self.compare_rows(started(model, polars.DataFrame(rows).write_csv()), rows, expected)
 
     def test_transformers(self):
         import sentence_transformers

@@ -35,16 +35,16 @@ WHEELS = TRAINED / "wheels"
 SERVER = "uv~=0.13.0 grpcio httptools open-inference-grpc orjson pandas pillow pip setuptools wheel prometheus-client protobuf uvicorn uvloop"
 ENVIRONMENTS = {
     "stock-clients": "hypothesis kserve pyarrow tritonclient[http,grpc]",
-    "model-libraries": "catboost lightgbm mlflow orjson pandas pillow pyarrow scikit-learn==1.9.1 sentence-transformers xgboost-cpu",
+    "model-libraries": "catboost lightgbm mlflow orjson pandas pillow polars prophet pyarrow scikit-learn==1.9.1 sentence-transformers statsmodels xgboost-cpu",
 }
 
 
 def install(name):
     home = TOOLS / name
-    if not (home / "complete").exists():
+    if not (home / "complete").exists() or (home / "complete").read_text() != ENVIRONMENTS[name]:
         for words in (["venv", "--clear", "--no-project", "--python=/usr/bin/python3", home], ["pip", "install", "--python", home, PINNED, *ENVIRONMENTS[name].split()]):
             subprocess.run([UV, *words, "--quiet"], check=True, env={**os.environ, "UV_CACHE_DIR": str(CACHE)})
-        (home / "complete").touch()
+        (home / "complete").write_text(ENVIRONMENTS[name])
 
 
 def trained(patterns):

@@ -222,6 +222,12 @@ class Versions(unittest.TestCase):
                             ("3.13", "95005b010000000000000000550035010000000000002400")):
             self.assertEqual(bytecode.releases(pickle.dumps((1, 0, 0, 1, 3, 3, bytes.fromhex(code), ()), 4)), [set(names.split())])
 
+    def test_polars_is_installed_for_an_import_or_an_output_unless_it_is_the_models_own(self):
+        self.assertEqual(requirements({"predict.py": b"import polars as pl\n"}, "python")[0], ["pandas", "polars"])
+        self.assertEqual(requirements({"predict.py": b"import polars\n", "polars.py": b""}, "python")[0], [])
+        for protocol in range(2, 6):
+            self.assertIn("polars", requirements({"m.pkl": pickle.dumps(preprocessing.StandardScaler().set_output(transform="polars"), protocol)})[0])
+
     def test_an_unknown_module_installs_nothing(self):
         self.assertEqual(requirements({"predict.py": b"import helpers, PIL.Image\n"}, "python")[0], ["pillow"])
 

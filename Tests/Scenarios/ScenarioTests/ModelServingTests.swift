@@ -127,6 +127,10 @@ struct FullModelServingTests {
         try Scenario.run("Models/stock", "contracts")
     }
 
+    @Test func `clients of every earlier contract get the library's answers`() throws {
+        try Scenario.run("Models/run", "process", "lives")
+    }
+
     @Test func `Python models work alike on containerd and on a stock Kubernetes`() throws {
         try Scenario.run("Models/run", "containerd", "environments")
         try Scenario.run("Models/stock", "environments")

@@ -65,6 +65,7 @@ def plain(value: Foreign) -> Json:
         "toarray",
         "tolist",
         "to_dicts",
+        "collect",
         "to_list",
         "model_dump",
         "isoformat",

@@ -112,6 +112,8 @@ class Column:
     missing: object = math.nan
     # The range of generated values.
     span: tuple[float, float] = (0, 5)
+    # The spellings of a missing value, such as NA, that the example has as text.
+    null_texts: frozenset[str] = frozenset()
     # Why no value can be converted.
     defect: str = ""
 

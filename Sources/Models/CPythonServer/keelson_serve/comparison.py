@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import json
 import math
@@ -14,6 +15,8 @@ from .specs import Json
 TOLERANCE = 1e-5
 # A library adds float32 numbers in another order for another number of rows.
 BATCH_TOLERANCE = 1e-3
+# How far a new version may move a number, in percent of its value, and a probability, in points.
+NUMBER_PERCENT, PROBABILITY_POINTS = 1, 25
 
 
 def magnitudes(answers: list[Json]) -> list[float]:
@@ -97,6 +100,65 @@ def changed(before: list[Json], now: list[Json], tolerance: float) -> list[int]:
         )
     numbers = magnitudes(before)
     return differing(before, now, tolerance, min(tolerance, TOLERANCE) * numbers[len(numbers) // 2])
+
+
+@dataclasses.dataclass
+class Difference:
+    """The rows in which a new version differs from the serving one."""
+
+    answers: list[int]
+    # Those in which only a probability has moved.
+    probabilities: list[int]
+    # Lines that count the two apart, and name the tolerance.
+    details: str = ""
+
+    @property
+    def count(self) -> int:
+        return len(self.answers) + len(self.probabilities)
+
+    @classmethod
+    def between(
+        cls,
+        old: tuple[list[Json], list[Json]],
+        new: tuple[list[Json], list[Json]],
+        has_classes: bool,
+        percent: float | None,
+    ) -> Difference:
+        """Each version has its answers and any probabilities. `percent` is a stated tolerance."""
+        (before, earlier), (now, shares) = old, new
+        relative, points = (
+            (NUMBER_PERCENT, PROBABILITY_POINTS) if percent is None else [percent] * 2
+        )
+        # A booster's answers are its probabilities, and a class that is a float is still a label.
+        last = [row[-1] for row in shares if isinstance(row, list)]
+        if shares and not has_classes and now in (shares, last):
+            answers = changed(winners(earlier), winners(shares), 0) if percent is None else []
+        else:
+            answers = changed(before, now, 0 if has_classes else relative / 100)
+        found = cls(answers, sorted(set(differing(earlier, shares, 0, points / 100)) - {*answers}))
+        if shares and found.count:
+            found.details = (
+                f"\nLabels that changed: {len(answers)}. Other rows with a probability that moved"
+                f" by more than {points:g} points: {len(found.probabilities)}."
+            )
+        if found.probabilities or answers and float in map(type, leaves(now)):
+            found.details += (
+                f"\nThe tolerance is {points if shares else relative:g}%; --tolerance"
+                " (spec.rollout.tolerancePercent) sets it."
+            )
+        return found
+
+
+def winners(probabilities: list[Json]) -> list[Json]:
+    """The most probable class of each row. A single number is that of the second class."""
+    return [
+        row > 0.5
+        if isinstance(row, float)
+        else row.index(max(row))
+        if isinstance(row, list) and set(map(type, row)) == {float}
+        else None
+        for row in probabilities
+    ]
 
 
 def conflict(one: list[Json], other: list[Json]) -> bool:

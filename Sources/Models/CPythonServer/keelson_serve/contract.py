@@ -67,9 +67,64 @@ def output_of(name: str, values: Values) -> ColumnSpec:
     return spec
 
 
+def meaning_of(
+    kind: str, answers: list[Json], has_probabilities: bool, classes: Json
+) -> ColumnSpec:
+    """Whether `predict` gives labels or scores, where the model or its answers show that."""
+    present = [answer for answer in answers if not is_null(answer)]
+    if kind != "any" and classes and all(answer in classes for answer in present):
+        if len(classes) <= CLASSES_MAX:
+            return {"categories": list(map(class_label, classes))}
+    if set(map(type, present)) == {int} and (has_probabilities or set(present) == {0, 1}):
+        return {"type": "integer"}
+    has_fractions = kind == "number" and any(answer % 1 > 0 for answer in present)
+    return {"dtype": "float64"} if has_fractions else {}
+
+
+def meaning(spec: ColumnSpec) -> str:
+    """Empty if the entry does not say."""
+    if spec["name"] != "predict" or spec.get("shape"):
+        return ""
+    if "categories" in spec or spec["type"] == "integer":
+        return "labels"
+    return "scores" if spec.get("dtype") == "float64" else ""
+
+
+def with_meanings(specs: list[ColumnSpec], observed: list[ColumnSpec]) -> list[ColumnSpec]:
+    known = next((spec for spec in observed if meaning(spec)), None)
+    return [
+        known
+        if known
+        and spec["name"] == "predict"
+        and not meaning(spec)
+        and JSON_TYPES.get(spec["type"]) == JSON_TYPES[known["type"]]
+        and not spec.get("shape")
+        else spec
+        for spec in specs
+    ]
+
+
+def check_labels(specs: list[ColumnSpec], answers: Values) -> None:
+    """The user's code has no list of classes, so its answers must show them."""
+    for spec in specs:
+        if meaning(spec) == "labels" and "categories" in spec:
+            labels = [
+                answer
+                for answer in as_list(answers)
+                if isinstance(answer, str if spec["type"] == "string" else int)
+            ]
+            if others := sorted(set(map(class_label, labels)) - set(spec["categories"])):
+                raise Breach(
+                    f"the classes are {listed(spec['categories'])} in the contract, but this"
+                    f" version answers {listed(others)}"
+                )
+
+
 def outputs_of(answers: Values, has_probabilities: bool, classes: Json) -> list[ColumnSpec]:
     records = [answer for answer in as_list(answers) if answer is not None]
     specs = [output_of("predict", answers)] if records else []
+    if specs and not are_records(records) and "shape" not in specs[0]:
+        specs[0].update(meaning_of(specs[0]["type"], records, has_probabilities, classes))
     if are_records(records):
         specs = [
             output_of(name, [record.get(name) for record in records]) for name in names_in(records)
@@ -160,6 +215,14 @@ def kept_inputs(contract: Contract, own: Contract, by_name: bool) -> Contract:
     return {"layout": "Records", "inputs": [*specs, *added.values()]}
 
 
+def in_known_order(own: Contract, contract: Contract) -> Contract:
+    """A version that may change the contract keeps its order, unless it has other columns."""
+    specs = {spec["name"]: spec for spec in own.get("inputs", [])}
+    if not names_of(own) or set(specs) != set(names_of(contract)):
+        return own
+    return {**own, "inputs": [specs[name] for name in names_of(contract)]}
+
+
 def kept_outputs(old: list[ColumnSpec], new: list[ColumnSpec]) -> list[ColumnSpec]:
     """A version may add fields to its answers, or probabilities."""
     if not new:
@@ -186,6 +249,11 @@ def kept_outputs(old: list[ColumnSpec], new: list[ColumnSpec]) -> list[ColumnSpe
             raise Breach(
                 f"output {name} has the type {before} in the contract, and {now} in this version"
             )
+        if {meaning(spec), meaning(match)} == {"labels", "scores"}:
+            raise Breach(
+                f"output {name} holds {meaning(spec)} in the contract, and {meaning(match)} in this"
+                " version"
+            )
         if "categories" in spec and set(spec["categories"]) != set(
             match.get("categories", spec["categories"])
         ):
@@ -195,7 +263,8 @@ def kept_outputs(old: list[ColumnSpec], new: list[ColumnSpec]) -> list[ColumnSpe
             )
         check_sizes("output", spec, match)
     details = {spec["name"]: spec for spec in new if spec["name"] == PROBABILITIES}
+    kept = with_meanings(old, new)
     return [
-        *(spec if "categories" in spec else details.get(spec["name"], spec) for spec in old),
+        *(spec if "categories" in spec else details.get(spec["name"], spec) for spec in kept),
         *added.values(),
     ]

@@ -12,6 +12,12 @@ from .errors import BadInput, shown
 from .specs import Json
 
 NULLS = ("", "na", "n/a", "nan", "null", "none", "#n/a", "<na>")
+# What `pandas.read_csv` takes for a missing value in a column of text. R writes NA.
+NULL_TEXTS = frozenset(
+    "#N/A,#N/A N/A,#NA,-1.#IND,-1.#QNAN,-NaN,-nan,1.#IND,1.#QNAN,<NA>,N/A,NA,NULL,NaN,None,n/a,nan,null".split(
+        ","
+    )
+)
 WORDS = {"true": True, "false": False, **dict.fromkeys(NULLS)}
 INFINITIES = {text: float(text) for text in ("inf", "-inf", "infinity", "-infinity")}
 NUMBER = re.compile(r"[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?", re.ASCII)
@@ -30,6 +36,15 @@ def is_number(cell: str) -> bool:
 
 def as_texts(cells: list[str]) -> list[Json]:
     return [cell or None for cell in cells] if "" in cells else cells
+
+
+def without_null_texts(cells: list[str], column: Column) -> list[str]:
+    """Empties the cells that spell a missing value, unless the model knows that value or takes no
+    nulls."""
+    if column.kind in NUMERIC or column.is_nullable is False:
+        return cells
+    nulls = NULL_TEXTS.intersection(cells).difference(column.categories, column.null_texts)
+    return ["" if cell in nulls else cell for cell in cells] if nulls else cells
 
 
 def json_numbers(cells: list[str], kind: Kind) -> list[Json] | None:

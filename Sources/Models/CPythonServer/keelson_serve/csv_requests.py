@@ -196,10 +196,12 @@ def columns_named(table: Columns, names: list[str]) -> Columns:
     return found
 
 
-def typed(cells: Columns, stated: dict[str, Kind], endpoint: Endpoint) -> Rows:
+def typed(
+    cells: Columns, stated: dict[str, Kind], endpoint: Endpoint, is_file: bool = False
+) -> Rows:
     """Reads each column by its type.
 
-    One without a type is refused if its reading changes an answer.
+    One without a type is refused if its reading changes an answer. In a file, NA is a missing value.
     """
     labels = cells.names or [str(index) for index in range(len(cells.values))]
     if unknown := stated.keys() - labels:
@@ -210,11 +212,10 @@ def typed(cells: Columns, stated: dict[str, Kind], endpoint: Endpoint) -> Rows:
         return cells
     table, doubtful = Columns(cells.names, []), {}
     for index, (name, texts) in enumerate(zip(labels, map(as_list, cells.values))):
-        column = (
-            Column(name, stated[name], missing=None)
-            if name in stated
-            else endpoint.column(name if cells.names else index) or Column(name, is_opaque=True)
-        )
+        own = endpoint.column(name if cells.names else index) or Column(name, is_opaque=True)
+        column = Column(name, stated[name], missing=None) if name in stated else own
+        if is_file:
+            texts = csv_cells.without_null_texts(texts, own)
         values = csv_cells.read(texts, dataclasses.replace(column, name=name))
         table.values.append(column.convert_all(values) if name in stated else values)
         if (

@@ -113,25 +113,26 @@ class Installer(Resolver):
             # If a power cut ended an earlier attempt, files in uv's own cache may be incomplete.
             options = [*self.sources, "--no-cache"] if home.exists() else self.sources
             shutil.rmtree(home, ignore_errors=True)
-            print(f"installing {len(pins)} packages into the environment", home.name, flush=True)
+            print("creating the environment", home.name, flush=True)
             try:
-                self.uv("venv", "--quiet", "--no-project", "--python", python, str(home))
-                self.fetch(
-                    lock,
-                    lambda file, way: self.uv(
-                        "pip",
-                        "install",
-                        "--quiet",
-                        "--no-deps",
-                        "--python",
-                        str(home / "bin/python"),
-                        *options,
-                        *way,
-                        "-r",
-                        "-",
-                        given=Path(file).read_text(),
-                    ),
-                )
+                with self.step(f"downloading and installing {len(pins)} packages"):
+                    self.uv("venv", "--quiet", "--no-project", "--python", python, str(home))
+                    self.fetch(
+                        lock,
+                        lambda file, way: self.uv(
+                            "pip",
+                            "install",
+                            "--quiet",
+                            "--no-deps",
+                            "--python",
+                            str(home / "bin/python"),
+                            *options,
+                            *way,
+                            "-r",
+                            "-",
+                            given=Path(file).read_text(),
+                        ),
+                    )
             except Refusal as error:
                 shutil.rmtree(home, ignore_errors=True)
                 raise Refusal(f"cannot install the model's packages:\n{error}") from None

@@ -53,6 +53,11 @@ def listed(values: Iterable[object]) -> str:
     return ", ".join(texts[:20]) + (f" and {len(texts) - 20} more" if len(texts) > 20 else "")
 
 
+def announce(step: str) -> None:
+    """`keelson model serve` shows the last line of the log that has this prefix."""
+    print("Starting:", step, file=sys.stderr, flush=True)
+
+
 def fail(message: str, code: int = 1) -> NoReturn:
     """The termination message becomes the deployment's status.
 

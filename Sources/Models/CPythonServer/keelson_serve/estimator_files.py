@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy
 
-from . import estimators
+from . import estimators, polars_frames
 from .answers import plain
 from .errors import Refusal
 from .models import PROBABILITIES, Model
@@ -117,4 +117,10 @@ def model_of(estimator: Foreign) -> Model:
 
         methods[PROBABILITIES] = by_row
     has_own_code = not inputs.columns or any(column.is_opaque for column in inputs.columns)
-    return Model(inputs, methods, classes or None, checks_order=has_own_code)
+    return Model(
+        inputs,
+        methods,
+        classes or None,
+        checks_order=has_own_code,
+        polars_choices=polars_frames.choices_for(estimator),
+    )

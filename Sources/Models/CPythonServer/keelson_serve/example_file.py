@@ -33,6 +33,8 @@ class Example:
     ignored: list[str] = dataclasses.field(default_factory=list)
     is_csv: bool = False
     header: list[str] = dataclasses.field(default_factory=list)
+    # Whether a cell such as NA has become a null in a column of text.
+    has_null_texts: bool = False
 
 
 def read(text: str, answer_column: str, inputs: Inputs, has_text_labels: bool = False) -> Example:
@@ -58,6 +60,19 @@ def read(text: str, answer_column: str, inputs: Inputs, has_text_labels: bool = 
     if answer_column == "none":
         example.expected = None
     return example
+
+
+def clear_null_texts(example: Example, inputs: Inputs) -> None:
+    """Reads NA in a CSV example as it is read in a scored file."""
+    for row in example.rows if example.is_csv else []:
+        for place in (
+            row if isinstance(row, dict) else range(len(row) if isinstance(row, list) else 0)
+        ):
+            if isinstance(row[place], str) and row[place] in csv_cells.NULL_TEXTS:
+                hints = inputs.hints if isinstance(inputs, Undeclared) else {}
+                column = hints.get(str(place)) or inputs.column(place) or Column("")
+                if csv_cells.without_null_texts([row[place]], column) == [""]:
+                    row[place], example.has_null_texts = None, True
 
 
 def read_json(text: str, inputs: Inputs) -> Example:

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 
 from .columns import CATEGORIES_MAX, DATE, Kind, is_null, label
 from .comparison import TOLERANCE, conflict, differing
-from .errors import Refusal, listed, type_flag
+from .errors import Refusal, listed, shown, type_flag
 from .example_file import Example
 from .inputs import Argument, Inputs
 from .objects import Objects, Undeclared
@@ -23,6 +23,8 @@ from .tables import Table
 from .tensors import Tensors
 
 SECONDS_MAX = 30
+# With more readings than this, only all columns of a kind are repaired, and no single one.
+READINGS_MAX = 300
 # Gives the answers to the example under a schema, or None if the example proves that schema wrong.
 Trial = Callable[[Schema], "list[Json] | None"]
 
@@ -36,6 +38,10 @@ class Readings:
     rival: ColumnSpec | None = None
     # What saving the file may have lost. These count only if the model fails the written type.
     lost: list[ColumnSpec] = dataclasses.field(default_factory=list)
+
+    @property
+    def others(self) -> list[ColumnSpec]:
+        return [self.rival, *self.lost] if self.rival else self.lost
 
     @property
     def as_sent(self) -> ColumnSpec:
@@ -67,7 +73,12 @@ def datetimes(name: str, texts: list[str]) -> list[ColumnSpec]:
 
 
 def readings_of(
-    name: str, values: list[Json], is_csv: bool, argument: Argument, known: list[Json]
+    name: str,
+    values: list[Json],
+    is_csv: bool,
+    argument: Argument,
+    known: list[Json],
+    takes_polars: bool,
 ) -> Readings:
     """`known` are the categories that a later step of a pipeline has seen in the column."""
     present, shape = flatten(values)
@@ -94,6 +105,7 @@ def readings_of(
             float in types
             or argument is Argument.ARRAY
             or argument is Argument.FRAME
+            and not takes_polars
             and any(map(is_null, values))
         )
         found = Readings(spec("number" if is_float else "integer"))
@@ -153,6 +165,27 @@ def columns_of(inputs: Inputs, rows: list[Json]) -> tuple[str, dict[str, list[Js
     return "Values", {"input": rows}
 
 
+def flag_for(spec: ColumnSpec) -> str:
+    if "categorical" in spec:
+        return f"--schema FILE, with {shown(spec['name'])} as categorical"
+    zone = spec.get("timeZone")
+    return type_flag(spec["name"], spec["type"] + (":" + zone if zone else ""))
+
+
+def refuse_rivals(schemas: list[Schema], base: Schema) -> None:
+    """If repairing either of two columns passes the example, that does not show which is right."""
+    rivals: dict[str, ColumnSpec] = {}
+    for written, *specs in zip(base["inputs"], *(schema["inputs"] for schema in schemas)):
+        if written in specs and (repaired := [spec for spec in specs if spec != written]):
+            rivals[written["name"]] = repaired[0]
+    if len(rivals) > 1:
+        raise Refusal(
+            f"the model passes the example if any one of the columns {listed(rivals)} has another"
+            " type than the file shows. State the types that they had in training (the Model's"
+            f" spec.example.types): {' or '.join(map(flag_for, rivals.values()))}"
+        )
+
+
 class ExampleTypes:
     def __init__(self, inputs: Inputs, example: Example, stated: list[ColumnSpec]) -> None:
         self.inputs = inputs
@@ -191,7 +224,12 @@ class ExampleTypes:
                 hint = inputs.hints.get(name) if isinstance(inputs, Undeclared) else own
                 self.columns.append(
                     readings_of(
-                        name, cells, example.is_csv, argument, hint.categories if hint else []
+                        name,
+                        cells,
+                        example.is_csv,
+                        argument,
+                        hint.categories if hint else [],
+                        inputs.takes_polars,
                     )
                 )
                 self.open_names.append(name)
@@ -204,36 +242,36 @@ class ExampleTypes:
         by_name = {spec["name"]: spec for spec in changes if spec["name"] in self.open_names}
         return {**schema, "inputs": [by_name.get(spec["name"], spec) for spec in schema["inputs"]]}
 
-    def _corrections(self, base: Schema) -> Iterator[Schema]:
-        """For a model that fails the example as it is written: with parsed dates, and one more
-        change."""
-        others = [spec for column in self.columns for spec in [column.rival, *column.lost] if spec]
-        dates = [spec for spec in reversed(others) if spec["type"] == "datetime"]
+    def _repairs(self, base: Schema) -> Iterator[list[Schema]]:
+        """The rules for a model that fails its example as written, in their order. Each gives the
+        schemas that it allows; docs/reference/PYTHON-MODELS.md states them."""
+        others = [(column, spec) for column in self.columns for spec in column.others]
+        dates = [spec for _, spec in reversed(others) if spec["type"] == "datetime"]
+        dated = [self._with(base, dates)] if dates else []
         if self.inputs.argument is Argument.UNKNOWN:
             if [(spec["type"], spec.get("shape") or []) for spec in base["inputs"]] == [
                 ("string", [])
             ]:
-                yield {**base, "argument": "List"}
-                yield {**base, "argument": "Series"}
-            yield {
-                **self._with(base, [spec for spec in others if spec["type"] == "number"]),
-                "argument": "Array",
-            }
-        alike: dict[str, list[ColumnSpec]] = {}
-        for column in self.columns:
-            for spec in filter(None, [column.rival, *column.lost]):
-                loss = (
-                    "categories"
-                    if "categorical" in spec
-                    else f"{spec['type']} as {column.written['type']}"
-                )
-                alike.setdefault(loss, []).append(spec)
-        texts = [spec for spec in others if "categorical" in spec and spec["type"] == "string"]
-        changes = [[spec] for spec in others] + [texts, *alike.values()]
-        for change in [dates, *(changes if len(others) < 100 else reversed(changes))]:
-            yield self._with(base, change)
-            if dates:
-                yield self._with(base, dates + change)
+                yield [{**base, "argument": "List"}]
+                yield [{**base, "argument": "Series"}]
+            numbers = [spec for _, spec in others if spec["type"] == "number"]
+            yield [{**self._with(base, numbers), "argument": "Array"}]
+        yield dated
+        alike: dict[tuple[str, str], list[ColumnSpec]] = {}
+        for column, spec in others:
+            if "categorical" in spec:
+                alike.setdefault((column.written["type"], "category"), []).append(spec)
+            loss = (
+                ("", "category")
+                if "categorical" in spec
+                else (column.written["type"], spec["type"])
+            )
+            alike.setdefault(loss, []).append(spec)
+        for start in [base, *dated] if len(others) <= READINGS_MAX else []:
+            yield [self._with(start, [spec]) for _, spec in others]
+        for loss in sorted(alike, key=lambda loss: loss != ("string", "category")):
+            for start in [base, *dated]:
+                yield [self._with(start, alike[loss])]
 
     def settle(
         self, trial: Trial, agreed: list[ColumnSpec], earlier: list[ColumnSpec]
@@ -245,13 +283,18 @@ class ExampleTypes:
         deadline = time.monotonic() + SECONDS_MAX
         base = self._with(self.written, agreed)
         tried: list[Schema] = []
-        for schema in itertools.chain(
-            [base, self.written, self._with(base, earlier)], self._corrections(base)
+        for rule in itertools.chain(
+            [[base], [self.written], [self._with(base, earlier)]], self._repairs(base)
         ):
-            if schema not in tried and (not tried or time.monotonic() < deadline):
-                tried.append(schema)
-                if (answers := trial(schema)) is not None:
-                    return self._without_guesses(schema, answers, trial, agreed, earlier)
+            passed: list[tuple[Schema, list[Json]]] = []
+            for schema in rule:
+                if schema not in tried and (not tried or time.monotonic() < deadline):
+                    tried.append(schema)
+                    if (answers := trial(schema)) is not None:
+                        passed.append((schema, answers))
+            if passed:
+                refuse_rivals([schema for schema, _ in passed], base)
+                return self._without_guesses(*passed[0], trial, agreed, earlier)
         return None
 
     def _without_guesses(
@@ -295,16 +338,17 @@ class ExampleTypes:
     @property
     def advice(self) -> str:
         """What to add to the message of a failed example."""
+        columns = [column for column in self.columns if column.others]
         flags = [
-            type_flag(column.rival["name"], column.rival["type"])
-            for column in self.columns
-            if column.rival
+            flag_for(column.others[0])
+            for column in columns
+            if "categorical" not in column.others[0]
         ]
         if not self.open_names:
             return ""
+        names = [column.written["name"] for column in columns] or self.open_names
         return (
-            "\nThe example does not record the type or time zone of column"
-            f" {listed(self.open_names)}. If one had another in training, add"
-            f" {', '.join(flags[:10]) or '--type COLUMN=TYPE'} or --type COLUMN=datetime:ZONE, or"
-            " give the example as Parquet."
+            f"\nThe example does not record the type or time zone of column {listed(names)}. If one"
+            f" had another in training, add {', '.join(flags[:10]) or '--type COLUMN=TYPE'} or"
+            " --type COLUMN=datetime:ZONE, or give the example as Parquet."
         )

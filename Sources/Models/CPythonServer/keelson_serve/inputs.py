@@ -90,6 +90,8 @@ class Inputs(abc.ABC):
         self.columns = list(columns)
         # The names by which clients may send columns, in the model's order.
         self.names = list(names)
+        # Whether a DataFrame is one of polars.
+        self.takes_polars = False
 
     @abc.abstractmethod
     def with_schema(self, schema: Schema) -> Inputs:

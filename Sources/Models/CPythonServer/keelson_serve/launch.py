@@ -140,7 +140,8 @@ def newest_lock(installer: Installer) -> tuple[str, str, bool]:
 def candidates(installer: Installer, previous: str) -> Iterator[str]:
     if first(r"^# requirements (\S+)", previous) == installer.needs.digest:
         yield previous
-    newest, python, slim = newest_lock(installer)
+    with installer.step("choosing the versions of the model's packages"):
+        newest, python, slim = newest_lock(installer)
     # A library alone works best with the packages of its time. The user's code was more likely
     # written for today's.
     if installer.needs.has_own_code:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import base64
 import importlib
 import types
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import numpy
@@ -20,7 +20,7 @@ from .errors import BadAnswer, BadInput
 from .inputs import Argument, Batch, Inputs, Texts
 from .models import Model, Parameters, both_orders
 from .objects import Undeclared
-from .rows import Rows, Values, as_list, check_names, select
+from .rows import Columns, Rows, Values, as_list, check_names, select
 from .specs import Foreign, Json, Schema
 from .tables import Table, groups_by
 from .tensors import Tensors, TensorType
@@ -290,7 +290,7 @@ class MLflowModel(Model):
         first = [both_orders(result, len(data))]
         returned = first[0][0]
 
-        def predict(positions: range | None) -> tuple[Answers, Answers | None]:
+        def predict(positions: Sequence[int] | None) -> tuple[Answers, Answers | None]:
             part = data.iloc[positions or slice(None)].reset_index(drop=True)
             return (
                 first.pop()
@@ -298,7 +298,10 @@ class MLflowModel(Model):
                 else both_orders(self.pyfunc.predict(part, **options), len(part))
             )
 
-        answers = self.in_order("predict", len(data), predict)
+        rows = Columns(
+            list(map(str, data.columns)), [cells.to_numpy() for _, cells in data.items()]
+        )
+        answers = self.in_order("predict", rows, predict)
         if answers is returned:
             return result
         # MLflow writes a Series as records.

@@ -8,22 +8,15 @@ from collections.abc import Callable
 
 import numpy
 
-from .answers import Answers, answers_to, by_row, leaves
-from .comparison import TOLERANCE, changed
+from .answers import Answers, answers_to, by_row
 from .errors import BadAnswer, BadInput, listed, shown
 from .inputs import Inputs, Texts
+from .row_order import Predict, RowOrder
 from .rows import Rows, as_list, select, take
 from .specs import Foreign, Json
 from .tensors import Feed
 
 PROBABILITIES = "predict_proba"
-# How many batches of the user's code are repeated in reverse, to find out whether it sorts its
-# rows.
-ORDER_CHECKS = 3
-# The most rows that are predicted one by one for a model that sorts them.
-SINGLE_ROWS_MAX = 1_000
-# How often a batch is repeated to tell random answers from sorted ones.
-RANDOM_CHECKS = 20
 Parameters = dict[str, Json]
 
 
@@ -40,20 +33,6 @@ def index_order(result: Foreign, count: int) -> list[int] | None:
     return order.tolist() if numpy.array_equal(result.index[order], numpy.arange(count)) else None
 
 
-def are_equal(left: list[Json], right: list[Json]) -> bool:
-    return left == right or not changed(left, right, TOLERANCE)
-
-
-def is_permutation(left: list[Json], right: list[Json]) -> bool:
-    def key(answer: Json) -> list[tuple[str, float]]:
-        return [
-            ("", leaf) if isinstance(leaf, (int, float)) and leaf == leaf else (repr(leaf), 0)
-            for leaf in leaves(answer)
-        ]
-
-    return are_equal(sorted(left, key=key), sorted(right, key=key))
-
-
 @dataclasses.dataclass
 class Model:
     inputs: Inputs
@@ -66,10 +45,12 @@ class Model:
     example: list[Json] = dataclasses.field(default_factory=list)
     # Set for the user's own code. A library keeps the order of its rows.
     checks_order: bool = False
-    # By method, the batches that were found to be in order.
-    ordered_batches: collections.Counter[str] = dataclasses.field(
-        default_factory=collections.Counter
+    # By method.
+    orders: collections.defaultdict[str, RowOrder] = dataclasses.field(
+        default_factory=lambda: collections.defaultdict(RowOrder)
     )
+    # Whether its frames are polars' in place of pandas'. A second choice applies if the first fails.
+    polars_choices: list[bool] = dataclasses.field(default_factory=lambda: [False])
 
     def call(self, method: str, data: Foreign, parameters: Parameters) -> Foreign:
         if method and method not in self.methods:
@@ -86,65 +67,17 @@ class Model:
         method = method or next(iter(self.methods))
         return self.in_order(
             method,
-            len(rows),
+            rows,
             lambda positions: self._predict(
                 take(rows, positions) if positions else rows, method, parameters or {}
             ),
         )
 
-    def in_order(
-        self,
-        method: str,
-        count: int,
-        predict: Callable[[range | None], tuple[Answers, Answers | None]],
-    ) -> Answers:
-        """Undoes a sort by the model's code.
-
-        `predict` answers the rows at some positions, or all. It gives the answers as they were
-        returned, and also by their pandas index if that has another order.
-        """
-        returned, indexed = predict(None)
-        is_trusted = indexed is None and self.ordered_batches[method] >= ORDER_CHECKS
-        if is_trusted or not self.checks_order or count < 2 or len(returned.values) != count:
-            return returned
-        found = as_list(returned.values)
-        if found.count(found[0]) == count:
-            return returned
-        try:
-            again, again_indexed = predict(range(count)[::-1])
-        except Exception:
-            # A model of a time series may refuse rows that go back in time.
-            self.ordered_batches[method] += 1
-            return indexed or returned
-        reverse = as_list(again.values)[::-1]
-        if are_equal(found, reverse) and found != found[::-1]:
-            self.ordered_batches[method] += 1
-            return returned
-        if are_equal(
-            as_list((indexed or returned).values), as_list((again_indexed or again).values)[::-1]
-        ):
-            return indexed or returned
-        if not is_permutation(found, reverse):
-            # Its answers are random or depend on the rows before them, so they show no order.
-            self.ordered_batches[method] += 1
-            return indexed or returned
-        self.ordered_batches[method] = 0
-        if count <= SINGLE_ROWS_MAX:
-            single = [
-                as_list(predict(range(index, index + 1))[0].values)[0] for index in range(count)
-            ]
-            if is_permutation(found, single):
-                return Answers(single)
-        if not all(
-            are_equal(found, as_list(predict(None)[0].values)) for _ in range(RANDOM_CHECKS)
-        ):
-            self.ordered_batches[method] = ORDER_CHECKS
-            return returned
-        raise BadAnswer(
-            "the model's answers do not follow the order of its rows. Return them in that order, or"
-            " with the rows' pandas index. If that is intended, set KEELSON_CHECK_ROWS=false in the"
-            " deployment's env"
-        )
+    def in_order(self, method: str, rows: Rows, predict: Predict) -> Answers:
+        """Undoes a sort by the model's code."""
+        if not self.checks_order or method not in self.methods:
+            return predict(None)[0]
+        return self.orders[method].answers(rows, predict)
 
     def _predict(
         self, rows: Rows, method: str, parameters: Parameters

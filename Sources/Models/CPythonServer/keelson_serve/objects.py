@@ -129,7 +129,7 @@ class Undeclared(Inputs):
             return texts
         argument = self.argument if stated is Argument.UNKNOWN else stated
         if argument is not Argument.LIST and layout != "Values":
-            return Table(
+            return self._table(
                 columns, layout == "Records", None if argument is Argument.UNKNOWN else argument
             )
         holds_arrays = (
@@ -163,6 +163,10 @@ class Undeclared(Inputs):
             raise BadInput(
                 "the model takes a DataFrame and has no schema, so each row must name its columns"
             )
-        return Table([Column(name, Kind.ANY, is_opaque=True) for name in rows.names], True).batches(
-            rows
-        )
+        columns = [Column(name, Kind.ANY, is_opaque=True) for name in rows.names]
+        return self._table(columns, True, None).batches(rows)
+
+    def _table(self, columns: list[Column], is_named: bool, argument: Argument | None) -> Table:
+        table = Table(columns, is_named, argument)
+        table.takes_polars = self.takes_polars
+        return table

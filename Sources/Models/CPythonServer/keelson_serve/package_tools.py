@@ -11,14 +11,17 @@ import re
 import shutil
 import subprocess
 import sys
+import threading
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Callable
 
-from .errors import Refusal
+from .errors import Refusal, announce
 from .requirements import Requirements, first
 
 TESTED_UV, ANY_UV = "uv>=0.13,<0.14", "uv>=0.13"
+PROGRESS_SECONDS = 3
 PIP_SETTINGS = {
     "index-url": "UV_INDEX_URL",
     "extra-index-url": "UV_EXTRA_INDEX_URL",
@@ -151,6 +154,38 @@ class PackageTools:
                 )[-1800:]
             )
         return done.stdout
+
+    @contextlib.contextmanager
+    def step(self, text: str) -> Iterator[None]:
+        """Names a step in the log, and every few seconds how much its downloads have unpacked."""
+
+        def size() -> int:
+            total = 0
+            for directory, _, names in os.walk(self.cache / "wheels"):
+                for name in names:
+                    # uv moves its files while they are counted.
+                    with contextlib.suppress(OSError):
+                        total += os.lstat(os.path.join(directory, name)).st_size
+            return total
+
+        def report() -> None:
+            start, before = time.monotonic(), None
+            while not done.wait(PROGRESS_SECONDS):
+                now = size()
+                before = now if before is None else before
+                mebibytes = (now - before) >> 20
+                more = f", {mebibytes} MiB unpacked" if mebibytes > 0 else ""
+                announce(f"{text} ({time.monotonic() - start:.0f} s{more})")
+
+        announce(text)
+        done = threading.Event()
+        reporter = threading.Thread(target=report, daemon=True)
+        reporter.start()
+        try:
+            yield
+        finally:
+            done.set()
+            reporter.join()
 
     def uv(self, *arguments: str, given: str = "") -> str:
         program = shutil.which("uv")

@@ -10,7 +10,7 @@ import numpy
 from . import contract, protocols, tensor_codec
 from .answers import leaves
 from .bodies import dump_json
-from .comparison import changed, differing, side_by_side
+from .comparison import Difference, side_by_side
 from .endpoint import Endpoint
 from .errors import BadAnswer, BadInput, Refusal, listed
 from .inputs import SingleValues
@@ -19,7 +19,7 @@ from .mlflow_models import MLflowModel
 from .models import PROBABILITIES, Encoder, Network
 from .objects import Objects
 from .openapi import openapi
-from .rows import are_records, as_list
+from .rows import Values, are_records, as_list
 from .specs import Baseline, ColumnSpec, Comparison, Contract, Json, Report
 from .tables import Table
 from .tensors import Tensors
@@ -105,24 +105,30 @@ class Replica:
             )
         except contract.Breach as error:
             self._breach(error, bool(self.stated))
-            return own
+            return contract.in_known_order(own, required)
 
     def _kept_outputs(self) -> list[ColumnSpec]:
         baseline = self.settings.baseline
         own: list[ColumnSpec] = []
+        answers: Values = []
         for rows in filter(None, (baseline.get("rows"), self.rows)):
             with contextlib.suppress(Exception):
-                own = own or contract.outputs_of(
-                    self.endpoint.answer(rows[:OBSERVED_ROWS_MAX]).values,
-                    PROBABILITIES in self.model.methods,
-                    self.model.classes,
+                answers = self.endpoint.answer(rows[:OBSERVED_ROWS_MAX]).values
+                own = contract.outputs_of(
+                    answers, PROBABILITIES in self.model.methods, self.model.classes
                 )
-        required = self.settings.contract.get("outputs") or contract.outputs_of(
+                break
+        observed = contract.outputs_of(
             baseline.get("answers", [])[:OBSERVED_ROWS_MAX],
             "probabilities" in baseline,
             baseline.get("classes"),
         )
+        required = self.settings.contract.get("outputs") or observed
+        if "outputs" not in self.stated:
+            # An earlier release has not recorded whether `predict` gives labels.
+            required = contract.with_meanings(required, observed)
         try:
+            contract.check_labels(required, answers)
             return contract.kept_outputs(
                 required if own or self.stated or "answers" in baseline else [], own
             )
@@ -178,35 +184,22 @@ class Replica:
                 self.comparison.setdefault("breach", message)
             self.notes.append("Warning: " + message)
             return
-        tolerance = self.settings.tolerance_percent / 100
-        # A booster's answers are its probabilities, and a class that is a float is still a label.
-        are_probabilities = (
-            probabilities
-            and self.model.classes is None
-            and now in (probabilities, [row[-1] for row in probabilities if isinstance(row, list)])
+        earlier = baseline.get("probabilities", [])
+        difference = Difference.between(
+            (before, earlier),
+            (now, probabilities),
+            bool(self.model.classes),
+            self.settings.tolerance_percent,
         )
-        labels = (
-            []
-            if are_probabilities
-            else changed(before, now, 0 if self.model.classes else tolerance)
-        )
-        moved = differing(baseline.get("probabilities", []), probabilities, 0, tolerance)
-        count = len({*labels, *moved})
         summary = (
-            f"{count} of {len(rows)} answers{' to generated rows' if is_generated else ''} differ"
-            f" from those of {other}"
+            f"{difference.count} of {len(rows)} answers"
+            f"{' to generated rows' if is_generated else ''} differ from those of {other}"
         )
-        table = side_by_side(labels, rows, before=before, now=now) or side_by_side(
-            moved, rows, before=baseline.get("probabilities", []), now=probabilities
+        table = side_by_side(difference.answers, rows, before=before, now=now) or side_by_side(
+            difference.probabilities, rows, before=earlier, now=probabilities
         )
-        if count > len(labels):
-            table += f"\nIn {count - len(labels)} of them, only the probabilities differ."
-        if count > len(labels) or labels and any(isinstance(value, float) for value in leaves(now)):
-            table += (
-                f"\nThe tolerance is {self.settings.tolerance_percent:g}%; --tolerance"
-                " (spec.rollout.tolerancePercent) sets it."
-            )
-        self.comparison.update({"changed": count, "message": summary, "table": table})
+        table += difference.details
+        self.comparison.update({"changed": difference.count, "message": summary, "table": table})
         self.notes.append(summary + (":" + table if table else "."))
         if has_probabilities and not probabilities:
             self.notes.append(

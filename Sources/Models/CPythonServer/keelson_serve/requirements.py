@@ -48,7 +48,7 @@ PACKAGES = {
     **{
         name: name.replace("_", "-")
         for name in """catboost category_encoders cloudpickle dill feature_engine joblib lightgbm
-        onnxruntime pandas pyarrow safetensors scipy sentence_transformers skops statsmodels torch torchvision transformers xgboost""".split()
+        onnxruntime pandas polars prophet pyarrow safetensors scipy sentence_transformers skops statsmodels torch torchvision transformers xgboost""".split()
     },
 }
 
@@ -152,6 +152,7 @@ class Requirements:
         ):
             if file not in modules:
                 self.scan(file)
+        own = {file.stem for file in modules if file.parent == main.parent}
         for file in modules if form not in ("embeddings", "classifier") else []:
             for line in re.findall(
                 r"^\s*(?:from\s+(\w+)|import\s+([\w., ]+))", text_of(file), re.M
@@ -159,8 +160,11 @@ class Requirements:
                 self.packages.update(
                     PACKAGES[name]
                     for name in re.findall(r"\w+", " ".join(line))
-                    if name in PACKAGES
+                    if name in PACKAGES and name not in own
                 )
+        # The server reads dates and categories with pandas.
+        if "polars" in self.packages:
+            self.packages.add("pandas")
         self.project = text_of(self.directory / "pyproject.toml")
         self.stated = self.read_stated()
         # transformers leaves the choice of a framework to its user.
@@ -203,6 +207,11 @@ class Requirements:
                     rb"[\0-\x60c]" + module.encode() + rb"\.[a-z_]{2}", window
                 ):
                     self.packages.add(package)
+            # `set_output` records only the name of the library.
+            if b"_sklearn_output_config" in window and re.search(
+                rb'\x06\0{0,3}polars|"polars', window
+            ):
+                self.packages.add("polars")
             if b"feature_names_in_" in window or b"FunctionTransformer" in window:
                 self.packages.add("pandas")
             if match := re.search(

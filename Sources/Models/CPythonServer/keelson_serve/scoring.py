@@ -36,7 +36,7 @@ def read(
             keep,
             endpoint,
         )
-        return csv_requests.typed(cells, types, endpoint), kept
+        return csv_requests.typed(cells, types, endpoint, is_file=True), kept
     if media.name not in bodies.JSON_LINES:
         head, _, binary = request.content.partition(b"\n")
         if not tensor_codec.has_tensors(body := bodies.parse_json(head)):

@@ -26,7 +26,7 @@ import uvicorn
 import uvloop
 
 from . import grpc_service, settings
-from .errors import fail
+from .errors import announce, fail
 from .messages import BODY_BYTES_MAX, Findings, Request, Response
 from .pool import Pool, WorkerEnded
 from .settings import Settings
@@ -233,6 +233,7 @@ async def serve(given: Settings, host: str, port: int, lock: str, token: str) ->
         os.environ.setdefault(
             "OMP_NUM_THREADS", str(max(1, len(os.sched_getaffinity(0)) // settings.workers()))
         )
+    announce("loading the model, and checking its answers")
     try:
         found = await pool.start(settings.workers())
     except WorkerEnded as end:

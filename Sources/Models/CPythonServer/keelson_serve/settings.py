@@ -53,7 +53,8 @@ class Settings:
     contract: Contract = dataclasses.field(default_factory=lambda: Contract())
     # Whether the user has written the contract. Otherwise it is the serving version's.
     is_contract_stated: bool = False
-    tolerance_percent: float = 1
+    # None gives numbers and probabilities their defaults.
+    tolerance_percent: float | None = None
     # Whether another worker of this revision has passed its checks.
     is_proven: bool = False
     # The releases of Python and of the model's libraries, for messages.
@@ -76,7 +77,9 @@ class Settings:
             baseline=document("BASELINE"),
             contract=document("CONTRACT"),
             is_contract_stated="KEELSON_STATED_CONTRACT" in os.environ,
-            tolerance_percent=float(os.environ.get("KEELSON_TOLERANCE_PERCENT", "1")),
+            tolerance_percent=None
+            if os.environ.get("KEELSON_DEFAULT_TOLERANCE", "true") == "true"
+            else float(os.environ["KEELSON_TOLERANCE_PERCENT"]),
             is_proven=bool(os.environ.pop("KEELSON_COMPARISON", "")),
             versions=versions,
             overrides=os.environ.get("KEELSON_OVERRIDES", ""),

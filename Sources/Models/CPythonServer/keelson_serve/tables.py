@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 import numpy
 
+from . import polars_frames
 from .columns import NUMERIC, OPEN, Column, Kind, is_null
 from .errors import BadInput, BadRow, listed, shown
 from .inputs import Argument, Batch, Inputs, as_array
@@ -240,6 +241,8 @@ class Table(Inputs):
         matrix = numbers.astype(self.float_dtype, order="C")
         if self.argument is Argument.ARRAY:
             return Batch(matrix, len(matrix))
+        if self.takes_polars:
+            return self._frame(list(matrix.T), None)
         import pandas
 
         return Batch(pandas.DataFrame(matrix, columns=self.names or None), len(matrix))
@@ -261,7 +264,10 @@ class Table(Inputs):
         keys = []
         for column, values in zip(self.columns, table):
             if has_varying_dtype(column) and len(types := set(map(type, values))) > 1:
-                null = str if str in types else float
+                null: type = str if str in types else float
+                if self.takes_polars:
+                    # A column of polars has nulls in any dtype.
+                    null = next((type(value) for value in values if not is_null(value)), null)
                 keys.append([null if is_null(value) else type(value) for value in values])
         if not keys:
             return [self._frame(table, None)]
@@ -271,6 +277,9 @@ class Table(Inputs):
         ]
 
     def _frame(self, table: list[Values], positions: list[int] | None) -> Batch:
+        if self.takes_polars:
+            frame = polars_frames.frame_of(self.names, self.columns, table)
+            return Batch(frame, len(table[0]), positions)
         import pandas
 
         # Before pandas 3, a column is one of strings only if it holds a string.

@@ -95,8 +95,10 @@ def inputs_of(hint: Foreign) -> Inputs:
     text = str(hint).lower()
     if re.search(r"\bimage\b", text):
         return Images()
-    if "dataframe" in text or "ndarray" in text:
-        return Undeclared(Argument.FRAME if "dataframe" in text else Argument.ARRAY)
+    if "dataframe" in text or "lazyframe" in text:
+        return Undeclared(Argument.FRAME)
+    if "ndarray" in text:
+        return Undeclared(Argument.ARRAY)
     if row is str:
         return Texts()
     # An example of one column has single values where the rows are annotated as lists.
@@ -142,9 +144,14 @@ def load(file: Path) -> Model:
     except (NameError, TypeError, SyntaxError, AttributeError):
         hint = first.annotation
     dtype = re.search(r"(?i)ndarray\[.*\b((?:float|u?int)\d+)", str(hint))
+    # A function that names both libraries gets pandas.
+    libraries = set(re.findall(r"\b(polars|pl|pandas|pd)\.", str(hint)))
+    takes_polars = bool(libraries) and libraries <= {"polars", "pl"}
+    is_lazy = takes_polars and "DataFrame" not in str(hint) and "LazyFrame" in str(hint)
 
     def method(function: Callable[..., Foreign]) -> Callable[..., Foreign]:
         def call(rows: Foreign, /, **parameters: object) -> Foreign:
+            rows = rows.lazy() if is_lazy else rows
             result = function(
                 as_array(rows, numpy.dtype(dtype[1]), "the rows") if dtype else rows, **parameters
             )
@@ -163,4 +170,5 @@ def load(file: Path) -> Model:
         methods,
         parameters=None if takes_any else [word.name for word in keywords],
         checks_order=True,
+        polars_choices=[takes_polars],
     )

@@ -11,6 +11,7 @@ from . import example_file, images
 from .answers import leaves
 from .columns import OPEN, Kind, is_null
 from .comparison import BATCH_TOLERANCE, differing, not_reproduced, side_by_side
+from .csv_cells import NULL_TEXTS
 from .errors import BadAnswer, BadInput, Refusal, listed
 from .example_file import Example
 from .example_types import ExampleTypes
@@ -55,8 +56,28 @@ class Verification:
         # What may help if the example fails.
         self.advice = ""
         self.schema: Schema = {}
+        # Whether the example has cells such as NA, and whether they are text.
+        self.has_null_texts = self.keeps_null_texts = False
 
     def run(self) -> None:
+        """Two things are recorded nowhere: whether NA in a CSV example is text, and whether a
+        pipeline takes polars. The less likely choice applies if the model fails with the other."""
+        inputs, notes, failures = self.model.inputs, self.notes, []
+        for takes_polars in self.model.polars_choices:
+            for self.keeps_null_texts in (False, True):
+                if self.keeps_null_texts and not self.has_null_texts:
+                    continue
+                inputs.takes_polars = takes_polars
+                self.model.inputs, self.notes, self.rows = inputs, list(notes), []
+                try:
+                    return self._prove()
+                except Exception as error:
+                    failures.append((error, self.advice))
+                    self.advice = ""
+        first, self.advice = failures[0]
+        raise first
+
+    def _prove(self) -> None:
         model, settings = self.model, self.settings
         given = self._set_types()
         is_proven = "data" in settings.example and self._reproduce(settings.example)
@@ -73,6 +94,7 @@ class Verification:
             model.inputs.learn_padding(self.rows)
             if not settings.schema:
                 self._probe_nulls(model.inputs)
+        self._learn_null_texts()
         self.schema = model.inputs.schema()
         if "argument" in given:
             self.schema["argument"] = given["argument"]
@@ -93,9 +115,21 @@ class Verification:
 
     def read(self, spec: ExampleSpec) -> Example:
         has_text_labels = any(isinstance(label, str) for label in self.model.classes or [])
-        return example_file.read(
+        example = example_file.read(
             spec["data"], spec.get("expectedColumn", ""), self.model.inputs, has_text_labels
         )
+        if not self.keeps_null_texts:
+            example_file.clear_null_texts(example, self.model.inputs)
+            self.has_null_texts |= example.has_null_texts
+        return example
+
+    def _learn_null_texts(self) -> None:
+        for row in self.rows:
+            cells = row if isinstance(row, list) else [row]
+            for place, value in row.items() if isinstance(row, dict) else enumerate(cells):
+                if isinstance(value, str) and value in NULL_TEXTS:
+                    if column := self.model.inputs.column(place):
+                        column.null_texts |= {value}
 
     def _set_types(self) -> Schema:
         model, schema = self.model, self.settings.schema
@@ -211,7 +245,7 @@ class Verification:
                 self.model.inputs = own
 
         schema = types.settle(trial, agreed, earlier)
-        self.model.ordered_batches.clear()
+        self.model.orders.clear()
         if schema is None:
             self.advice = types.advice
             # A schema with which the model answers at all gives the more useful error.
