@@ -10,8 +10,9 @@ extension ModelDownload {
     func download(upload name: String) async throws {
         let route: String = ModelUpload.route(namespace: volume.namespace, name: name)
         // The server decides whether this namespace has it, also where the file is on this machine.
+        let reply: Bytes = try await ask(route)
         // A reply that is no JSON names no digest.
-        let facts = KeelsonV1.UploadState((try? JSON(parsing: try await ask(route))) ?? .null)
+        let facts = KeelsonV1.UploadState((try? JSON(parsing: reply)) ?? .null)
         guard facts.sha256 == volume.sha256, facts.isComplete,
             let size = facts.sizeBytes
         else {

@@ -109,6 +109,8 @@ if CLIENT == "triton":
     TRITON = {tritonclient.http: tritonclient.http.InferenceServerClient(HTTP), tritonclient.grpc: tritonclient.grpc.InferenceServerClient(GRPC)}
     for client in TRITON.values():
         assert client.is_server_ready() and client.is_model_ready(MODEL) and client.get_model_metadata(MODEL)
+    declared = {tensor["name"]: tensor["data_type"] for tensor in TRITON[tritonclient.http].get_model_config(MODEL)["input"]}
+    assert not IS_TYPED or (declared["zip"], declared["price"]) == ("TYPE_STRING", "TYPE_FP64"), declared
     SENDERS = {
         "triton": functools.partial(triton, tritonclient.http),
         "triton with gzip": functools.partial(triton, tritonclient.http, request_compression_algorithm="gzip", outputs=[tritonclient.http.InferRequestedOutput("predict")]),

@@ -193,6 +193,8 @@ def respond_to_json(
 
 
 def embed(endpoint: Endpoint, encoder: Encoder, body: Json) -> dict[str, Json]:
+    # `keelson model call -d '["a text"]'` sends its rows to this route.
+    body = {"input": body} if isinstance(body, list) else body
     given = body.get("input") if isinstance(body, dict) else None
     if not given or not isinstance(given, (str, list)):
         raise BadInput("`input` must be a text or a list of texts")

@@ -44,6 +44,28 @@ REPORTED_SECONDS = 600
 UNWATCHED_SECONDS = 0.05
 
 
+def triton_config(metadata: dict[str, Json]) -> dict[str, Json]:
+    """What Triton's `get_model_config` reads. Without a batch size, the dimensions include the rows."""
+
+    def tensors(side: str) -> list[dict[str, Json]]:
+        return [
+            {
+                "name": tensor["name"],
+                "data_type": "TYPE_" + tensor["datatype"].replace("BYTES", "STRING"),
+                "dims": tensor["shape"],
+            }
+            for tensor in metadata[side]
+        ]
+
+    return {
+        "name": metadata["name"],
+        "platform": metadata["platform"],
+        "max_batch_size": 0,
+        "input": tensors("inputs"),
+        "output": tensors("outputs"),
+    }
+
+
 class Application:
     """For ASGI."""
 
@@ -78,6 +100,7 @@ class Application:
             self.pages.update(
                 {
                     base: found.metadata,
+                    base + "/config": triton_config(found.metadata),
                     base + "/openapi.json": found.openapi,
                     base + "/ready": {"name": name, "ready": True},
                 }
