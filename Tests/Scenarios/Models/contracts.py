@@ -85,7 +85,7 @@ def a_slow_start_shows_its_steps():
         while not concurrent.futures.wait([serving], 2).done:
             seen += attempt("status")[1]
     assert "Starting: loading the model" in serving.result(), serving.result()
-    assert re.search("late.*is starting", seen) and not re.search("late.*(probe|ready)", seen), seen
+    assert re.search("late +starting", seen) and re.search("late.*is starting", seen) and not re.search("late.*probe", seen), seen
 
 
 def a_file_is_scored_beside_its_ids():

@@ -1,6 +1,7 @@
 internal import Diagnosis
 internal import Kinds
 internal import ModelKinds
+internal import ModelPlanning
 internal import Objects
 package import ResourceModel
 
@@ -15,7 +16,8 @@ package enum ObjectState {
             let ready = Readiness.hasCondition(object, "Ready", "True") ? "ready" : "not ready"
             return object["spec"]["unschedulable"] == true ? ready + ", cordoned" : ready
         case "ModelDeployment":
-            return Readiness.hasCondition(object, "Ready", "True") ? "ready" : "not ready"
+            if Readiness.hasCondition(object, "Ready", "True") { return "ready" }
+            return ModelFindings.isStarting(object) ? "starting" : "not ready"
         case "PersistentVolumeClaim", "PersistentVolume":
             return object["status"]["phase"].stringValue?.lowercased() ?? ""
         default:

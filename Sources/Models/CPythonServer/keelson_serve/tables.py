@@ -297,7 +297,8 @@ class Table(Inputs):
         return Batch(frame, len(frame), positions)
 
     def learn_padding(self, rows: list[Json]) -> None:
-        if self.argument is Argument.FRAME and text_dtype() == "object" and are_records(rows):
+        takes_pandas = self.argument is Argument.FRAME and not self.takes_polars
+        if takes_pandas and text_dtype() == "object" and are_records(rows):
             names = [
                 column.name
                 for column in self.columns
