@@ -266,7 +266,7 @@ let controllers: [Module] = [
     module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis Messages", release: "-Onone"),
     module(.controllers, "SyncPlanning", .pure, "CustomResources Diagnosis Messages Patching", release: "-Osize"),
     module(
-        .controllers, "Sync", .library, "DiagnosisClient HTTPClient HealthPages Manifests Reconciliation SyncPlanning Transport",
+        .controllers, "Sync", .library, "CCredentials Certificates DiagnosisClient HTTPClient HealthPages Manifests Reconciliation SyncPlanning Transport",
         release: "-Osize"),
     module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
     module(.controllers, "DiagnosisTests", .tests, "DiagnosisClient Manifests"),

@@ -164,9 +164,12 @@ struct Composer: ~Copyable {
             let key = isMerge ? "" : try key(event, place)
             if !isMerge {
                 if let first = places.updateValue(place, forKey: key.exact) {
-                    throw ManifestError(
-                        .duplicateKey(key, firstLine: first.line, firstColumn: first.column),
-                        at: place)
+                    guard limits.allowsRepeatedKeys else {
+                        throw ManifestError(
+                            .duplicateKey(key, firstLine: first.line, firstColumn: first.column),
+                            at: place)
+                    }
+                    members.removeAll { $0.name.exact == key.exact }
                 }
             }
             let (valueEvent, valuePlace) = try reader.next()

@@ -62,6 +62,8 @@ package struct ManifestLimits: Sendable, Equatable {
     package var depthMax = 100
     /// How many values aliases may stand for, in all documents together.
     package var aliasedValuesMax = 100_000
+    /// Whether the last of several equal keys counts, as in Helm.
+    package var allowsRepeatedKeys: Bool = false
 
     /// The limits of the API.
     package init() {}

@@ -7,7 +7,7 @@ import pathlib
 import threading
 
 from cases import run_cases, says
-from world import WORK, Cluster, Process, claim, free_port, job, path, run, thing, until, write
+from world import WORK, Cluster, Process, claim, free_port, job, path, run, thing, until, workload, write
 
 DIRECTORY, SERVED = pathlib.Path(WORK, "manifests"), pathlib.Path(WORK, "served")
 cluster = Cluster("main", f"--manifests={DIRECTORY}", f"--backup-dir={WORK}/backups")
@@ -115,6 +115,56 @@ def a_release_is_adopted_and_its_crds_are_shared(site):
     assert cluster.get(path("CustomResourceDefinition", "", "boats.example.org")) and not site.get("Boat", "one")
 
 
+def a_changed_value_arrives_through_hashes_and_certificates(site):
+    login = """{{- $own := randAlphaNum 9 }}{{ $site := genSelfSignedCert "site" nil (list .Values.host) 9 }}
+apiVersion: v1
+kind: Secret
+metadata: {name: login}
+stringData: {given: {{ htpasswd "ann" .Values.word | quote }}, own: {{ $own | quote }}, hashed: {{ htpasswd "ann" $own | quote }},
+  crt: {{ $site.Cert | quote }}, key: {{ $site.Key | quote }}}"""
+    web = workload("web")
+    web["spec"]["template"]["metadata"]["annotations"] = {"rollme": "{{ randAlphaNum 9 }}"}
+
+    def files(**values):
+        return chart(web, files={"templates/login.yaml": login, "values.yaml": json.dumps(values)})
+
+    def state():
+        return {**{key: base64.b64decode(value).decode() for key, value in site.get("Secret", "login")["data"].items()},
+                "rollme": site.get("Deployment", "web")["spec"]["template"]["metadata"]["annotations"]["rollme"]}
+
+    def changes(action):
+        before = state()
+        action()
+        return {key for key, value in state().items() if value != before[key]}
+    site.commit(files=files(word="leaked", host="a.example"))
+    site.add()
+    assert changes(lambda: site.push(files=files(word="fresh", host="a.example"))) == {"given", "rollme"}
+    for key, word in ("given", "fresh"), ("hashed", state()["own"]):
+        run("htpasswd", "-vb", write(site.name + ".htpasswd", state()[key]), "ann", word)
+    assert changes(lambda: site.k("sync", "trigger", site.name, "--retry")) == set()
+    assert changes(lambda: site.push(files=files(word="fresh", host="b.example"))) == {"given", "rollme", "crt", "key"}
+
+
+def an_adoption_does_not_drop_the_values_of_the_release(site):
+    files = chart(settings("{{ .Values.size }}"), files={"values.yaml": "size: small"})
+    helm("install", site.name, stored(site.name, files), "-n", site.name, "--create-namespace", "--set=size=large")
+    site.commit(files={"kept.yaml": "size: large", **{"chart/" + name: content for name, content in files.items()}})
+    says("was installed with values for size.*helm get values", site.add("--path=chart", code=1))
+    assert text(site) == "large"
+    site.add("--path=chart", "--values=kept.yaml")
+    assert text(site) == "large"
+
+
+def what_helm_installs_is_installed(site):
+    (SERVED / "common.json").write_text('{"type": "object"}')
+    twice = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  text: first\n  text: last\n"
+    budget = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "brokers"}, "spec": {"maxUnavailable": 1, "selector": {"matchLabels": {"app": "broker"}}}}
+    site.commit(files=chart(budget, workload("web"), files={"templates/twice.yaml": twice, "values.schema.json": json.dumps({"$ref": f"http://{HOST}/common.json"})}))
+    site.add("--allow-host", HOST)
+    assert text(site) == "last"
+    site.shows("poddisruptionbudget/brokers")
+
+
 def a_chart_comes_from_a_repository_or_a_registry(site):
     site.commit(files={"values.yaml": "size: large"})
     site.add("--chart=cache", "--chart-repo=http://" + HOST, "--chart-version=1.0.0", "--values=values.yaml")
@@ -165,4 +215,5 @@ def the_helmchart_of_k3s_works_in_the_directory(site):
 
 run_cases(cluster, [
     the_helmchart_of_k3s_works_in_the_directory, values_lookup_and_capabilities_are_helms, hooks_run_as_in_helm, a_release_is_adopted_and_its_crds_are_shared,
+    a_changed_value_arrives_through_hashes_and_certificates, an_adoption_does_not_drop_the_values_of_the_release, what_helm_installs_is_installed,
     a_chart_comes_from_a_repository_or_a_registry, dependencies_and_the_charts_of_kustomize_are_fetched])

@@ -197,7 +197,7 @@ def rendering_is_confined(site):
             ({"kustomization.yaml": f"resources: [{'../' * 20}{outside}]"}, "kubectl failed"),
             ({"kustomization.yaml": f"resources: ['http://127.0.0.1:{server.server_port}/map.yaml']"}, "not in spec.allowedHosts"),
             ({"kustomization.yaml": f"patches: [{{path: 'http://127.0.0.1:{server.server_port}/map.yaml'}}]"}, "network is unreachable"),
-            ({**CHART, "values.schema.json": json.dumps({"$ref": f"http://127.0.0.1:{server.server_port}/map.yaml"})}, "permission denied|network is unreachable"),
+            ({**CHART, "values.schema.json": json.dumps({"$ref": f"http://127.0.0.1:{server.server_port}/map.yaml"})}, "values.schema.json names the host .*not in spec.allowedHosts"),
             ({**CHART, "templates/big.yaml": "{{ until 1000000000 }}"}, "more than 1024 MiB of memory"),
             ({"big.yaml": "a: [" + "1," * 5_000_000 + "]"}, "big.yaml: .*8388608"),
             ({"loop": Link(".")}, "too many levels")]:

@@ -80,12 +80,22 @@ struct HelmStorage: Sendable {
         }
     }
 
+    /// The top-level keys of the values that were given to the deployed revision.
+    func givenValues() async throws -> [String] {
+        guard let deployed = try await revisions().first(where: {
+            $0.metadata.labels["status"] == "deployed"
+        })
+        else { return [] }
+        return (Self.content(of: deployed)["config"].objectValue?.members ?? []).map(\.name).sorted()
+    }
+
     /// Names the objects that Helm has installed, and that the chart no longer has.
     func leftovers(beside commit: RenderedCommit) async throws -> [String] {
         guard let newest = try await revisions().first,
             newest.annotation(Self.digestAnnotation) == nil
         else { return [] }
         var collected = DocumentCollector()
+        collected.allowsRepeatedKeys = true
         try? collected.add(Bytes(Self.content(of: newest)[string: "manifest"].utf8), name: "")
         return collected.documents.map { MemberID($0.json) }.filter { id in
             !["", id.namespace, release.namespace].contains {

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import HostSystem
 internal import Objects
 internal import ResourceModel
 internal import SyncPlanning
@@ -20,7 +21,9 @@ extension GeneratedValues {
                 found[object.id] = before.objects[object.id]?.document.json
             }
         }
-        var commit: RenderedCommit = try commit(keeping: found)
+        var commit: RenderedCommit = try await runBlocking { [found] in
+            try self.commit(keeping: found, before: before.releases, derived: .system)
+        }
         commit.noteJobs(runFor: before)
         return commit
     }

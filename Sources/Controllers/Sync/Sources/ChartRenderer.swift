@@ -15,6 +15,7 @@ struct ChartRenderer: Sendable {
         /// Absolute, or beginning with `./` in the tree.
         let path: String
         let digest: String
+        var skipsSchema: Bool = false
     }
 
     /// The second render of a chart runs beside the first.
@@ -31,6 +32,29 @@ struct ChartRenderer: Sendable {
     func render(_ inputs: [Input], into output: inout SourceOutput, repeated: inout SourceOutput)
         async throws
     {
+        var (attempt, again): (SourceOutput, SourceOutput) = (output, repeated)
+        do {
+            try await renderOnce(inputs, into: &attempt, repeated: &again)
+            (output, repeated) = (attempt, again)
+        } catch let failure as SyncFailure {
+            // Helm has no network while it renders, and names the URL of a schema only in its message.
+            guard !inputs.contains(where: \.skipsSchema),
+                let url = failure.description.firstMatch(of: #/failing loading "(https?://[^"]+)"/#)?.1
+            else { throw failure }
+            try AllowedHosts(files.set.spec).check(String(url), namedIn: "a chart's values.schema.json")
+            output.warnings.append(
+                "the values were not checked against values.schema.json, because it refers to \(RedactedURL(String(url)))"
+            )
+            try await renderOnce(
+                inputs.map {
+                    Input(source: $0.source, path: $0.path, digest: $0.digest, skipsSchema: true)
+                }, into: &output, repeated: &repeated)
+        }
+    }
+
+    private func renderOnce(
+        _ inputs: [Input], into output: inout SourceOutput, repeated: inout SourceOutput
+    ) async throws {
         // Helm knows only the kinds that exist. Rendering without the cluster finds the CRDs that will add more.
         var previews: [SourceOutput.Chart?] = []
         for input in inputs {
@@ -89,7 +113,7 @@ struct ChartRenderer: Sendable {
                     "--disable-openapi-validation", "--output=json", "--burst-limit=10000",
                     "--qps=10000",
                     // A schema can name URLs. Where the kernel would let Helm reach them, the preview has checked the values.
-                    "--skip-schema-validation=\(!Sandbox.confinesPorts)",
+                    "--skip-schema-validation=\(!Sandbox.confinesPorts || input.skipsSchema)",
                 ]
             @Sendable func run(on queue: DispatchQueue) async throws -> JSON {
                 try await sandbox.perform(within: SourceLimits.renderTime, on: queue) {
@@ -161,6 +185,7 @@ struct ChartRenderer: Sendable {
                 ["helm", "template"] + arguments(input) + [
                     "--include-crds", "--skip-tests", "--kube-version=" + serverVersion,
                 ]
+                    + (input.skipsSchema ? ["--skip-schema-validation"] : [])
                     + versions.map { "--api-versions=" + $0 })
             let parts: (definitions: Bytes, rest: Bytes) = ManifestText.separatingDefinitions(
                 inHelmOutput: text)
@@ -174,6 +199,7 @@ struct ChartRenderer: Sendable {
     private func chart(_ input: Input, _ text: Bytes) throws -> SourceOutput.Chart {
         try files.refusePointers(in: text)
         var collected = DocumentCollector()
+        collected.allowsRepeatedKeys = true
         try collected.add(text, name: input.source.origin)
         var chart = SourceOutput.Chart(
             ChartRelease(

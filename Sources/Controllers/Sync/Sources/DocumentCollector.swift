@@ -7,11 +7,14 @@ internal import SyncPlanning
 /// Parses the texts of a commit, within the bounds of a source.
 struct DocumentCollector {
     private(set) var documents: [SourceDocument] = []
+    /// For the output of a chart, which Helm reads that way.
+    var allowsRepeatedKeys: Bool = false
     private var bytes: Int = 0
 
     mutating func add(_ text: Bytes, name: String) throws(SyncFailure) {
         var limits = ManifestLimits()
         limits.bytesMax = SourceLimits.documentBytes
+        limits.allowsRepeatedKeys = allowsRepeatedKeys
         for part in ManifestText.parts(of: text, leastBytes: 64 << 10) {
             let parsed: [Manifest]
             do throws(ManifestError) {

@@ -146,6 +146,7 @@ struct SourceReader: Sendable {
             if reuses, let release = before.releases.first(where: { $0.inputs == digest }) {
                 output.unchangedReleases.append(release)
             } else {
+                try await refuseLossOfValues(source, before: before)
                 inputs.append(
                     ChartRenderer.Input(
                         source: source, path: try await path(of: source), digest: digest))
@@ -174,6 +175,22 @@ struct SourceReader: Sendable {
                         + commit.hooks.map(\.object.kind),
                     mayBeEmpty: true))
         }
+    }
+
+    /// `helm upgrade` without values keeps those of the release. A set follows its source alone, so it would drop them.
+    private func refuseLossOfValues(_ source: ChartSource, before: RenderedCommit) async throws {
+        guard source.file.isEmpty, source.isRecorded, set.spec.helm.valuesFiles.isEmpty,
+            set.spec.helm.values?.objectValue?.members.isEmpty != false,
+            !before.releases.contains(where: { $0.name == source.release })
+        else { return }
+        let keys: [String] = try await HelmStorage(
+            ChartRelease(name: source.release, namespace: source.namespace, inputs: ""), checker
+        ).givenValues()
+        guard !keys.isEmpty else { return }
+        throw SyncFailure.invalid(
+            "the Helm release \(source.release) was installed with values for \(keys.prefix(10).joined(separator: ", ")), and the set has none. "
+                + "Commit the output of `helm get values \(source.release) -n \(source.namespace) -o yaml`, and name that file with --values. "
+                + "To drop those values, name an empty file")
     }
 
     private func charts(at paths: [String], _ output: inout SourceOutput, served: [MemberKind])

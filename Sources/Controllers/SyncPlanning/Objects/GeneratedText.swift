@@ -54,12 +54,21 @@ struct GeneratedText {
             || filled.count == 1 && filled.allSatisfy { Pattern($0, $1).value == $0 }
     }
 
+    /// The generated parts.
+    var values: [Line] {
+        isWhole
+            ? [Line(lines.joined(separator: [0x0A]))]
+            : zip(lines, others).filter { $0 != $1 }.map { Pattern($0, $1).value }
+    }
+
     /// Puts the live values in the place of the generated ones.
     /// - Parameter known: the live value of each generated one, since a chart may use a password in several places.
+    /// - Parameter renewed: the generated parts that replace the live ones.
     /// - Returns: nil if there is a live text, and a generated part cannot be found in it.
-    func merged(with live: Bytes?, known: inout [Line: Line]) -> Bytes? {
+    func merged(with live: Bytes?, known: inout [Line: Line], renewed: Set<Line>) -> Bytes? {
         if isWhole {
             let own: Line = Line(lines.joined(separator: [0x0A]))
+            guard !renewed.contains(own) else { return Bytes(own) }
             if let live { known[own] = known[own] ?? live[...] }
             return live ?? Bytes(known[own] ?? own)
         }
@@ -82,6 +91,7 @@ struct GeneratedText {
                 value = pattern.part(of: unused.remove(at: matches[0]))
                 known[pattern.value] = known[pattern.value] ?? value
             }
+            guard !renewed.contains(pattern.value) else { continue }
             guard value != nil || live == nil else { return nil }
             result[index] = Line([pattern.prefix, value ?? pattern.value, pattern.suffix].joined())
         }

@@ -34,21 +34,44 @@ package struct GeneratedValues: Sendable {
         }.sorted { $0.id < $1.id }
     }
 
-    /// The commit with the values that are in use.
-    package func commit(keeping live: [MemberID: JSON]) throws(SyncFailure) -> RenderedCommit {
+    /// The commit with the values that are in use. A value is kept only if it cannot depend on what has changed.
+    /// - Parameter before: the releases of the enforced commit.
+    package func commit(
+        keeping live: [MemberID: JSON], before: [ChartRelease] = [], derived: DerivedValues? = nil
+    ) throws(SyncFailure) -> RenderedCommit {
         var commit: RenderedCommit = first
         var known: [GeneratedText.Line: GeneratedText.Line] = [:]
         var isReconfigured: Bool = false
+        var generated: [MemberID: [GeneratedText.Line]] = [:]
+        var renewed: Set<GeneratedText.Line> = []
+        let changed: [ChartRelease] = first.releases.filter { release in
+            !before.contains { $0.inputs == release.inputs }
+        }
+        let upgraded = Set(
+            changed.filter { release in
+                before.contains { ($0.name, $0.namespace) == (release.name, release.namespace) }
+            }.flatMap(\.members))
         // The first pass learns the values for objects that are new, and the second whether a configuration changes.
         for pass in 1...3 {
+            for release in changed where pass == 2 {
+                let values: [GeneratedText.Line] = (release.members + lent).flatMap {
+                    generated[$0] ?? []
+                }
+                renewed.formUnion(
+                    derived?.renewed(among: Dictionary(values.map { ($0, known[$0]) }) { $1 }) ?? [])
+            }
             for object in objects {
-                var merge = Merge(isSecret: object.id.groupKind == "Secret", known: known)
-                // A checksum of a Secret is as random as the Secret, and has to restart the pods when that changes.
-                if isReconfigured { merge.renewed = Self.podAnnotations }
+                var merge = Merge(
+                    isSecret: object.id.groupKind == "Secret", known: known, renewedValues: renewed)
+                // A random annotation is there to restart the pods. So is the checksum of a Secret with random values.
+                if isReconfigured || upgraded.contains(object.id) {
+                    merge.renewed = Self.podAnnotations
+                }
                 let json: JSON = merge.value(
                     object.document.json, second.objects[object.id]?.document.json, live[object.id],
                     at: "")
                 known = merge.known
+                generated[object.id] = merge.generated
                 if pass == 2, ["Secret", "ConfigMap"].contains(object.id.groupKind),
                     let present = live[object.id]
                 {
@@ -67,7 +90,6 @@ package struct GeneratedValues: Sendable {
                 commit.objects[object.id] = DeclaredObject(
                     json, kind: object.kind, origin: object.document.origin,
                     generatedPaths: merge.isSecret ? merge.whole : [])
-                // A hash or a certificate stays even if its inputs have changed, so each is named.
                 if !merge.kept.isEmpty {
                     commit.warnings.append(
                         "\(object.id) keeps its generated values: "
@@ -86,6 +108,8 @@ package struct GeneratedValues: Sendable {
     private struct Merge {
         let isSecret: Bool
         var known: [GeneratedText.Line: GeneratedText.Line]
+        let renewedValues: Set<GeneratedText.Line>
+        var generated: [GeneratedText.Line] = []
         /// The path below which new values are taken.
         var renewed: String?
         var whole: [String] = []
@@ -151,15 +175,17 @@ package struct GeneratedValues: Sendable {
             // A text in which only the order is random has nothing to keep.
             guard words(left) != words(right) else { return first }
             let text = GeneratedText(left, right)
+            generated += text.values
             guard
                 let merged = text.merged(
-                    with: live.flatMap { $0.isEmpty ? nil : bytes($0) }, known: &known)
+                    with: live.flatMap { $0.isEmpty ? nil : bytes($0) }, known: &known,
+                    renewed: renewedValues)
             else {
                 unmatched = path
                 return first
             }
             if text.isWhole { whole.append(path) }
-            if live != nil { kept.append(path) }
+            if live != nil, merged != left { kept.append(path) }
             return isEncoded ? Base64.encode(merged) : String(decoding: merged, as: UTF8.self)
         }
     }
