@@ -47,6 +47,11 @@ struct ClaimRoutes {
             row.isNodeReady =
                 situation.isMounted || service.recorder != nil
                 ? true : try await isReady(situation.node)
+            if situation.isMounted, service.recorder == nil,
+                try await service.nodes(mounting: service.pods(of: situation.identity)).isEmpty
+            {
+                row.isUnmounted = true
+            }
             return row
         case ("GET", "backups"):
             let all: [ClaimHistory.Backup] =

@@ -167,7 +167,7 @@ def a_commit_whose_pod_has_run_on_a_claim_stays(site):
     spec = database["spec"]["template"]["spec"]
     spec["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
     spec["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/data"}]
-    says("It stays applied, since pod/db-.*may have changed its data", site.fail(workload("web", "broken"), database, claim("data")))
+    says("It stays applied, since pod/db-.*may have changed the data of claim", site.fail(workload("web", "broken"), database, claim("data")))
 
 
 def an_indirect_owner_of_a_claim_and_an_object_marked_by_hand_are_not_pruned(site):
@@ -188,6 +188,25 @@ def a_finding_keeps_a_commit_from_being_ready(site):
     site.commit(workload("web"), thing("Service", "web", spec={"selector": {"app": "wbe"}, "ports": [{"port": 80}]}))
     site.add("--no-wait")
     site.shows("Progressing: service/web .*matches no pod")
+
+
+def a_service_without_users_or_pods_is_a_warning(site):
+    site.commit(workload("web"))
+    site.add()
+    says("service/readers .*matches no pod", site.push(workload("web"), thing("Service", "readers", spec={"selector": {"app": "web", "role": "replica"}, "ports": [{"port": 80}]})))
+
+
+def a_commit_that_has_started_beside_data_stays(site):
+    """The claim is on a volume that cannot be backed up, and no pod of the commit mounts it."""
+    cluster.create(thing("PersistentVolume", site.name, spec={
+        "storageClassName": site.name, "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/srv"}}))
+    data = claim("data")
+    data["spec"]["storageClassName"] = site.name
+    site.commit(workload("web"), workload("api"), data)
+    site.add()
+    until("the binding", lambda: site.get("PersistentVolumeClaim", "data")["status"]["phase"] == "Bound", pause=0.3)
+    says("It stays applied, since pod/api-.*may have changed the data of claim .*/data", site.fail(workload("web", "broken"), workload("api", "app:2"), data))
+    site.shows("not backed up before the commit")
 
 
 def a_statefulset_gets_its_pod_back(site):
@@ -386,4 +405,5 @@ run_cases(cluster, [
     nothing_is_pruned_before_its_successor_runs, objects_move_between_sets, moving_in_is_shown_saved_and_complete, an_immutable_field_needs_a_replacement,
     hooks_and_waves_of_argo_cd_run_in_their_order, an_object_that_no_controller_answers_is_not_healthy,
     the_marks_of_flux_protect_a_fix_and_a_dry_run_knows_the_rights,
-    a_statefulset_gets_its_pod_back, a_job_that_has_expired_does_not_run_again, *[a_restore_suspends_the_set] * (not cluster.is_stock)])
+    a_service_without_users_or_pods_is_a_warning,
+    a_commit_that_has_started_beside_data_stays, a_statefulset_gets_its_pod_back, a_job_that_has_expired_does_not_run_again, *[a_restore_suspends_the_set] * (not cluster.is_stock)])

@@ -2,12 +2,17 @@ internal import APIClient
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
+internal import Messages
 internal import Objects
 internal import ResourceModel
 internal import Sync
 internal import SyncPlanning
+internal import VolumeProtocol
 
 extension RestoreCommand {
+    /// The set's controller and the server that dates a volume's backup may run on different machines.
+    private static let clockSkewSeconds: Int64 = 60
+
     /// Restores what a failed commit has changed, with the data that it may have touched, and has its set roll back.
     /// - Returns: false if the backup is not that of a commit which is enforced and not Ready.
     func takeBackCommit(_ name: String, _ session: Session) throws -> Bool {
@@ -25,7 +30,25 @@ extension RestoreCommand {
         for id in rollback.additions where output == nil {
             Standard.say(PlainText.line("stop   \(id), which the commit has added"))
         }
-        for (namespace, names) in rollback.objects.sorted(by: { $0.key < $1.key }) {
+        var objects: [String: [String]] = rollback.objects
+        let saved: [KeelsonV1.RecordedClaim] =
+            try session.backups(.init(show: name)).items.first?.record?.claims ?? []
+        for id in rollback.claims {
+            let entry: KeelsonV1.RecordedClaim? = saved.first {
+                ($0.namespace, $0.name) == (id.namespace, id.name)
+            }
+            // A backup from before the commit was accepted would take back more than the commit.
+            let seconds: Int64? = entry?.backup.flatMap { VolumeBackup(name: $0) }?.seconds
+            if saved.isEmpty || seconds ?? .min >= set.status.trialStartSeconds - Self.clockSkewSeconds {
+                objects[id.namespace, default: []].append("persistentvolumeclaims/" + id.name)
+            } else {
+                Standard.complain(
+                    PlainText.line(
+                        "Warning: \(id) keeps its present data, because it was not backed up before the commit"
+                    ))
+            }
+        }
+        for (namespace, names) in objects.sorted(by: { $0.key < $1.key }) {
             var command: RestoreCommand = self
             (command.objects, command.overwriteVolumes, command.suspendSync) = (names, true, true)
             command.cluster.namespace = namespace

@@ -61,7 +61,8 @@ package struct DriftCommand: ClusterCommand {
         }
         let explained = Set(findings.flatMap { [$0.object] + $0.affects })
         for (place, live) in unchanged where !explained.contains(place.id) {
-            guard let reason = MemberHealth.outdatedPods(of: live) else { continue }
+            guard let reason = MemberHealth.outdatedPods(of: live) ?? Self.reasonNotStarted(live)
+            else { continue }
             say([Colour.yellow("\(place.printed) does not run its declared version: \(reason)")])
             entries.append([
                 "object": place.id.json, "state": "outdated", "message": .string(reason),
@@ -105,6 +106,12 @@ package struct DriftCommand: ClusterCommand {
             "state": isMissing ? "missing" : "changed",
             "differences": .array(differences.map(\.json)),
         ]
+    }
+
+    /// The diagnosis gives a new pod some time before it reports it.
+    private static func reasonNotStarted(_ live: JSON) -> String? {
+        MemberID(live).groupKind == "Pod" && Pod(live).status.phase == "Pending"
+            ? "the pod has not started" : nil
     }
 
     private func say(_ lines: [String]) { if !format.isJSON { Standard.say(lines) } }

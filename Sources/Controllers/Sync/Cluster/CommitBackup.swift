@@ -78,7 +78,17 @@ package struct CommitBackup: Sendable {
     /// - Returns: why the claim gets no backups.
     private func backUp(_ id: MemberID) async throws -> String? {
         let path: String = "\(Self.claims)/\(id.namespace)/\(id.name)"
-        if let reason = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path))).exemption {
+        do {
+            let row = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path)))
+            if let reason = row.exemption { return reason }
+            if row.isUnmounted { return "no pod has its volume mounted" }
+        } catch let failure as APIFailure where failure.code == 424 {
+            // Only the list has the claims whose kind of volume cannot be backed up.
+            let list = KeelsonV1.ClaimList(
+                try await route(APIRequest("GET", "\(Self.claims)/\(id.namespace)")))
+            guard let reason = list.items.first(where: { $0.name == id.name })?.exemption else {
+                throw failure
+            }
             return reason
         }
         var request: String? = KeelsonV1.ClaimResponse(try await post(path + "/backup", [:]))

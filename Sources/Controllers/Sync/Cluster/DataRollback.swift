@@ -14,6 +14,13 @@ struct NearbyClaim: Sendable {
             && claim.controller?.kind?.kind != "Pod"
     }
 
+    /// The set's data.
+    static func data(of commit: RenderedCommit, _ risk: RollbackRisk, _ client: ObjectClient)
+        async throws -> [NearbyClaim]
+    {
+        try await all(of: commit, client).filter { $0.hasData && risk.isData($0.id, owners: $0.owners) }
+    }
+
     /// A custom resource outside namespaces may own claims in any.
     static func all(of commit: RenderedCommit, _ client: ObjectClient) async throws -> [NearbyClaim]
     {
@@ -38,6 +45,8 @@ package struct DataRollback: Sendable {
     package let set: ManifestSet
     /// By namespace, as `TYPE/NAME`.
     package private(set) var objects: [String: [String]] = [:]
+    /// The set's data from before the commit, with the claims of other applications in its namespaces.
+    package private(set) var claims: [MemberID] = []
     /// The workloads and hooks that the commit has added. They must not run on the restored data.
     private var added: [DeclaredObject] = []
 
@@ -87,10 +96,9 @@ package struct DataRollback: Sendable {
                 )
             }
             if near.hasData, near.claim.creation.seconds < risk.sinceSeconds,
-                risk.touches(near.id, owners: near.owners)
+                risk.isData(near.id, owners: near.owners)
             {
-                objects[near.id.namespace, default: []].append(
-                    "persistentvolumeclaims/" + near.id.name)
+                claims.append(near.id)
             }
         }
     }

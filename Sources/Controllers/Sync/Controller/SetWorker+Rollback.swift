@@ -45,7 +45,7 @@ extension SetWorker {
         wakeups.send()
     }
 
-    /// Looks at the pods that the commit has changed. It records the first that has run on a claim, since that
+    /// Looks at the pods that the commit has changed. It records the first that has started beside data, since that
     /// may be gone when the commit fails.
     func inspectPods() async throws {
         let start: ContinuousClock.Instant = .now
@@ -55,6 +55,7 @@ extension SetWorker {
         let risk: RollbackRisk = try await rollbackRisk()
         var chains = OwnerChains(controller.client)
         var report = PodReport()
+        var data: [NearbyClaim]?
         for namespace in enforced.commit.podNamespaces {
             let needsWriter: Bool = set.status.currentRevision?.writer.isEmpty == true
             let now: WallTime = now
@@ -65,16 +66,22 @@ extension SetWorker {
                 let pod = Pod(json)
                 let isNew: Bool = pod.creation.seconds >= risk.sinceSeconds
                 return isNew && !PodReport(pod, at: now).isEmpty
-                    || needsWriter && risk.writableClaim(of: pod) != nil ? pod : nil
+                    || needsWriter && !risk.startedContainers(of: pod).isEmpty ? pod : nil
             }.objects
             for case let pod? in pods
             where risk.isChanged(pod, owners: try await chains.owners(of: pod.json).map(\.id)) {
                 if pod.creation.seconds >= risk.sinceSeconds { report.add(PodReport(pod, at: now)) }
-                guard let claim = risk.writableClaim(of: pod) else { continue }
+                guard needsWriter, !risk.startedContainers(of: pod).isEmpty else { continue }
+                if data == nil {
+                    data = try await NearbyClaim.data(of: enforced.commit, risk, controller.client)
+                        .filter { $0.claim.creation.seconds <= risk.sinceSeconds }
+                }
+                guard
+                    let claim = risk.writableClaim(of: pod).map({ "\(pod.namespace)/\($0)" })
+                        ?? data?.first.map({ "\($0.id.namespace)/\($0.id.name)" })
+                else { continue }
                 set.status.updateCurrent {
-                    if $0.writer.isEmpty {
-                        $0.writer = "pod/\(pod.name) on claim \(pod.namespace)/\(claim)"
-                    }
+                    if $0.writer.isEmpty { $0.writer = "pod/\(pod.name) on claim \(claim)" }
                 }
             }
         }

@@ -110,9 +110,8 @@ extension SetWorker {
             return false
         }
         let risk = RollbackRisk(from: commit, to: target, sinceSeconds: 0)
-        return try await NearbyClaim.all(of: commit, controller.client).contains {
-            $0.hasData && risk.touches($0.id, owners: $0.owners)
-        }
+        let claims: [NearbyClaim] = try await NearbyClaim.data(of: commit, risk, controller.client)
+        return !claims.isEmpty && risk.changesWhatRuns(claimOwners: claims.flatMap(\.owners))
     }
 
     /// Tries until the step is complete, a hook has failed, or the task is cancelled.
@@ -160,11 +159,9 @@ extension SetWorker {
     private func backUp(_ task: StepTask) async throws {
         let commit: RenderedCommit = enforced.commit
         let risk: RollbackRisk = try await rollbackRisk()
-        let claims: [NearbyClaim] = try await NearbyClaim.all(of: commit, controller.client).filter
-        {
-            $0.hasData && risk.uses($0.id, owners: $0.owners)
-        }
-        let isForData: Bool = claims.contains { risk.touches($0.id, owners: $0.owners) }
+        let claims: [NearbyClaim] = try await NearbyClaim.data(of: commit, risk, controller.client)
+        let isForData: Bool =
+            !claims.isEmpty && risk.changesWhatRuns(claimOwners: claims.flatMap(\.owners))
         let earlier: String = set.status.currentRevision?.backup ?? ""
         let taken: (name: String?, warnings: [String])
         do {

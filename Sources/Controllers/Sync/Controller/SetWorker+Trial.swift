@@ -74,6 +74,7 @@ extension SetWorker {
                 because: cause, rollback: set.spec.rollback,
                 danger: "a rollback would not cure that")
         case .ready:
+            enforced.remarks += CommitJudge.warnings(among: facts.worse ?? [])
             set.status.markReady()
             enforced.trial = Trial(set.spec)
             enforced.needsPrune = enforced.needsPrune || !enforced.kept.isEmpty
@@ -191,9 +192,11 @@ extension SetWorker {
         if case .run(let hooks, _)? = currentStep { changed += hooks.map(\.id) }
         guard !changed.isEmpty else { return [] }
         let own = ObjectID(set)
-        return HealthBaseline(entries: commit.baseline.findings).worse(
+        let worse: [Finding] = HealthBaseline(entries: commit.baseline.findings).worse(
             among: try await diagnose(commit).findings(onPathsOf: changed.sorted().map(\.objectID))
                 .filter { $0.object != own })
+        let ready: RenderedCommit = try await rollbackRisk().target
+        return worse.map(ready.sparingUnusedService)
     }
 
     private func diagnose(_ commit: RenderedCommit) async throws -> DiagnosisReport {

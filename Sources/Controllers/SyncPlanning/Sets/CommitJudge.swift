@@ -12,6 +12,17 @@ package struct CommitBaseline: Sendable {
 }
 
 extension RenderedCommit {
+    /// A Service that was added after this Ready commit, and that nothing uses, has never served anyone.
+    package func sparingUnusedService(_ given: Finding) -> Finding {
+        var finding: Finding = given
+        if given.object.kind == "Service", given.affects.isEmpty, !objects.isEmpty,
+            !declares(MemberID("Service", given.object.namespace, given.object.name))
+        {
+            finding.sparesUsers = true
+        }
+        return finding
+    }
+
     /// How the health of one object bears on this commit.
     package func weigh(_ health: MemberHealth, of object: DeclaredObject) -> MemberHealth {
         let wasUnhealthy: Bool = baseline.unhealthy.contains(object.id)
@@ -61,6 +72,11 @@ package struct CommitJudge: Sendable {
         }
     }
 
+    /// Only an outage counts against a commit whose objects are ready. Other findings are warnings.
+    package static func warnings(among worse: [Finding]) -> [String] {
+        worse.filter { $0.severity != .outage }.prefix(10).map(\.summary)
+    }
+
     /// From so many restarts on, a container is not given more time than the commit has.
     private static let restartsMax: Int = 3
 
@@ -101,7 +117,7 @@ package struct CommitJudge: Sendable {
             guard !hasPods || facts.now >= since + settlingTime else {
                 return .wait("checking that the pods stay ready")
             }
-            guard let worse = facts.worse else { return .inspect }
+            guard let worse = facts.worse?.filter({ $0.severity == .outage }) else { return .inspect }
             if let finding = worse.first {
                 return (isLate ? Self.blame(worse) : nil) ?? .wait(finding.headline)
             }

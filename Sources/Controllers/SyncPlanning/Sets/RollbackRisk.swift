@@ -8,6 +8,8 @@ package struct RollbackRisk: Sendable {
     package let changed: Set<MemberID>
     private let current: RenderedCommit
     package let sinceSeconds: Int64
+    /// Those of the commit's workloads and hooks.
+    private let namespaces: Set<String>
 
     /// - Parameter sinceSeconds: when the first commit after the target was accepted.
     package init(from current: RenderedCommit, to target: RenderedCommit, sinceSeconds: Int64) {
@@ -15,22 +17,28 @@ package struct RollbackRisk: Sendable {
         self.target = target
         self.sinceSeconds = sinceSeconds
         changed = current.changes(since: target)
+        namespaces = Set(
+            (Array(current.objects.values) + current.hooks.map(\.object))
+                .filter { $0.kind.podSpecPath != nil }.map(\.id.namespace))
     }
 
     /// The objects that the rollback leaves as they are, because the commit has not created them.
     package var adopted: [MemberID] { current.adopted.sorted().filter { !target.declares($0) } }
 
-    /// A claim to which a container of the pod could write, if that container has started since the commit.
-    package func writableClaim(of pod: Pod) -> String? {
-        let statuses: [CoreV1.ContainerStatus] =
-            pod.status.initContainerStatuses + pod.status.containerStatuses
-        let started: [String] = statuses.filter { status in
+    /// The containers of a pod that have started since the commit.
+    package func startedContainers(of pod: Pod) -> [String] {
+        (pod.status.initContainerStatuses + pod.status.containerStatuses).filter { status in
             [status.state, status.lastState].contains { state in
                 guard state.running != nil || state.terminated != nil else { return false }
                 let start: WallTime? = state.running?.startedAt ?? state.terminated?.startedAt
                 return max(pod.creation.seconds, start?.seconds ?? 0) >= sinceSeconds
             }
         }.map(\.name)
+    }
+
+    /// A claim to which a container of the pod could write, if that container has started since the commit.
+    package func writableClaim(of pod: Pod) -> String? {
+        let started: [String] = startedContainers(of: pod)
         var written: [String] = []
         for container in pod.spec.initContainers + pod.spec.containers
         where started.contains(container.name) {
@@ -60,22 +68,20 @@ package struct RollbackRisk: Sendable {
         return workload?.podSpec.map(programs) == programs(pod.spec)
     }
 
-    /// Whether the set's workloads keep data in a claim.
-    package func uses(_ claim: MemberID, owners: [MemberID]) -> Bool {
-        owners.contains { current.objects[$0] != nil } || workloads.contains { $0.mounts(claim) }
+    /// Whether a claim is among the set's data: it is in a namespace of the set's programs, or one of its objects
+    /// owns it. Any program may reach a database over the network, so it does not matter which pod mounts the claim.
+    package func isData(_ claim: MemberID, owners: [MemberID]) -> Bool {
+        namespaces.contains(claim.namespace) || owners.contains { current.objects[$0] != nil }
     }
 
-    /// Whether the commit can change the data of such a claim. A Job may reach any database over the network.
-    package func touches(_ claim: MemberID, owners: [MemberID]) -> Bool {
-        guard uses(claim, owners: owners) else { return false }
-        return changed.contains(where: \.isJob) || current.hooks.contains(where: \.runsProgram)
-            || !changed.isDisjoint(with: owners)
+    /// Whether the commit changes a workload, its configuration or the owner of a claim, or runs a hook.
+    package func changesWhatRuns(claimOwners: [MemberID]) -> Bool {
+        current.hooks.contains(where: \.runsProgram) || !changed.isDisjoint(with: claimOwners)
             || workloads.contains { workload in
-                workload.mounts(claim)
-                    && (changed.contains(workload.id)
-                        || workload.podSpec.map {
-                            usesChangedConfiguration($0, in: claim.namespace)
-                        } == true)
+                changed.contains(workload.id)
+                    || workload.podSpec.map {
+                        usesChangedConfiguration($0, in: workload.id.namespace)
+                    } == true
             }
     }
 

@@ -147,7 +147,7 @@ extension MessageSchema {
               items:[ClaimStatus] policy:PolicySummary unclaimed:[UnclaimedVolume]
             ClaimStatus: The state of a claim's backups.
               namespace name node? firstBackup? lastBackup? activity? problem? exemption? method?
-              lastDrill? request? action? settled? bytes:Int64? outcome:VolumeOutcome
+              lastDrill? isUnmounted:Bool request? action? settled? bytes:Int64? outcome:VolumeOutcome
               isNodeReady:Bool? isRestoring:Bool
             VolumeOutcome: How the last request for a volume ended.
               message? error? id?

@@ -96,6 +96,7 @@ let unsafeFiles: [String] = [
     "Sources/Cluster/ClusterHost/DataDirectory/ServerLock.swift",
     "Sources/Cluster/ClusterHost/Linux/SystemdInstallation.swift",
     "Sources/Cluster/ClusterHost/Logs/AuditFile.swift",
+    "Sources/Controllers/Sync/Sources/DerivedValues+Libraries.swift",
     "Sources/Controllers/Sync/Sources/FileTree.swift",
     "Sources/Controllers/Sync/Sources/Sandbox.swift",
     "Sources/Dashboard/DashboardServer/PageCommand.swift",
