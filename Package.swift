@@ -206,7 +206,7 @@ let api: [Module] = [
     module(.api, "AdmissionControl", .pure, "CEL Objects", release: "-Osize"),
     module(.api, "Authorization", .pure, "CEL Objects"),
     module(.api, "Patching", .pure, "ResourceModel"),
-    module(.api, "Kinds", .pure, "Objects", release: "-Osize"),
+    module(.api, "Kinds", .pure, "Objects RegularExpressions", release: "-Osize"),
     module(.api, "ObjectCoding", .library, "ResourceModel Wire"),
     module(.api, "APIClient", .library, "HostSystem Kinds"),
     module(.api, "ClusterConnection", .library, "APIClient HTTPClient Manifests", release: "-Osize"),

@@ -1,3 +1,4 @@
+package import Objects
 internal import ResourceModel
 
 /// Whom an Ingress may serve, by its annotations.

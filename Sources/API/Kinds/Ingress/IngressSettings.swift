@@ -1,4 +1,4 @@
-package import Kinds
+internal import Objects
 internal import RegularExpressions
 internal import ResourceModel
 
