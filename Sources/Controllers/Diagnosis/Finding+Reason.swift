@@ -43,6 +43,8 @@ extension Finding {
 
         // Services, Ingresses and policies.
         case certificateExpired = "CertificateExpired"
+        case certificateExpiring = "CertificateExpiring"
+        case annotationIgnored = "AnnotationIgnored"
         case deletedInUse = "DeletedInUse"
         case hostConflict = "HostConflict"
         case hostMismatch = "HostMismatch"

@@ -93,6 +93,9 @@ package final class Exchange {
                 filter.rank(route.balancer.route.replicas), filter.pinnedReplica
             )
         }
+        if let affinity = request.origin?.backend?.affinity, steering.pinned == nil {
+            steering.pinned = affinity.replica(among: route.balancer.route.replicas)
+        }
         let denied: [String] =
             request.origin?.hasPolicy != true
             ? [] : request.origin?.forbiddenReplicas(of: route.balancer.route, port: port) ?? []
@@ -300,6 +303,9 @@ package final class Exchange {
             outcome = FinishedRequest.Outcome(of: head)
             if let choice, let fields = route.revisionFields[choice.revision] {
                 head.fields = head.fields.isEmpty ? fields : head.fields + fields
+            }
+            if let choice, let cookie = request.origin?.backend?.affinity?.cookie(for: choice.address) {
+                head.fields.append(cookie)
             }
             filter?.edit(response: &head)
             client.send(head: head)

@@ -317,7 +317,7 @@ final class GatewayServer: @unchecked Sendable {
                 return try forward(request, of: origin, on: client, to: target)
             }
             try ingress.serve(request, on: client, from: sender, by: ruleWithOptions) {
-                [target] request, client in
+                request, client, target in
                 do throws(Refusal) {
                     try self.forward(request, of: origin, on: client, to: target)
                 } catch {

@@ -81,13 +81,29 @@ package struct IngressTable: Codable, Equatable, Sendable {
     package var secretFiles: [String: String]?
     /// Where `/` is redirected to, by host pattern.
     package var appRoots: [String: String]?
+    /// By host pattern, the host whose rules and certificate serve it.
+    package var aliases: [String: String]?
+    /// By host, the one to which its clients are redirected.
+    package var hostRedirects: [String: String]?
 
     package init() {}
 
     /// A client that names no known host gets the first certificate.
     package func certificate(for host: String) -> String? {
-        Self.patterns(of: host).lazy.compactMap { certificates[$0] }.first
+        let own: [String] = Self.patterns(of: host)
+        let main: String = hostRedirects?[own[0]] ?? canonical(host)
+        return (own.dropLast() + Self.patterns(of: main)).lazy.compactMap { certificates[$0] }.first
             ?? certificates.min { $0.key < $1.key }?.value
+    }
+
+    /// The host whose rules serve a request. One that has rules or an owner of its own is no alias.
+    package func canonical(_ host: String) -> String {
+        guard let aliases else { return host }
+        for pattern in Self.patterns(of: host) {
+            if let main = aliases[pattern] { return main }
+            if tenants?[pattern] != nil { break }
+        }
+        return host
     }
 
     /// The most specific first.

@@ -1,5 +1,5 @@
 import Kinds
-import Planning
+import Objects
 import Primitives
 import ResourceModel
 import Testing
@@ -16,10 +16,17 @@ import Testing
         ("whitelist-source-range", "10.0.0.0/33", "closed"),
         ("denylist-source-range", "10.0.0", "closed"),
         ("haproxy.org/deny-list", "patterns/ips", "closed"),
-        ("auth-url", "http://a", "closed"), ("auth-url", "", "served"),
+        ("auth-url", "http://login.team.svc:4180/auth", "served"),
+        ("auth-url", "https://$host/oauth2/auth", "served"), ("auth-url", "ftp://a", "closed"),
+        ("auth-url", "https://login.team.svc/", "closed"), ("auth-url", "http://a/$cookie_a", "closed"),
+        ("auth-snippet", "return 200;", "closed"), ("limit-rps", "5", "ignored"),
+        ("server-alias", "~^a", "ignored"), ("affinity", "ip", "ignored"),
+        ("configuration-snippet", "proxy_set_header X-User $remote_user;", "served"),
+        ("configuration-snippet", "proxy_set_header X-User $ssl_client_s_dn;", "ignored"),
+        ("configuration-snippet", "proxy_set_header $a b;", "closed"), ("auth-url", "", "served"),
         ("never-heard-of", "x", "closed"),
         ("enable-global-auth", "false", "served"), ("enable-modsecurity", "true", "closed"),
-        ("cors-allow-origin", "*", "ignored"), ("proxy-body-size", "8m", "served"),
+        ("cors-allow-origin", "*", "served"), ("proxy-body-size", "8m", "served"),
         ("proxy-body-size", "8Mi", "ignored"),
         ("proxy-body-size", "9223372036854775807g", "ignored"),
         ("proxy-read-timeout", "-1", "ignored"), ("app-root", "/", "ignored"),
@@ -80,6 +87,19 @@ import Testing
         let secret = CoreV1.Secret(["data": ["ann": .string(Base64.encode(hash.utf8))]])
         #expect(IngressSecret.Use.passwordMap.fits(secret) == isUsable)
         #expect((IngressSecret.Use.passwordMap.flaw(in: secret) == nil) == isUsable)
+    }
+
+    @Test func `a header whose value cannot be computed is still taken from the client`() {
+        let found = read("configuration-snippet", "proxy_set_header 'X-User' $ssl_client_s_dn;")
+        #expect(found.requestHeaders.map { [$0.name, $0.value] } == [["x-user", ""]])
+    }
+
+    @Test(arguments: [
+        ("auth-tls-verify-client", "on", true), ("server-snippet", "deny all;", true),
+        ("configuration-snippet", "deny all;", false), ("server-snippet", "gzip on;", false),
+    ])
+    func `some restrictions hold for the whole host`(name: String, value: String, isWide: Bool) {
+        #expect((read(name, value).hostWideRefusal != nil) == isWide)
     }
 
     @Test func `source ranges are addresses or CIDRs`() {

@@ -252,7 +252,62 @@ def a_certificate_is_issued_and_renewed():
             gives(308, "shop.test/cart")
 
 
-CASES = [passwords, a_map_of_passwords_changes, rewrites_equal_those_of_nginx, sizes_and_timeouts, tls_to_backends, only_a_trusted_proxy_is_believed, a_certificate_is_issued_and_renewed]
+def nothing_escapes_a_restriction():
+    secret("staff", {"auth": output("htpasswd", "-nbm", "ann", "right")})
+    login = {"auth_type": "basic", "auth_secret": "staff"}
+    ingress("named", **login, configuration_snippet="proxy_set_header X-User $remote_user; proxy_set_header X-Subject $ssl_client_s_dn;")
+    ingress("named-canary", "/api", host="named.test", canary="true", canary_by_header="x-beta")
+    for name, restriction in ("certified", {"auth_tls_verify_client": "on"}), ("walled", {"server_snippet": "deny all;"}):
+        ingress(name + "-api", "/api", host=name + ".test")
+        soon(200, name + ".test/api")
+        ingress(name, **restriction)
+        soon(403, name + ".test/api")
+    found = soon(200, "named.test", "-u", "ann:right", "-H", "X-User: admin", "-H", "X_User: admin", "-H", "X-Subject: admin", x_user="ann", x_subject=None)
+    assert "x_user" not in found, found
+    gives(401, "named.test/api", "-H", "x-beta: always")
+
+
+def another_service_authenticates():
+    """At /verdict, the backend responds with the status that a request's X-Verdict names."""
+    handed = {"auth_response_headers": "X-User, X-Role"}
+    ingress("asked", auth_url="http://web.team.svc.cluster.local:8000/verdict", **handed)
+    ingress("signed", auth_url="https://$host/verdict", auth_signin="https://$host/start", **handed)
+    ingress("signed-login", "/verdict", host="signed.test")
+    flags, digest = upload(300_000)
+    for host in "asked.test", "signed.test":
+        soon(200, host + "/cart", "-H", "X-Verdict: 204", "-H", "X-User: admin", "-H", "X-Role: admin", *flags, body=digest, x_user=f"POST http://{host}/cart", x_role=None)
+        gives(403, host, "-H", "X-Verdict: 403")
+        gives(500, host, "-H", "X-Verdict: 404")
+    gives(401, "asked.test", "-H", "X-Verdict: 401", challenge="Bearer")
+    gives(302, "signed.test/a?b=c&d", "-H", "X-Verdict: 401", location="https://signed.test/start?rd=http://signed.test%2Fa%3Fb%3Dc%26d")
+    ingress("lost", auth_url="http://absent.team.svc/")
+    soon(500, "lost.test")
+    is_reported("lost", "`absent` does not exist")
+
+
+def redirects_aliases_cors_and_cookies():
+    def headers(url, *flags):
+        lines = output("curl", "-so", "/dev/null", "-D", "-", "--connect-to", f"::{NODE}:", *flags, url).lower().splitlines()
+        return {"status": lines[0].split()[1], **dict(line.split(": ", 1) for line in lines[1:] if line)}
+    ingress("moved", permanent_redirect="https://new.test$request_uri")
+    ingress("main", from_to_www_redirect="true", server_alias="other.test, *.more.test", affinity="cookie", session_cookie_name="route", session_cookie_max_age="60",
+            enable_cors="true", cors_allow_origin="https://*.app.test")
+    soon(301, "moved.test/a?b", location="https://new.test/a?b")
+    soon(308, "www.main.test/a", location="http://main.test/a")
+    gives(200, "other.test", host="other.test")
+    gives(200, "a.more.test")
+    found = headers("main.test", "-X", "OPTIONS", "-H", "Origin: https://a.app.test")
+    assert (found["status"], found["access-control-allow-origin"], found["access-control-allow-credentials"]) == ("204", "https://a.app.test", "true"), found
+    found = headers("main.test", "-H", "Origin: https://evil.test/.app.test")
+    assert "access-control-allow-origin" not in found and found["set-cookie"].endswith("; httponly; max-age=60; path=/"), found
+    assert "set-cookie" not in headers("main.test", "-b", "a=b; " + found["set-cookie"].partition(";")[0])
+    assert "set-cookie" in headers("main.test", "-b", "route=gone")
+    said = subprocess.run([os.environ["KEELSON"], "annotate", "ingress/moved", "nginx.ingress.kubernetes.io/limit-rps=5"], capture_output=True, text=True, check=True).stderr
+    assert "limit-rps" in said and "install Traefik" in said, said
+    is_reported("moved", "limit-rps")
+
+
+CASES = [nothing_escapes_a_restriction, another_service_authenticates, redirects_aliases_cors_and_cookies, passwords, a_map_of_passwords_changes, rewrites_equal_those_of_nginx, sizes_and_timeouts, tls_to_backends, only_a_trusted_proxy_is_believed, a_certificate_is_issued_and_renewed]
 with concurrent.futures.ThreadPoolExecutor(len(CASES)) as pool:
     errors = [error for result in [pool.submit(case) for case in CASES] if (error := result.exception())]
 for error in errors:

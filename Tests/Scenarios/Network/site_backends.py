@@ -20,6 +20,10 @@ class Echo(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         while "Transfer-Encoding" in self.headers and (piece := self.rfile.read(int(self.rfile.readline() or "0", 16) + 2)[:-2]):
             body += piece
+        if self.path == "/verdict":
+            vouched = f"X-User: {self.headers['X-Original-Method']} {self.headers['X-Original-URL']}\r\nWWW-Authenticate: Bearer"
+            self.wfile.write(f"HTTP/1.0 {self.headers['X-Verdict']} Verdict\r\n{vouched}\r\n\r\n".encode())
+            return
         seen = {name.lower(): value for name, value in self.headers.items()} | {"target": self.path, "body": hashlib.sha256(body).hexdigest()}
         if isinstance(self.connection, ssl.SSLSocket):
             seen.update(tls=self.connection.version(), cipher=self.connection.cipher()[0], sni=self.connection.sni)

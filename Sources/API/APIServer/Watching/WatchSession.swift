@@ -52,6 +52,8 @@ final class WatchSession: StreamReceiver {
     /// The view of every event but the first.
     private let laterView: ObjectView
     private var unsent: Bytes = []
+    /// Set for a client that watches over a WebSocket, as Java's fabric8 does. Each event is one message.
+    private var socket: WebSocketFeed?
     private var isOver = false
     private var timeout: Scheduled<Void>?
     private var bookmark: Scheduled<Void>?
@@ -87,7 +89,18 @@ final class WatchSession: StreamReceiver {
 
     /// Begins the answer.
     func begin(headers: [(name: String, value: String)] = []) {
-        stream.start(status: 200, headers: headers + [("content-type", "application/json")])
+        let offered: [String] = stream.head.words("sec-websocket-protocol").filter {
+            !$0.hasPrefix("base64url.bearer.")
+        }
+        // A request that is no valid handshake gets the plain stream.
+        socket = (try? WebSocketHandshake(stream.head, speaking: offered + [""])).map {
+            WebSocketFeed(granting: $0, on: stream)
+        }
+        if let socket {
+            socket.begin(headers: headers)
+        } else {
+            stream.start(status: 200, headers: headers + [("content-type", "application/json")])
+        }
         cache.add(self)
         timeout = loop.assumeIsolated().scheduleTask(in: .seconds(wish.timeoutSeconds)) {
             self.finish()
@@ -134,18 +147,28 @@ final class WatchSession: StreamReceiver {
     func lost() {
         guard !isOver else { return }
         stream.send(
-            wish.view.failure(
-                .expired("too old resource version: \(after) (\(cache.windowStart))")))
+            framed(
+                wish.view.failure(
+                    .expired("too old resource version: \(after) (\(cache.windowStart))"))))
         finish()
     }
 
     /// Ends the answer.
     func finish() {
         guard end() else { return }
+        socket?.close()
         stream.finish()
     }
 
-    func received(_ bytes: UnsafeRawBufferPointer) {}
+    // SAFETY: the bytes are copied during the call.
+    func received(_ bytes: UnsafeRawBufferPointer) {
+        // Sending may call `pump`, which reads `socket`.
+        guard !isOver, var feed = socket else { return }
+        let isOpen: Bool = feed.take(unsafe Bytes(bytes))
+        socket = feed
+        if !isOpen { finish() }
+    }
+
     func requestEnded() {}
 
     func cancelled() {
@@ -189,10 +212,13 @@ final class WatchSession: StreamReceiver {
     }
 
     /// Events that are ready together share a write. A single one is not copied.
-    private func enqueue(_ line: Bytes) {
+    private func enqueue(_ event: Bytes) {
+        let line: Bytes = framed(event)
         if unsent.isEmpty { unsent = line } else { unsent += line }
         if unsent.count >= 16 << 10 { flush() }
     }
+
+    private func framed(_ line: Bytes) -> Bytes { socket == nil ? line : WebSocketFeed.message(line) }
 
     private func flush() {
         // Sending may call `pump` again.
@@ -219,7 +245,7 @@ final class WatchSession: StreamReceiver {
     func progressed() -> Bool {
         let isCurrent = isIdle || next == cache.nextNumber && initial.isEmpty && history.isEmpty
         guard isCurrent, cache.revision >= after, stream.isWritable else { return false }
-        stream.send(wish.view.bookmark(cache.revision, endsInitial: false))
+        stream.send(framed(wish.view.bookmark(cache.revision, endsInitial: false)))
         return true
     }
 }

@@ -17,6 +17,8 @@ package struct IngressRestrictions: Sendable {
     /// The annotations that may restrict access in a way that the gateway lacks. With any, no client is served.
     package private(set) var unenforceable: [String] = []
     package private(set) var settings = IngressSettings()
+    /// What the snippets set on the way to the backend.
+    package private(set) var requestHeaders: [IngressHeader] = []
     /// Why a path that is meant as a regular expression cannot be matched as one.
     package private(set) var invalidPath: String?
     /// What each unenforceable setting should have been.
@@ -26,7 +28,8 @@ package struct IngressRestrictions: Sendable {
     package var refusal: String? {
         unenforceable.first.map { key in
             "The gateway cannot enforce the annotation \(key), so the rules respond with 403"
-                + (expectations[key].map { ": expected \($0)" } ?? "")
+                + (hostWideRefusal == nil ? "" : ", and so do all others of their hosts")
+                + (expectations[key].map { ": expected \($0)" } ?? ". If you need it, install Traefik")
         }
     }
 
@@ -34,16 +37,41 @@ package struct IngressRestrictions: Sendable {
         "true": true, "on": true, "1": true, "enabled": true, "false": false, "off": false,
         "0": false, "disabled": false,
     ]
-    /// The directives of nginx that refuse no request.
-    private static let tuningDirectives: Set<Substring> = [
-        "access_log", "add_header", "charset", "chunked_transfer_encoding",
-        "client_body_buffer_size", "client_body_timeout", "client_max_body_size", "expires",
-        "grpc_read_timeout", "grpc_send_timeout", "gzip", "gzip_types", "keepalive_timeout",
-        "large_client_header_buffers", "more_clear_headers",
-        "more_set_headers", "proxy_buffering", "proxy_cache_bypass", "proxy_hide_header",
-        "proxy_http_version", "proxy_read_timeout",
-        "proxy_send_timeout", "proxy_set_header", "server_tokens", "underscores_in_headers",
+    /// The beginnings of the names that hold for all paths of a host in ingress-nginx, whichever Ingress has them.
+    private static let hostWideFamilies: [String] = [
+        "auth-tls-", "server-snippet", "ssl-passthrough", "tls-passthrough",
     ]
+    /// The parts of names that only size a buffer or a timeout.
+    private static let quietWords: [String] = ["buffer", "timeout", "temp-file-size", "keepalive"]
+
+    /// The unenforceable annotation that closes the other Ingresses of its hosts too.
+    package var hostWideRefusal: String? {
+        unenforceable.first { key in Self.hostWideFamilies.contains { key.contains("/" + $0) } }
+    }
+
+    /// Whether some client is refused, or has to sign in.
+    package var isProtected: Bool {
+        allowed != nil || !denied.isEmpty || !unenforceable.isEmpty || settings.passwords != nil
+            || settings.delegation.server != nil
+    }
+
+    /// Names the annotations without effect, apart from buffers and timeouts; nil if there are none.
+    package var ignoredNotice: String? {
+        let keys: [String] = ignored.filter { key in !Self.quietWords.contains { key.contains($0) } }
+        return keys.isEmpty
+            ? nil
+            : "The built-in Ingress ignores all or part of \(keys.prefix(10).joined(separator: ", ")). If you need that, install Traefik"
+    }
+
+    /// For `apply`. An Ingress of another class has a controller of its own.
+    static func warnings(for ingress: Resource) -> [String] {
+        let name: String? =
+            NetworkingV1.Ingress(ingress.json).spec.ingressClassName
+            ?? ingress.annotation("kubernetes.io/ingress.class")
+        guard [nil, "keelson", "nginx"].contains(name) else { return [] }
+        let found = IngressRestrictions(of: ingress)
+        return [found.refusal, found.invalidPath, found.ignoredNotice].compactMap(\.self)
+    }
 
     package init(of resource: Resource) {
         let ingress = NetworkingV1.Ingress(resource.json)
@@ -98,8 +126,9 @@ package struct IngressRestrictions: Sendable {
             // A listener of another name may be on a private network.
             return !Set(words).isDisjoint(with: ["websecure", "https", "grpcs"])
         case .snippet:
-            guard Self.onlyTunes(value) else { return false }
-            ignored.append(key)
+            guard let snippet = NginxSnippet(value) else { return false }
+            requestHeaders += snippet.headers
+            if snippet.isPartlyIgnored { ignored.append(key) }
         case .restriction: return isOn == false || words == ["internet-facing"]
         case .tuning: ignored.append(key)
         case .unknown: return false
@@ -134,32 +163,12 @@ package struct IngressRestrictions: Sendable {
                 if $0.last?.overlaps($1) != true { $0.append($1) }
             }
     }
+}
 
-    /// Whether a snippet has only `tuningDirectives`. As in nginx, a quote or a comment begins only where a word does.
-    private static func onlyTunes(_ snippet: String) -> Bool {
-        var bare: String = ""
-        var closing: Unicode.Scalar?
-        var rest: Substring.UnicodeScalarView = snippet[...].unicodeScalars
-        while let next = rest.popFirst() {
-            let beginsWord: Bool = bare.last.map { $0.isWhitespace || $0 == ";" } ?? true
-            if let end = closing {
-                if next == end {
-                    closing = nil
-                } else if next == "\\", end != "\n" {
-                    rest = rest.dropFirst()
-                }
-            } else if beginsWord, next == "#" {
-                closing = "\n"
-            } else if next == "\\" || !next.isASCII {
-                return false
-            } else {
-                if beginsWord, next == "\"" || next == "'" { closing = next }
-                bare.unicodeScalars.append(next)
-            }
-        }
-        guard closing == nil || closing == "\n" else { return false }
-        return bare.split(separator: ";").compactMap {
-            $0.split(whereSeparator: \.isWhitespace).first
-        }.allSatisfy { tuningDirectives.contains($0) }
+extension Strategy {
+    var warningOfAnnotations: Strategy {
+        var strategy: Strategy = self
+        strategy.warnings = { object, _ in IngressRestrictions.warnings(for: Resource(object)) }
+        return strategy
     }
 }

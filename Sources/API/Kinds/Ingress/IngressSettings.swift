@@ -45,6 +45,8 @@ package struct IngressSettings: Sendable {
     package private(set) var sendsServerName: Bool = false
     package private(set) var ciphers: String?
     package private(set) var tlsVersions: [String]?
+    package private(set) var delegation = IngressDelegation()
+    package private(set) var site = IngressSite()
 
     private static let variables: [String] = [
         "args", "host", "is_args", "request_uri", "scheme", "uri",
@@ -59,7 +61,12 @@ package struct IngressSettings: Sendable {
         let value: String = (ingress.annotation(key) ?? "").split(whereSeparator: \.isWhitespace)
             .joined(separator: " ")
         guard !value.isEmpty else { return nil }
+        if name == "auth-snippet" {
+            return Self.require(
+                delegation.read(snippet: ingress.annotation(key) ?? ""), "only proxy_set_header")
+        }
         return readAuthentication(name, value, of: ingress) ?? readRouting(name, value)
+            ?? delegation.read(name, value) ?? site.read(name, value)
             ?? readBackend(name, value, of: ingress)
     }
 
@@ -83,7 +90,8 @@ package struct IngressSettings: Sendable {
             else { return .ignored }
             realm = value
         case "satisfy":
-            guard ["all", "any"].contains(value) else { return .ignored }
+            // Forward authentication is always required.
+            guard value == "all" || value == "any" && delegation.server == nil else { return .ignored }
             satisfiesAny = value == "any"
         default: return nil
         }
@@ -202,7 +210,7 @@ package struct IngressSettings: Sendable {
     /// Whether the Ingress's own annotations make a path a regular expression.
     package func isRegex(_ path: String) -> Bool {
         usesRegex || rewriteTarget.map { $0 != path } == true
-            || passwords != nil && Self.looksLikeRegex(path)
+            || (passwords != nil || delegation.server != nil) && Self.looksLikeRegex(path)
     }
 
     /// Why a path cannot be matched as a regular expression.

@@ -29,7 +29,7 @@ extension KindDefinition {
             $0[as: NetworkingV1.Ingress.self].status = .with {
                 $0.loadBalancer = .init(.emptyObject)
             }
-        }))
+        }).warningOfAnnotations)
 
     package static let ingressClass: KindDefinition = KindDefinition(
         "networking.v1.IngressClass",

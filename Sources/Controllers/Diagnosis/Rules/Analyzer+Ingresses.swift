@@ -184,7 +184,20 @@ extension Analyzer {
                 secret, .hostMismatch,
                 "its certificate is for \(certificate.names.joined(separator: ", ")), not for `\($0)`"
             )
-        }
+        } ?? lateRenewal(of: secret)
+    }
+
+    /// ACME clients renew when a third of the lifetime is left. From a sixth on, and at most three weeks, that is late.
+    private func lateRenewal(of secret: ObjectID) -> Finding? {
+        guard let certificate = snapshot.certificates[secret] else { return nil }
+        let lifetime: Int64 = certificate.notAfter.seconds - certificate.notBefore.seconds
+        guard certificate.notAfter.seconds - snapshot.now.seconds < min(lifetime / 6, 21 * 86_400)
+        else { return nil }
+        var finding = Finding(
+            secret, .certificateExpiring,
+            "its certificate expires at \(certificate.notAfter.text), and has not been renewed")
+        finding.isLatent = true
+        return finding
     }
 
     private static func covers(_ pattern: String, _ host: String) -> Bool {
@@ -196,10 +209,31 @@ extension Analyzer {
         for secret in [restrictions.settings.passwords, restrictions.settings.backendSecret] {
             if let secret { check(secret, of: ObjectID(ingress)) }
         }
-        guard let refusal = restrictions.refusal ?? restrictions.invalidPath else { return }
+        let unreachable: String? = checkAuthenticator(restrictions.settings.delegation, of: ingress)
+        guard let refusal = restrictions.refusal ?? restrictions.invalidPath ?? unreachable else {
+            guard let notice = restrictions.ignoredNotice else { return }
+            var note = Finding(ObjectID(ingress), .annotationIgnored, notice)
+            note.isNote = true
+            return report(note)
+        }
         var finding = Finding(ObjectID(ingress), .notServed, refusal)
         finding.suspects = [Suspect(finding.object, ["annotations", "rules"])]
         report(finding)
+    }
+
+    /// - Returns: why the service of forward authentication is out of the gateway's reach.
+    private func checkAuthenticator(_ delegation: IngressDelegation, of ingress: Resource) -> String? {
+        switch delegation.server {
+        case .service(let namespace, let name, _)?:
+            require(ObjectID("Service", namespace, name), for: ObjectID(ingress), fields: ["annotations"])
+        case .ingress(let host?)? where snapshot.namespace.isEmpty:
+            let served: [String] = snapshot.all(NetworkingV1.Ingress.self).flatMap(\.spec.rules).map(\.host)
+            guard !served.contains(where: { Self.covers($0, host) }) else { break }
+            return
+                "The rules respond with 500, because auth-url names \(host), which no Ingress serves. Name a Service, or install Traefik"
+        default: break
+        }
+        return nil
     }
 
     private func check(_ secret: IngressSecret, of ingress: ObjectID) {

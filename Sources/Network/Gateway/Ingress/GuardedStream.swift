@@ -6,6 +6,10 @@ final class GuardedStream: MessageStream {
     var onEvent: ((StreamEvent) -> Void)?
     var onInterim: ((MessageHead) -> Void)?
 
+    /// They replace the response's own headers of these names.
+    var responseHeaders: [String: String] = [:]
+    var addedFields: [HeaderField] = []
+
     private let client: any MessageStream
     private let request: MessageHead
     private var bytesLeft: Int
@@ -65,7 +69,11 @@ final class GuardedStream: MessageStream {
         hasResponse = true
         // What follows a switch of protocols is no body.
         if head.status == 101 { bytesLeft = .max }
-        client.send(head: head)
+        guard !responseHeaders.isEmpty || !addedFields.isEmpty else { return client.send(head: head) }
+        var edited: MessageHead = head
+        edited.replace(responseHeaders)
+        edited.fields += addedFields
+        client.send(head: edited)
     }
 
     func send(body: ByteBuffer) { client.send(body: body) }

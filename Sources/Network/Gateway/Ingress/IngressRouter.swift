@@ -1,13 +1,16 @@
 internal import Dispatch
 internal import GatewayModel
 internal import NIOCore
+internal import Primitives
 
 /// How an exchange reaches the backend of an Ingress that has options.
 final class IngressBackend {
     let options: IngressOptions
     let tls: BackendTLS?
+    let affinity: CookieAffinity?
 
-    init(options: IngressOptions, tls: BackendTLS?) {
+    init(options: IngressOptions, tls: BackendTLS?, affinity: CookieAffinity? = nil) {
+        self.affinity = affinity
         self.options = options
         self.tls = tls
     }
@@ -15,6 +18,8 @@ final class IngressBackend {
 
 /// Finds the Ingress rule of a request, and applies that Ingress's restrictions and options.
 final class IngressRouter {
+    typealias Forward = (MessageHead, any MessageStream, GatewayListener.Target) -> Void
+
     /// As in nginx. Capturing groups takes much longer than matching.
     private static let rewrittenTargetBytesMax: Int = 8 << 10
     private static let unusableSecret = Refusal(
@@ -46,9 +51,14 @@ final class IngressRouter {
     }
 
     /// - Throws: also for a redirect.
-    func rule(for request: MessageHead, host: String, from client: IngressClient) throws(Refusal)
-        -> IngressTable.Rule
+    func rule(for request: MessageHead, host named: String, from client: IngressClient)
+        throws(Refusal) -> IngressTable.Rule
     {
+        if let other = table.hostRedirects?[IngressTable.patterns(of: named)[0]], request.target != "*" {
+            throw Refusal(
+                status: 308, message: "", location: "\(client.scheme)://\(other)\(request.target)")
+        }
+        let host: String = table.canonical(named)
         let path: RequestPath = try Self.path(of: request)
         if path.bytes.count == 1, let root = matcher.appRoot(host: host) {
             throw Refusal(
@@ -79,7 +89,7 @@ final class IngressRouter {
     func serve(
         _ original: MessageHead, on stream: any MessageStream, from client: IngressClient,
         by rule: IngressTable.Rule,
-        forward: @escaping (MessageHead, any MessageStream) -> Void
+        forward: @escaping Forward
     ) throws(Refusal) {
         guard let index = rule.options, let all = table.options, all.indices.contains(index) else {
             throw Refusal(status: 503, message: "the gateway's stored routes are damaged")
@@ -88,32 +98,121 @@ final class IngressRouter {
         if let limit = options.bodyBytesMax, Int(original["content-length"] ?? "") ?? 0 > limit {
             throw GuardedStream.tooLarge
         }
+        var variables = IngressVariables(
+            host: client.host, scheme: client.scheme, address: client.address,
+            method: original.method, target: original.target, header: { original[$0] })
+        if let location = options.redirect {
+            throw Refusal(
+                status: options.redirectStatus ?? 301, message: "",
+                location: variables.expand(location))
+        }
         var request: MessageHead = original
         try rewrite(&request, from: client, by: rule, options)
-        let usesTLS: Bool = client.usesTLS || options.tls?.followsClient == false
-        request.origin?.backend = IngressBackend(
-            options: options,
-            tls: usesTLS ? try tls(options.tls, index: index, to: rule.target) : nil)
+        request.origin?.backend = try backend(of: rule, for: original, from: client)
         var passwords: PasswordFile?
-        if let authentication = options.authentication {
+        if let authentication = options.authentication, !authentication.secret.isEmpty {
             request.remove(["authorization"])
             if authentication.exempt?.admits(client.address) != true {
                 passwords = try passwordFile(authentication.secret, in: rule.namespace ?? "")
             }
         }
         let guarded = GuardedStream(stream, request: request, bodyBytesMax: options.bodyBytesMax)
-        guard let passwords else { return guarded.resume { forward(request, guarded) } }
-        passwords.check(original["authorization"]) { verdict in
-            guarded.resume {
-                switch verdict {
-                case .admitted: forward(request, guarded)
-                case .busy:
-                    guarded.refuse(request, status: 503, "too many passwords are being checked")
-                case .denied:
-                    Self.challenge(request, on: guarded, realm: options.authentication?.realm ?? "")
+        if let cors = options.cors, let origin = cors.allowedOrigin(original["origin"]) {
+            guarded.responseHeaders = cors.headers.merging(["access-control-allow-origin": origin]) { $1 }
+            if origin != "*" { guarded.addedFields.append(HeaderField("vary", "Origin")) }
+            // A browser sends no credentials with a preflight.
+            guard original.method != "OPTIONS" else {
+                return guarded.resume {
+                    guarded.send(head: MessageHead(status: 204, hasBody: false))
+                    guarded.finish(trailers: [])
                 }
             }
         }
+        func admit(_ vouched: [String: String]) {
+            let headers: [String: String] = (options.requestHeaders ?? [:]).mapValues(variables.expand)
+                .merging(vouched) { $1 }
+            if !headers.isEmpty { request.replace(headers) }
+            guarded.resume { forward(request, guarded, rule.target) }
+        }
+        func delegate() {
+            guard let delegation = options.delegation else { return admit([:]) }
+            ask(delegation, about: original, from: client, variables, on: guarded, forward, then: admit)
+        }
+        guard let passwords else { return delegate() }
+        passwords.check(original["authorization"]) { verdict in
+            guard verdict != .admitted else {
+                variables.user = Self.user(in: original["authorization"])
+                return delegate()
+            }
+            guarded.resume {
+                guard verdict != .busy else {
+                    return guarded.refuse(request, status: 503, "too many passwords are being checked")
+                }
+                Self.challenge(request, on: guarded, realm: options.authentication?.realm ?? "")
+            }
+        }
+    }
+
+    /// As nginx's `auth_request`: 2xx admits, 401 and 403 reach the client, and anything else is an error.
+    /// - Parameter admit: gets the headers that the service vouches for.
+    private func ask(
+        _ delegation: IngressOptions.Delegation, about original: MessageHead,
+        from client: IngressClient, _ variables: IngressVariables, on guarded: GuardedStream,
+        _ forward: Forward, then admit: @escaping ([String: String]) -> Void
+    ) {
+        var request: MessageHead = AuthenticationCheck.request(about: original, delegation, variables)
+        func decide(_ response: MessageHead?) {
+            let fields: [HeaderField] = response?.allFields ?? []
+            guarded.addedFields += fields.filter { $0.name == "set-cookie" }
+            if let response, (200..<300).contains(response.status) {
+                return admit(
+                    Dictionary(delegation.responseHeaders.map { ($0, response[$0] ?? "") }) { $1 })
+            }
+            guarded.resume {
+                switch (response?.status, delegation.signIn) {
+                case (401, let signIn?) where !original.isGRPC:
+                    guarded.respond(
+                        status: 302, type: "text/plain", "",
+                        fields: [HeaderField("location", variables.expand(signIn))])
+                case (let status?, _) where status == 401 || status == 403:
+                    guarded.addedFields += fields.filter { $0.name == "www-authenticate" }
+                    guarded.refuse(original, status: status, "the authentication service refuses the request")
+                default: guarded.refuse(original, status: 500, "the authentication service has failed")
+                }
+            }
+        }
+        var target: GatewayListener.Target? = delegation.service
+        // The check does not leave the gateway, so it needs no TLS. A rule that asks for a sign-in cannot answer it.
+        let inner = IngressClient(address: client.address, host: client.host, usesTLS: true)
+        if target == nil, let rule = try? self.rule(for: request, host: request["host"] ?? "", from: inner),
+            rule.refusal == nil, rule.regex == nil || rule.options == nil
+        {
+            target = rule.target
+            // Without the settings of its TLS, the service refuses the connection.
+            request.origin?.backend = try? backend(of: rule, for: request, from: client)
+        }
+        guard let target else { return decide(nil) }
+        let check = AuthenticationCheck()
+        check.run(on: loop, forward: { forward(request, check, target) }, done: decide)
+    }
+
+    private func backend(of rule: IngressTable.Rule, for request: MessageHead, from client: IngressClient)
+        throws(Refusal) -> IngressBackend?
+    {
+        guard let index = rule.options, let all = table.options, all.indices.contains(index) else {
+            return nil
+        }
+        let usesTLS: Bool = client.usesTLS || all[index].tls?.followsClient == false
+        return IngressBackend(
+            options: all[index],
+            tls: usesTLS ? try tls(all[index].tls, index: index, to: rule.target) : nil,
+            affinity: CookieAffinity(all[index], of: request, usesTLS: client.usesTLS))
+    }
+
+    private static func user(in authorization: String?) -> String {
+        let credentials: [UInt8] =
+            authorization?.split(separator: " ").last.flatMap { Base64.decode(String($0)) } ?? []
+        return String(decoding: credentials.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self)
     }
 
     private static func challenge(

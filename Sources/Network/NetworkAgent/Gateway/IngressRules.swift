@@ -27,15 +27,22 @@ struct IngressRules {
     private let tlsHosts: Set<String>
     /// The namespaces and hosts for which some Ingress uses regular expressions.
     private var regexHosts: Set<[String]> = []
+    /// The hosts of which some Ingress refuses some client.
+    private var protectedHosts: Set<String> = []
+    /// By host, the Ingress with a restriction for all its paths that cannot be enforced.
+    private var closedHosts: [String: String] = [:]
     /// The target of the first rule for each host, path and way of matching.
     private var targets: [[String]: GatewayListener.Target] = [:]
 
     /// Of two Ingresses with the same rule, the older wins, unless it is a canary: in ingress-nginx
     /// a canary inherits the other's password and source ranges, so it does not repeat them.
     private static func rank(_ ingress: Resource) -> (Int, WallTime, ObjectKey) {
-        let canary: String? = ingress.annotation(IngressSecret.annotationPrefix + "canary")
-        let isCanary: Bool = ["true", "t", "1"].contains(canary?.lowercased())
-        return (isCanary ? 1 : 0, ingress.creation, ingress.key)
+        (isCanary(ingress) ? 1 : 0, ingress.creation, ingress.key)
+    }
+
+    private static func isCanary(_ ingress: Resource) -> Bool {
+        ["true", "t", "1"].contains(
+            ingress.annotation(IngressSecret.annotationPrefix + "canary")?.lowercased())
     }
 
     init(
@@ -55,6 +62,16 @@ struct IngressRules {
             regexHosts.formUnion(
                 NetworkingV1.Ingress(ingress.json).spec.rules.map { [ingress.namespace, $0.host] })
         }
+        for (ingress, restrictions) in ordered where restrictions.isProtected {
+            for host in NetworkingV1.Ingress(ingress.json).spec.rules.map(\.host)
+            where hosts.rival(of: ingress.namespace, for: host) == nil {
+                if !Self.isCanary(ingress) { protectedHosts.insert(host) }
+                // Rules without a host have no owner, so one tenant must not close those of all.
+                if restrictions.hostWideRefusal != nil, !host.isEmpty {
+                    closedHosts[host] = closedHosts[host] ?? "\(ingress.namespace)/\(ingress.name)"
+                }
+            }
+        }
         for (ingress, restrictions) in ordered {
             report(restrictions, of: ingress)
             addRules(of: ingress, restrictions, services, &routes)
@@ -73,6 +90,7 @@ struct IngressRules {
                 }
             }
         }
+        for (ingress, restrictions) in ordered { addNames(of: ingress, restrictions.settings.site) }
         table.secretFiles = files.isEmpty ? nil : files
         table.appRoots = appRoots.isEmpty ? nil : appRoots
         table.regexes = regexes.isEmpty ? nil : regexes
@@ -85,7 +103,6 @@ struct IngressRules {
         of ingress: Resource, _ restrictions: IngressRestrictions, _ services: ObjectCache,
         _ routes: inout GatewayRoutes
     ) {
-        let isServed: Bool = restrictions.unenforceable.isEmpty
         let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
         var wanted: [(String, NetworkingV1.HTTPIngressPath?, NetworkingV1.IngressBackend)] = []
         for rule in spec.rules {
@@ -93,11 +110,31 @@ struct IngressRules {
             guard mayServe(host, ingress) else { continue }
             wanted += (rule.http?.paths ?? []).map { (host, $0, $0.backend) }
             if let backend = spec.defaultBackend { wanted.append((host, nil, backend)) }
-            if isServed { appRoots[host] = appRoots[host] ?? restrictions.settings.appRoot }
+            if restrictions.unenforceable.isEmpty, closedHosts[host] == nil {
+                appRoots[host] = appRoots[host] ?? restrictions.settings.appRoot
+            }
         }
         if let backend = spec.defaultBackend { wanted.append(("", nil, backend)) }
         for (host, path, backend) in wanted {
             let text: String = path?.path ?? ""
+            guard !Self.isCanary(ingress) || protectedHosts.isDisjoint(with: IngressTable.patterns(of: host))
+            else {
+                note(
+                    "NotServed",
+                    "The canary gets no requests, because it would escape the restrictions of its host",
+                    ingress)
+                continue
+            }
+            var isServed: Bool = restrictions.unenforceable.isEmpty
+            if isServed, let closer = closedHosts[host],
+                !text.hasPrefix(Self.challengePath) || IngressSettings.looksLikeRegex(text)
+            {
+                note(
+                    "NotServed",
+                    "The rules for \(host) respond with 403, because Ingress \(closer) restricts the whole host in a way that cannot be enforced",
+                    ingress)
+                isServed = false
+            }
             var rule: IngressTable.Rule = IngressTable.Rule(
                 host: host, path: text.isEmpty && path != nil ? "/" : text,
                 isExact: path?.pathType == "Exact",
@@ -109,7 +146,9 @@ struct IngressRules {
                     allowed: restrictions.allowed, denied: restrictions.denied)
                 rule.plainHTTP = handling(
                     restrictions.plainHTTP, of: rule, hasTLS: !spec.tls.isEmpty)
-                guard apply(restrictions, to: &rule) else { continue }
+                var wanted = IngressOptions(restrictions)
+                wanted.delegation?.service = authenticator(of: ingress, restrictions, services, &routes)
+                guard apply(restrictions, wanted, to: &rule) else { continue }
             } else {
                 // Its expression keeps it ahead of the shorter expressions of other Ingresses.
                 if IngressSettings.looksLikeRegex(text) {
@@ -123,15 +162,53 @@ struct IngressRules {
         }
     }
 
+    /// The Service of forward authentication; nil if there is none, or if the check goes through the Ingress.
+    private mutating func authenticator(
+        of ingress: Resource, _ restrictions: IngressRestrictions, _ services: ObjectCache,
+        _ routes: inout GatewayRoutes
+    ) -> GatewayListener.Target? {
+        guard case .service(let namespace, let name, let number)? = restrictions.settings.delegation.server
+        else { return nil }
+        guard let service = services[ObjectKey(namespace, name)],
+            // In another namespace, a Service without a selector could lead anywhere.
+            let port = namespace == ingress.namespace && !IngressContract.isEntry(service)
+                ? GatewayRoutes.ports(of: service).first(where: { $0.port == number })
+                : GatewayRoutes.calledPort(number, of: service)
+        else {
+            note(
+                "InvalidBackend",
+                "The rules respond with 500, because auth-url names no usable Service with the TCP port \(number)",
+                ingress)
+            return Self.nowhere
+        }
+        return routes.target(of: service, port: port.name)
+    }
+
+    /// Adds aliases and the redirect from or to www. A name that has rules of its own keeps them.
+    private mutating func addNames(of ingress: Resource, _ site: IngressSite) {
+        guard site.redirectsWWW || !site.aliases.isEmpty else { return }
+        let served = Set(table.rules.map(\.host))
+        for host in NetworkingV1.Ingress(ingress.json).spec.rules.map(\.host)
+        where !host.isEmpty && hosts.rival(of: ingress.namespace, for: host) == nil {
+            for alias in site.aliases where !served.contains(alias) && mayServe(alias, ingress) {
+                table.aliases = (table.aliases ?? [:]).merging([alias: host]) { first, _ in first }
+            }
+            let twin: String = host.hasPrefix("www.") ? String(host.dropFirst(4)) : "www." + host
+            guard site.redirectsWWW, !host.hasPrefix("*"), !served.contains(twin), mayServe(twin, ingress)
+            else { continue }
+            table.hostRedirects = (table.hostRedirects ?? [:]).merging([twin: host]) { first, _ in first }
+        }
+    }
+
     /// Gives a rule its regular expression and options.
     /// - Returns: false if it is left out, because its path is no usable expression.
     private mutating func apply(
-        _ restrictions: IngressRestrictions, to rule: inout IngressTable.Rule
+        _ restrictions: IngressRestrictions, _ given: IngressOptions, to rule: inout IngressTable.Rule
     ) -> Bool {
         let looksLikeRegex: Bool = IngressSettings.looksLikeRegex(rule.path)
         // cert-manager can add its solver to the site's own Ingress, whose options are not meant for it.
         guard looksLikeRegex || !rule.path.hasPrefix(Self.challengePath) else { return true }
-        var wanted = IngressOptions(restrictions)
+        var wanted: IngressOptions = given
         if !rule.path.isEmpty, restrictions.settings.isRegex(rule.path) {
             guard addRegex(to: &rule) else {
                 let isProtected: Bool = wanted.authentication != nil || rule.sources != nil

@@ -2,6 +2,7 @@
 /// comment who guarantees what. To add a file, add its path here, in alphabetical order.
 let unsafeFiles: [String] = [
     "Sources/API/APIServer/HTTP/RequestInlet.swift",
+    "Sources/API/APIServer/Watching/WatchSession.swift",
     "Sources/API/ClusterAccess/CallerThread.swift",
     "Sources/API/ClusterConnection/PluginProcess.swift",
     "Sources/API/ClusterConnection/ProxyEnvironment.swift",
