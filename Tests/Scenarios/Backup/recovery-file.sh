@@ -99,7 +99,7 @@ must not grep outdated "$T/heard"
 
 step "a recovery to before the change of the key keeps the newer key"
 must on new "$KEELSON" down --data-dir "$T/new"
-must says '^Running' recover "$T/cluster.recovery" --replace --to monday --timeout 1s
+must says '^Running' recover "$T/cluster.recovery" --replace --to monday --timeout 1s -- --api-listen 10.9.0.9:6443
 keys() { k get secret keelson-backup -n kube-system -o 'jsonpath={.data.encryptionKey}' | base64 -d | grep -c .; }
 eventually says '^2$' keys
 passed

@@ -1068,7 +1068,7 @@ package enum KeelsonV1 {
     package struct ClaimStatus: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(namespace: String? = nil, name: String? = nil, node: String? = nil, firstBackup: String? = nil, lastBackup: String? = nil, activity: String? = nil, problem: String? = nil, exemption: String? = nil, method: String? = nil, lastDrill: String? = nil, request: String? = nil, action: String? = nil, settled: String? = nil, bytes: Int64? = nil, outcome: VolumeOutcome? = nil, isNodeReady: Bool? = nil, isRestoring: Bool? = nil) {
+        package init(namespace: String? = nil, name: String? = nil, node: String? = nil, firstBackup: String? = nil, lastBackup: String? = nil, activity: String? = nil, problem: String? = nil, exemption: String? = nil, method: String? = nil, lastDrill: String? = nil, isUnmounted: Bool? = nil, request: String? = nil, action: String? = nil, settled: String? = nil, bytes: Int64? = nil, outcome: VolumeOutcome? = nil, isNodeReady: Bool? = nil, isRestoring: Bool? = nil) {
             json = .emptyObject
             if let namespace { self.namespace = namespace }
             if let name { self.name = name }
@@ -1080,6 +1080,7 @@ package enum KeelsonV1 {
             if let exemption { self.exemption = exemption }
             if let method { self.method = method }
             if let lastDrill { self.lastDrill = lastDrill }
+            if let isUnmounted { self.isUnmounted = isUnmounted }
             if let request { self.request = request }
             if let action { self.action = action }
             if let settled { self.settled = settled }
@@ -1098,6 +1099,7 @@ package enum KeelsonV1 {
         package var exemption: String? { get { json[stringOrNil: "exemption"] } set { json[stringOrNil: "exemption"] = newValue } }
         package var method: String? { get { json[stringOrNil: "method"] } set { json[stringOrNil: "method"] = newValue } }
         package var lastDrill: String? { get { json[stringOrNil: "lastDrill"] } set { json[stringOrNil: "lastDrill"] = newValue } }
+        package var isUnmounted: Bool { get { json[bool: "isUnmounted"] } set { json[bool: "isUnmounted"] = newValue } }
         package var request: String? { get { json[stringOrNil: "request"] } set { json[stringOrNil: "request"] = newValue } }
         package var action: String? { get { json[stringOrNil: "action"] } set { json[stringOrNil: "action"] = newValue } }
         package var settled: String? { get { json[stringOrNil: "settled"] } set { json[stringOrNil: "settled"] = newValue } }

@@ -51,18 +51,6 @@ package struct DeclaredObject: Sendable {
     package var podSpec: PodSpec? {
         kind.podSpecPath.map { PodSpec(document.json.value(at: $0) ?? .null) }
     }
-
-    /// Whether its pods mount a claim.
-    package func mounts(_ claim: MemberID) -> Bool {
-        guard claim.namespace == id.namespace, let spec = podSpec else { return false }
-        return spec.references(in: id.namespace).contains(claim)
-            || id.groupKind == "StatefulSet.apps"
-                && StatefulSet(document.json).spec.volumeClaimTemplates.contains {
-                    let prefix: String = "\($0.name)-\(id.name)-"
-                    return claim.name.hasPrefix(prefix)
-                        && Int(claim.name.dropFirst(prefix.count)) != nil
-                }
-    }
 }
 
 extension PodSpec {
