@@ -102,9 +102,10 @@ struct Notifier: Sendable {
         return failure
     }
 
-    /// A heartbeat follows a read through the store's quorum, so it stops when the store does.
+    /// A heartbeat follows a read through the store's quorum, so it stops when the store does. It also stops while
+    /// messages cannot be delivered, since nothing else could tell anyone of that.
     mutating func sendHeartbeatIfDue(_ client: ObjectClient) async throws {
-        guard let heartbeatURL, .now >= nextHeartbeat else { return }
+        guard let heartbeatURL, messageFailure == nil, .now >= nextHeartbeat else { return }
         _ = try await client.call(APIRequest("GET", KindDefinition.clusterSettings.singletonPath))
         let failure: String? = await perform(HTTPRequest("GET", heartbeatURL, redirectsMax: 3))
         heartbeatFailure = failure

@@ -21,6 +21,11 @@ extension Problem {
         ObjectID(status.object.kind, status.object.namespace, status.object.name)
     }
     package var identity: String { Finding.key(subject, status.reason) }
+    /// As `Finding.failingObjects` was at its opening.
+    var failingObjects: [String] {
+        [subject.description]
+            + status.affects.map { $0.contains(" in ") || subject.namespace.isEmpty ? $0 : "\($0) in \(subject.namespace)" }
+    }
     package var isOpen: Bool { status.endTime == nil }
     package var start: WallTime { status.startTime ?? creation }
     package var severity: Finding.Severity { Finding.Severity(rawValue: status.severity) ?? .note }
@@ -87,6 +92,11 @@ extension Problem {
 extension Finding {
     package var problemNamespace: String {
         object.namespace.isEmpty ? Problem.systemNamespace : object.namespace
+    }
+
+    /// The workloads, Services and Ingresses that do not work because of it.
+    var failingObjects: [String] {
+        ([object] + affects).filter { !$0.namespace.isEmpty }.map(\.description)
     }
 
     /// The finding without what a tenant of its object's namespace could not read.

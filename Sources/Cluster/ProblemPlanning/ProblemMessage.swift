@@ -78,6 +78,12 @@ package struct ProblemMessage: Sendable {
         return lines + (settings.includeLogs ? status.log.map { "Log: " + $0 } : [])
     }
 
+    private static func duration(of problem: Problem) -> String {
+        problem.status.endTime.map {
+            ", after \(HumanDuration.text(seconds: max(0, $0.seconds(since: problem.start)))). The problem was"
+        } ?? ""
+    }
+
     private static func text(_ problems: [Problem], _ settings: ClusterV1alpha1.Notifications)
         -> String
     {
@@ -88,7 +94,7 @@ package struct ProblemMessage: Sendable {
         }
         for (index, problem) in ordered.enumerated() {
             let lines: [String] =
-                ["\(problem.period): \(problem.status.message)"]
+                [problem.period + duration(of: problem) + ": " + problem.status.message]
                 + (problem.isOpen ? details(of: problem, settings).map { "  " + $0 } : [])
             guard text.utf8.count + lines[0].utf8.count < textBytesMax else {
                 return text + "And \(problems.count - index) more: keelson status --since 1h\n"

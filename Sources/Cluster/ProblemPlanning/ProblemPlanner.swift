@@ -48,6 +48,14 @@ package struct ProblemPlanner: Sendable {
         }
         for key in seen { sightings[key] = (min(sightings[key]?.first ?? now, now), now) }
         for key in open where sightings[key] == nil { sightings[key] = (now, now) }
+        // An outage that has a new cause goes on.
+        let failing = Set(present.filter { $0.severity == .outage }.flatMap(\.failingObjects))
+        for problem in stored
+        where problem.isOpen && problem.severity == .outage && !seen.contains(problem.identity)
+            && !failing.isDisjoint(with: problem.failingObjects)
+        {
+            sightings[problem.identity]?.last = now
+        }
     }
 
     package func steps(stored: [Problem], at now: WallTime) -> [Step] {

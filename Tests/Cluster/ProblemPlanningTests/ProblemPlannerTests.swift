@@ -62,6 +62,17 @@ private struct Cluster {
         #expect(cluster.messages.count == messages)
     }
 
+    @Test func `an outage does not end while its workload fails for a new reason`() {
+        var cluster = Cluster()
+        var missing = Finding(ObjectID("Service", "shop", "db"), .notFound, "does not exist")
+        missing.affects = [finding().object]
+        cluster.run([finding(), finding("other")], for: 60)
+        cluster.run([missing], for: 120)
+        #expect(cluster.messages.joined().sorted() == ["+db", "+other", "+web", "-other"])
+        cluster.run([], for: 60)
+        #expect(cluster.messages.suffix(1) == [["-db", "-web"]])
+    }
+
     @Test func `a new text and a new leader write nothing`() {
         var cluster = Cluster()
         cluster.run([finding()], for: 60)

@@ -154,6 +154,19 @@ private let stories: [([String], String?)] = [
         #expect((isNote ? report.notes : report.findings).map(\.reason) == ["ReadinessProbe"])
     }
 
+    @Test func `a Job that is being retried is no outage`() throws {
+        let report = try Site([
+            "Job/fetch: {}",
+            """
+            Pod/fetch:
+              metadata: {ownerReferences: [{apiVersion: batch/v1, kind: Job, name: fetch, controller: true}]}
+              spec: {nodeName: "n", restartPolicy: OnFailure, containers: [{name: c}]}
+              status: {phase: Running, containerStatuses: [{name: c, restartCount: 2, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}}]}
+            """,
+        ]).diagnose()
+        #expect(report.findings.map(\.severity) == [.atRisk])
+    }
+
     @Test func `an unused Service is a note, unless it is asked about`() throws {
         let report = try Site(["Service/legacy: {spec: {selector: {app: retired}}}"]).diagnose()
         #expect(report.findings.isEmpty)

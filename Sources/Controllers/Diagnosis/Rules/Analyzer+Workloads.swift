@@ -8,7 +8,9 @@ extension Analyzer {
             let services: [ObjectID] = workload.isIdle ? [] : checkReferences(of: workload)
             var failures: [Finding] = podFindings(of: workload)
             let isServing: Bool = workload.isServing(without: Set(failures.flatMap(\.pods)))
-            for index in failures.indices { failures[index].sparesUsers = isServing }
+            // A Job serves no user, and is retried within its limit.
+            let isBatch: Bool = ["Job", "CronJob"].contains(workload.id.kind)
+            for index in failures.indices { failures[index].sparesUsers = isServing || isBatch }
             checkCalls(
                 from: workload, to: services, failures: failures + trafficFindings(of: workload))
             guard workload.id.kind != "Pod" else { continue }
