@@ -47,7 +47,12 @@ struct ChangeSearch {
                     from: past, to: now, writes, flags: flags)
                 latest = latest ?? change
                 guard path.isGood(past, writes) else { continue }
-                if let change { return await addingCommit(to: change) }
+                if let change {
+                    let whole: PrecedingChange? = path.change(
+                        from: past, to: now, writes, beside: try await self.writes(in: path, after: past),
+                        flags: flags)
+                    return await addingCommit(to: whole ?? change)
+                }
                 if path.mayFailUnchanged { break }
             }
         }
@@ -66,16 +71,35 @@ struct ChangeSearch {
             query["limit"] = "1000"
             for item in KeelsonV1.ChangeList(try await get("/changes", query) ?? .null).items
             where !item.byController {
-                var write = HistoricWrite(
-                    ObjectID(id.kind, id.namespace, item.name),
-                    item.type == "ADDED" ? .created : item.type == "DELETED" ? .deleted : .changed,
-                    revision: item.revision, time: item.time)
-                write.user = item.user
-                write.manager = item.manager
-                writes[item.revision] = write
+                writes[item.revision] = Self.write(item, to: ObjectID(id.kind, id.namespace, item.name))
             }
         }
         return writes.values.sorted { $0.revision > $1.revision }
+    }
+
+    /// The writes of people and tools to the kinds of a release, in the whole namespace. The latest is first.
+    private func writes(in path: UndoPath, after good: PastState) async throws(APIFailure)
+        -> [HistoricWrite]
+    {
+        var writes: [HistoricWrite] = []
+        for kind in UndoPath.releaseKinds.sorted() where !path.namespace.isEmpty {
+            guard var query = scope(of: ObjectID(kind, path.namespace, "")) else { continue }
+            query["after"] = "r\(good.revision)"
+            query["limit"] = "1000"
+            writes += KeelsonV1.ChangeList(try await get("/changes", query) ?? .null).items
+                .filter { !$0.byController }
+                .map { Self.write($0, to: ObjectID(kind, path.namespace, $0.name)) }
+        }
+        return writes.sorted { $0.revision > $1.revision }
+    }
+
+    private static func write(_ item: KeelsonV1.Change, to id: ObjectID) -> HistoricWrite {
+        var write = HistoricWrite(
+            id, item.type == "ADDED" ? .created : item.type == "DELETED" ? .deleted : .changed,
+            revision: item.revision, time: item.time)
+        write.user = item.user
+        write.manager = item.manager
+        return write
     }
 
     /// Nil if history does not reach that far.

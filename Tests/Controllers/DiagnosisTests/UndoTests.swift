@@ -93,6 +93,34 @@ private let stories: [([String], String?)] = [
         #expect(UndoPath(finding, in: report, of: now.snapshot).isGood(past, []) == isBack)
     }
 
+    @Test func `the undo takes back the whole release, and leaves a neighbour alone`() throws {
+        let before = """
+            ConfigMap/old: {data: {a: b}}
+            ConfigMap/theirs: {data: {a: b}}
+            Deployment/blog: {spec: {replicas: 0, template: {spec: {containers: [{name: c, envFrom: [{configMapRef: {name: theirs}}]}]}}}}
+            """
+        let edits = [
+            template + crashes, "ConfigMap/old: null", "ConfigMap/theirs: {data: {a: c}}",
+            "StatefulSet/db: {spec: {template: {spec: {hostname: other}}}}",
+        ]
+        let (good, now) = (try Site([owned, before]), try Site([owned, before] + edits))
+        let report = now.diagnose()
+        let path = UndoPath(try #require(report.findings.first), in: report, of: now.snapshot)
+        let writes: [HistoricWrite] = edits.enumerated().map { index, edit in
+            let words = edit.split { "/:".contains($0) }.map(String.init)
+            return HistoricWrite(
+                ObjectID(words[0], "shop", words[1]), edit.hasSuffix("null") ? .deleted : .changed,
+                revision: Int64(10 + index), time: "1970-01-01T00:10:00Z")
+        }.reversed()
+        let time = WallTime(seconds: 3_600)
+        let change = path.change(
+            from: PastState(revision: 9, time: time, objects: good.all),
+            to: PastState(revision: 19, time: time, objects: now.all),
+            writes.filter { path.contains($0.object) }, beside: writes, flags: .init())
+        #expect(
+            change?.undo == "keelson restore configmap/old deployment/web statefulset/db -n shop --to r9")
+    }
+
     @Test func `a new object is credited to its creation, not to a later edit`() throws {
         let (before, after) = (try Site([owned]), try Site([owned, quota + isRefused]))
         let report = after.diagnose()

@@ -13,8 +13,10 @@ extension UndoPath {
     }
 
     /// Nil if nothing that the finding suspects differs between the two states.
+    /// - Parameter beside: the writes to the rest of the namespace, the latest first.
     package func change(
-        from good: PastState, to now: PastState, _ writes: [HistoricWrite], flags: Flags
+        from good: PastState, to now: PastState, _ writes: [HistoricWrite],
+        beside: [HistoricWrite] = [], flags: Flags
     ) -> PrecedingChange? {
         var seen: Set<ObjectID> = []
         let since: [HistoricWrite] = writes.filter { $0.revision > good.revision }
@@ -32,8 +34,21 @@ extension UndoPath {
         guard var change = steps.first(where: isSuspected) else {
             return changes.first(where: isSuspected)
         }
+        var restarted: [ObjectID] = []
+        // Nothing is down for a latent finding.
+        if !needed.isEmpty {
+            let application = Application(needing: needed, good: good, now: now)
+            steps += beside.filter {
+                $0.revision > good.revision && application.includes($0.object)
+                    && seen.insert($0.object).inserted
+            }.compactMap { difference(after: $0, good, now) }.filter(\.isReversible)
+            restarted = now.objects.keys.filter { id in
+                application.includes(id) && !steps.contains { $0.object == id }
+                    && hasRead(steps, id, in: now)
+            }.sorted()
+        }
         change.others = steps.filter { $0.object != change.object }
-        change.undo = commands(for: steps, good, now, flags).map {
+        change.undo = commands(for: steps, restarting: restarted, good, now, flags).map {
             (["keelson", $0] + flags.cluster.map(\.shellQuoted)).joined(separator: " ")
         }.joined(separator: " && ")
         return change
@@ -60,9 +75,24 @@ extension UndoPath {
             !$0.path.hasPrefix("metadata.") && $0.path != "spec.replicas"
         }
         return isSuspected(change)
-            || hasEffect && write.object.namespace == namespace
+            || (hasEffect || change.action == .deleted && !contains(write.object)) && write.object.namespace == namespace
                 && write.object.kind != "PersistentVolumeClaim"
             ? change : nil
+    }
+
+    /// Whether a pod of a workload beside the path has started with configuration that the undo takes back.
+    private func hasRead(_ steps: [PrecedingChange], _ id: ObjectID, in now: PastState) -> Bool {
+        guard Self.rollingKinds.contains(id.kind), !finding.path.contains(id),
+            let workload = now.objects[id], workload.controller == nil
+        else { return false }
+        let used: [ObjectID] = Workload.template(of: workload).spec.references(in: id.namespace)
+            .map(\.object)
+        return steps.contains { step in
+            step.action == .changed && used.contains(step.object)
+                && now.currentPods(of: workload).contains {
+                    $0.creation.seconds >= Timestamp.seconds(step.time) ?? .max
+                }
+        }
     }
 
     private func isSuspected(_ change: PrecedingChange) -> Bool {
@@ -96,7 +126,8 @@ extension UndoPath {
     }
 
     private func commands(
-        for steps: [PrecedingChange], _ good: PastState, _ now: PastState, _ flags: Flags
+        for steps: [PrecedingChange], restarting others: [ObjectID], _ good: PastState,
+        _ now: PastState, _ flags: Flags
     ) -> [String] {
         // The set would apply its commit again at once.
         var commands: [String] = Set(steps.compactMap(\.manifestSet)).sorted().map {
@@ -118,7 +149,8 @@ extension UndoPath {
                 restored.append(id)
             }
         }
-        let restarts: [String] = restarts(after: steps, good)
+        let restarts: [String] =
+            others.map { "rollout restart " + $0.arguments } + restarts(after: steps, good)
         for group in Dictionary(grouping: restored.sorted(), by: \.namespace).sorted(by: {
             $0.key < $1.key
         }).map(\.value) {

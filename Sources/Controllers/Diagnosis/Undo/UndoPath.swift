@@ -11,6 +11,10 @@ package struct UndoPath: Sendable {
 
     static let rollingKinds: Set<String> = ["Deployment", "StatefulSet", "DaemonSet"]
     static let configurationKinds: Set<String> = ["ConfigMap", "Secret"]
+    /// The kinds that the undo also takes back beside the path.
+    package static let releaseKinds: Set<String> = rollingKinds.union(configurationKinds).union([
+        "Ingress", "Service",
+    ])
     /// Writes this close together are one release, and the states between them never served.
     private static let releaseSeconds: Int64 = 1
     /// A change after which the application was healthy for this long is not blamed.
@@ -20,6 +24,8 @@ package struct UndoPath: Sendable {
     /// An empty name stands for all objects of the kind.
     package let objects: Set<ObjectID>
     package let namespace: String
+    /// The objects of the path, and all that they need.
+    let needed: Set<ObjectID>
     private let present: ClusterSnapshot
     /// The keys of the other present findings, which have undo lines of their own.
     private let separate: Set<String>
@@ -40,6 +46,7 @@ package struct UndoPath: Sendable {
         { report.graph.needs(of: $0) }
         .filter { Self.configurationKinds.contains($0.kind) }
         objects = Set(suspects + path + configuration)
+        needed = Set(report.graph.closure(of: path))
     }
 
     package func contains(_ id: ObjectID) -> Bool {
