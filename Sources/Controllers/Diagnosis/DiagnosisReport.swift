@@ -23,6 +23,7 @@ package struct DiagnosisReport: Sendable {
         analyzer.checkServices()
         analyzer.checkFailingBackends()
         analyzer.checkDeletedIngresses()
+        analyzer.checkRefusingHosts()
         analyzer.checkAutoscalers()
         analyzer.checkBudgets()
         analyzer.checkAPIExtensions()

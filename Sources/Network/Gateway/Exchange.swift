@@ -366,6 +366,7 @@ package final class Exchange {
         filter?.end()
         route.responses[min(max(0, (status ?? 0) / 100), 5)] += 1
         if outcome == .serverError { route.lastErrorStatus = status }
+        if let status, request.origin?.isVisit == true { route.hosts?.note(status, for: request, from: route) }
         if status == nil, records, now - start > .seconds(1) {
             route.abandoned = (route.abandoned ?? 0) + 1
         }

@@ -15,6 +15,7 @@ package struct GatewayStatus: Codable, Equatable, Sendable {
     package var addressesInUse: Set<String> = []
     /// Why a listener cannot be bound, by `ADDRESS:PORT`.
     package var problems: [String: String] = [:]
+    package var refusingHosts: [RefusingHost]?
 }
 
 /// What a node agent tells its gateway.

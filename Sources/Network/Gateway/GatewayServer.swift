@@ -43,6 +43,7 @@ final class GatewayServer: @unchecked Sendable {
     private let clients: ClientPolicyEnforcer = ClientPolicyEnforcer()
     private let budget: BodyBudget = BodyBudget()
     private let ingress: IngressRouter
+    private let hosts = HostCounter()
     private var isDraining: Bool = false
 
     init(loop: any EventLoop, extend: (Peers) -> any GatewayExtension) {
@@ -85,6 +86,7 @@ final class GatewayServer: @unchecked Sendable {
                 live.observer = added.observer(of: live)
                 live.handler = added.handler(of: live)
             }
+            live.hosts = hosts
             live.logsRequests = new.logsRequests == true
             live.update(route)
         }
@@ -101,6 +103,7 @@ final class GatewayServer: @unchecked Sendable {
         let callees: [String] = routes.values.compactMap(\.balancer.route.callee?.address)
         pool.sweep(keeping: addressesInUse.union(peers.addresses + callees))
         peers.tick()
+        hosts.tick()
         clients.sweep(at: now)
         budget.sweep(at: now)
         for live in leaving where live.balancer.inFlight.isEmpty {
@@ -136,6 +139,7 @@ final class GatewayServer: @unchecked Sendable {
         status.routes = routes.mapValues { $0.report(wallSeconds: seconds) }
         status.addressesInUse = addressesInUse
         status.problems = ports.compactMapValues(\.problem)
+        if case let refusing = hosts.traffic.refusing, !refusing.isEmpty { status.refusingHosts = refusing }
         return status
     }
 
@@ -311,7 +315,7 @@ final class GatewayServer: @unchecked Sendable {
             }
             let origin: RequestOrigin = RequestOrigin(
                 address: peer, ingressPort: ingressPort, clients: clients,
-                body: BodyBudget.Share(of: budget))
+                body: BodyBudget.Share(of: budget), isVisit: ingressPort != nil)
             request.origin = origin
             guard let ruleWithOptions, let sender else {
                 return try forward(request, of: origin, on: client, to: target)
@@ -326,6 +330,7 @@ final class GatewayServer: @unchecked Sendable {
             }
         } catch {
             guard let location = error.location else {
+                if case .ingress = entry { hosts.note(error.status, for: head, from: nil) }
                 return client.refuse(request, status: error.status, error.message)
             }
             client.respond(

@@ -10,6 +10,7 @@ package final class LiveRoute {
     /// Requests whose client left after it had waited a second for the response.
     var abandoned: Int?
     var lastErrorStatus: Int?
+    var hosts: HostCounter?
     var logsRequests: Bool = false
     package internal(set) var observer: (any RouteObserver)?
     package internal(set) var handler: (any RouteHandler)?

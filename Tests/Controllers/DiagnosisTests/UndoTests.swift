@@ -182,6 +182,16 @@ private let stories: [([String], String?)] = [
         #expect((isNote ? report.notes : report.findings).map(\.reason) == ["ReadinessProbe"])
     }
 
+    @Test func `a host that refuses its visitors is an outage of its Ingress`() throws {
+        let lease = """
+            Lease/web: {metadata: {labels: {keelson.dev/ingress-backend: web}, annotations: {keelson.dev/refusing-hosts:
+              '[{"host": "shop.test", "status": 404, "since": "1970-01-01T00:59:40Z", "lastFailure": "1970-01-01T00:59:58Z"}]'}}}
+            """
+        let findings = try Site([lease]).diagnose().findings
+        #expect(findings.map(\.key) == ["Ingress/shop/shop/RequestsFail"])
+        #expect(findings.map(\.severity) == [.outage])
+    }
+
     @Test func `a Job that is being retried is no outage`() throws {
         let report = try Site([
             "Job/fetch: {}",

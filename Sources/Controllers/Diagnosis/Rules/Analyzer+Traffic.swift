@@ -58,6 +58,42 @@ extension Analyzer {
         }
     }
 
+    /// Hosts that refuse their visitors. The change of an Ingress is suspected first, and then that of the backend.
+    func checkRefusingHosts() {
+        var reported: Set<String> = []
+        for lease in snapshot.backendReports {
+            let service = ObjectID(
+                "Service", lease.namespace, lease.labels[BackendFailure.label].stringValue ?? "")
+            let isEntry: Bool = ObjectKey(service.namespace, service.name) == IngressContract.service
+            let ingress: Resource? = objects("Ingress", in: service.namespace).first {
+                NetworkingV1.Ingress($0.json).backendServices.contains(service.name)
+            }
+            // `checkDeletedIngresses` has the Services that have lost their Ingress.
+            for refusal in HostRefusal.all(in: lease, at: snapshot.now)
+            where (isEntry || ingress != nil) && reported.insert(refusal.host).inserted {
+                let outcome: String =
+                    "\(refusal.host) has refused its visitors with \(refusal.failure.status) since \(refusal.failure.since.text)"
+                var finding: Finding
+                if let ingress, !isEntry {
+                    finding = Finding(ObjectID(ingress), .requestsFail, outcome)
+                    finding.suspects =
+                        [Suspect(finding.object, ["rules", "annotations", "defaultBackend"]), Suspect(service)]
+                        + backends(ofService: service).prefix(1).map { Suspect($0.workload.id) }
+                    finding.explainedBy = [finding.object]
+                } else {
+                    finding = Finding(
+                        ObjectID("Host", "", refusal.host), .requestsFail,
+                        outcome + ", and the Service that served it in \(refusal.namespace) is gone")
+                    finding.suspects = []
+                    finding.nextCommand = "keelson history -n " + refusal.namespace.shellQuoted
+                }
+                finding.since = refusal.failure.since
+                finding.lastSuccess = refusal.failure.lastSuccess
+                report(finding)
+            }
+        }
+    }
+
     private func backends(ofService id: ObjectID) -> [LabelIndex.Entry] {
         object(id).map { backends(of: CoreV1.Service($0.json)) } ?? []
     }

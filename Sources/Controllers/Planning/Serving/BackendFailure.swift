@@ -24,8 +24,13 @@ package struct BackendFailure: Equatable, Sendable {
 
     /// Nil if the backend has recovered, or the report has expired or cannot be read.
     package init?(_ lease: Resource, at now: WallTime) {
-        guard let text = lease.annotation(Self.annotation), let json = try? JSON(parsing: text),
-            let since = json[time: "since"], let last = json[time: "lastFailure"],
+        guard let text = lease.annotation(Self.annotation), let json = try? JSON(parsing: text)
+        else { return nil }
+        self.init(json, at: now)
+    }
+
+    init?(_ json: JSON, at now: WallTime) {
+        guard let since = json[time: "since"], let last = json[time: "lastFailure"],
             abs(now.seconds(since: last)) <= Self.validSeconds
         else { return nil }
         self.init(
@@ -33,13 +38,18 @@ package struct BackendFailure: Equatable, Sendable {
             lastSuccess: json[time: "lastSuccess"])
     }
 
+    var json: JSON {
+        var report: JSON = [:]
+        report[intOrNil: "status"] = status
+        report[time: "since"] = since
+        report[time: "lastFailure"] = lastFailure
+        report[time: "lastSuccess"] = lastSuccess
+        return report
+    }
+
     /// - Parameter failure: Nil reports a recovery.
     package static func lease(_ failure: Self?, of service: Resource, on node: String) -> Resource {
-        var report: JSON = [:]
-        report[intOrNil: "status"] = failure?.status
-        report[time: "since"] = failure?.since
-        report[time: "lastFailure"] = failure?.lastFailure
-        report[time: "lastSuccess"] = failure?.lastSuccess
+        let report: JSON = failure?.json ?? [:]
         let owner: JSON = [
             "apiVersion": "v1", "kind": "Service", "name": .string(service.name),
             "uid": .string(service.uid),

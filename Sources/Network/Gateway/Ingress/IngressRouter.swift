@@ -8,6 +8,8 @@ final class IngressBackend {
     let options: IngressOptions
     let tls: BackendTLS?
     let affinity: CookieAffinity?
+    /// The hash of the path before a rewrite.
+    var originalPath: Int?
 
     init(options: IngressOptions, tls: BackendTLS?, affinity: CookieAffinity? = nil) {
         self.affinity = affinity
@@ -109,6 +111,7 @@ final class IngressRouter {
         var request: MessageHead = original
         try rewrite(&request, from: client, by: rule, options)
         request.origin?.backend = try backend(of: rule, for: original, from: client)
+        if options.rewriteTarget != nil { request.origin?.backend?.originalPath = original.path.hashValue }
         var passwords: PasswordFile?
         if let authentication = options.authentication, !authentication.secret.isEmpty {
             request.remove(["authorization"])
@@ -189,7 +192,8 @@ final class IngressRouter {
         {
             target = rule.target
             // Without the settings of its TLS, the service refuses the connection.
-            request.origin?.backend = try? backend(of: rule, for: request, from: client)
+            let reached: IngressBackend? = try? backend(of: rule, for: request, from: client)
+            request.origin?.backend = reached
         }
         guard let target else { return decide(nil) }
         let check = AuthenticationCheck()

@@ -8,6 +8,8 @@ struct BackendReports {
     private var watches: [String: BackendWatch] = [:]
     /// The Services that have lost an Ingress.
     private var orphaned: Set<ObjectKey> = []
+    /// What the Lease of each Service says of hosts.
+    private var refusals: [ObjectKey: [HostRefusal]] = [:]
     private var unwritten: [Resource] = []
     private var lastLogged: WallTime?
 
@@ -33,6 +35,25 @@ struct BackendReports {
             }
         default: break
         }
+    }
+
+    mutating func note(_ hosts: [RefusingHost], services: ObjectCache, on node: String) {
+        var wanted: [ObjectKey: [HostRefusal]] = [:]
+        for found in hosts {
+            let own = ObjectKey(found.namespace, found.service)
+            // The report is renewed every 20 seconds.
+            let last: Int64 = found.lastSeconds - (found.lastSeconds - found.sinceSeconds) % 20
+            let failure = BackendFailure(
+                status: found.status, since: WallTime(seconds: found.sinceSeconds),
+                lastFailure: WallTime(seconds: last),
+                lastSuccess: WallTime(seconds: found.lastSuccessSeconds))
+            wanted[services[own] == nil ? IngressContract.service : own, default: []].append(
+                HostRefusal(host: found.host, namespace: found.namespace, failure: failure))
+        }
+        for key in Set(wanted.keys).union(refusals.keys) where wanted[key] != refusals[key] {
+            if let service = services[key] { add(HostRefusal.lease(wanted[key] ?? [], of: service, on: node)) }
+        }
+        refusals = wanted
     }
 
     mutating func due(
