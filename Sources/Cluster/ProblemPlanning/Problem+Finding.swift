@@ -24,7 +24,10 @@ extension Problem {
     /// As `Finding.failingObjects` was at its opening.
     var failingObjects: [String] {
         [subject.description]
-            + status.affects.map { $0.contains(" in ") || subject.namespace.isEmpty ? $0 : "\($0) in \(subject.namespace)" }
+            + status.affects.map {
+                $0.contains(" in ") || subject.namespace.isEmpty
+                    ? $0 : "\($0) in \(subject.namespace)"
+            }
     }
     package var isOpen: Bool { status.endTime == nil }
     package var start: WallTime { status.startTime ?? creation }

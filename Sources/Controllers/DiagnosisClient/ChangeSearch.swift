@@ -49,7 +49,8 @@ struct ChangeSearch {
                 guard path.isGood(past, writes) else { continue }
                 if let change {
                     let whole: PrecedingChange? = path.change(
-                        from: past, to: now, writes, beside: try await self.writes(in: path, after: past),
+                        from: past, to: now, writes,
+                        beside: try await self.writes(in: path, after: past),
                         flags: flags)
                     return await addingCommit(to: whole ?? change)
                 }
@@ -71,7 +72,8 @@ struct ChangeSearch {
             query["limit"] = "1000"
             for item in KeelsonV1.ChangeList(try await get("/changes", query) ?? .null).items
             where !item.byController {
-                writes[item.revision] = Self.write(item, to: ObjectID(id.kind, id.namespace, item.name))
+                writes[item.revision] = Self.write(
+                    item, to: ObjectID(id.kind, id.namespace, item.name))
             }
         }
         return writes.values.sorted { $0.revision > $1.revision }

@@ -304,7 +304,9 @@ package final class Exchange {
             if let choice, let fields = route.revisionFields[choice.revision] {
                 head.fields = head.fields.isEmpty ? fields : head.fields + fields
             }
-            if let choice, let cookie = request.origin?.backend?.affinity?.cookie(for: choice.address) {
+            if let choice,
+                let cookie = request.origin?.backend?.affinity?.cookie(for: choice.address)
+            {
                 head.fields.append(cookie)
             }
             filter?.edit(response: &head)
@@ -366,7 +368,9 @@ package final class Exchange {
         filter?.end()
         route.responses[min(max(0, (status ?? 0) / 100), 5)] += 1
         if outcome == .serverError { route.lastErrorStatus = status }
-        if let status, request.origin?.isVisit == true { route.hosts?.note(status, for: request, from: route) }
+        if let status, request.origin?.isVisit == true {
+            route.hosts?.note(status, for: request, from: route)
+        }
         if status == nil, records, now - start > .seconds(1) {
             route.abandoned = (route.abandoned ?? 0) + 1
         }

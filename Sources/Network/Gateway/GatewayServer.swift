@@ -139,7 +139,9 @@ final class GatewayServer: @unchecked Sendable {
         status.routes = routes.mapValues { $0.report(wallSeconds: seconds) }
         status.addressesInUse = addressesInUse
         status.problems = ports.compactMapValues(\.problem)
-        if case let refusing = hosts.traffic.refusing, !refusing.isEmpty { status.refusingHosts = refusing }
+        if case let refusing = hosts.traffic.refusing, !refusing.isEmpty {
+            status.refusingHosts = refusing
+        }
         return status
     }
 

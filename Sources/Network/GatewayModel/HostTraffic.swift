@@ -50,7 +50,9 @@ package struct HostTraffic: Sendable {
         host name: String, path: Int, namespace: String, service: String, atSeconds now: Int64
     ) {
         samples += 1
-        guard var host = hosts.removeValue(forKey: name) ?? (hosts.count < Self.hostsMax ? Host() : nil)
+        guard
+            var host = hosts.removeValue(forKey: name)
+                ?? (hosts.count < Self.hostsMax ? Host() : nil)
         else { return }
         (host.namespace, host.service, host.lastSuccessSeconds) = (namespace, service, now)
         (host.refusal, host.refusals) = (nil, 0)
@@ -62,8 +64,11 @@ package struct HostTraffic: Sendable {
         hosts[name] = host
     }
 
-    package mutating func noteRefusal(host name: String, path: Int, status: Int, atSeconds now: Int64) {
-        guard hosts[name]?.paths[path] == Self.successesMin, var host = hosts.removeValue(forKey: name)
+    package mutating func noteRefusal(
+        host name: String, path: Int, status: Int, atSeconds now: Int64
+    ) {
+        guard hosts[name]?.paths[path] == Self.successesMin,
+            var host = hosts.removeValue(forKey: name)
         else { return }
         var refusal: RefusingHost =
             host.refusal

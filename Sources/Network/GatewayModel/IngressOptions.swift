@@ -60,7 +60,8 @@ package struct IngressOptions: Codable, Equatable, Sendable {
             if origins.contains("*") { return "*" }
             guard let given = origin?.lowercased() else { return nil }
             let isAllowed: Bool = origins.contains { pattern in
-                let parts: [Substring] = pattern.split(separator: "*", omittingEmptySubsequences: false)
+                let parts: [Substring] = pattern.split(
+                    separator: "*", omittingEmptySubsequences: false)
                 guard parts.count == 2 else { return pattern == given }
                 let label: Substring = given.dropFirst(parts[0].count).dropLast(parts[1].count)
                 return given.hasPrefix(parts[0]) && given.hasSuffix(parts[1]) && !label.isEmpty

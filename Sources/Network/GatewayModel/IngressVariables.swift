@@ -38,13 +38,15 @@ package struct IngressVariables {
         case "request_uri": target
         case "escaped_request_uri": target.utf8.map(Self.escaped).joined()
         default:
-            header(String(name.trimmingPrefix("http_").lowercased().map { $0 == "_" ? "-" : $0 })) ?? ""
+            header(String(name.trimmingPrefix("http_").lowercased().map { $0 == "_" ? "-" : $0 }))
+                ?? ""
         }
     }
 
     private static func escaped(_ byte: UInt8) -> String {
         let character = Character(Unicode.Scalar(byte))
-        if character.isASCII, character.isLetter || character.isNumber || "-._~".contains(character) {
+        if character.isASCII, character.isLetter || character.isNumber || "-._~".contains(character)
+        {
             return String(character)
         }
         return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)

@@ -118,7 +118,8 @@ private let stories: [([String], String?)] = [
             to: PastState(revision: 19, time: time, objects: now.all),
             writes.filter { path.contains($0.object) }, beside: writes, flags: .init())
         #expect(
-            change?.undo == "keelson restore configmap/old deployment/web statefulset/db -n shop --to r9")
+            change?.undo
+                == "keelson restore configmap/old deployment/web statefulset/db -n shop --to r9")
     }
 
     @Test func `a new object is credited to its creation, not to a later edit`() throws {

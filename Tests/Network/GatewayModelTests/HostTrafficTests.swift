@@ -14,9 +14,11 @@ import Testing
             let now = Int64(index * 3)
             traffic.tick(atSeconds: now)
             if request == "+" {
-                traffic.noteSuccess(host: "a", path: 1, namespace: "shop", service: "web", atSeconds: now)
+                traffic.noteSuccess(
+                    host: "a", path: 1, namespace: "shop", service: "web", atSeconds: now)
             } else {
-                traffic.noteRefusal(host: "a", path: request == "-" ? 1 : 2, status: 404, atSeconds: now)
+                traffic.noteRefusal(
+                    host: "a", path: request == "-" ? 1 : 2, status: 404, atSeconds: now)
             }
         }
         #expect(traffic.refusing.map(\.service) == (isRefusing ? ["web"] : []))
@@ -27,10 +29,13 @@ import Testing
     @Test func `a crawler does not push out the pages that visitors use`() {
         var traffic = HostTraffic()
         for path in [0, 0, 0] + Array(1...1_000) {
-            traffic.noteSuccess(host: "a", path: path, namespace: "shop", service: "web", atSeconds: 0)
+            traffic.noteSuccess(
+                host: "a", path: path, namespace: "shop", service: "web", atSeconds: 0)
         }
         #expect(!traffic.wantsSuccesses)
-        for second in 1...20 { traffic.noteRefusal(host: "a", path: 0, status: 403, atSeconds: Int64(second)) }
+        for second in 1...20 {
+            traffic.noteRefusal(host: "a", path: 0, status: 403, atSeconds: Int64(second))
+        }
         #expect(traffic.refusing.map(\.status) == [403] && traffic.wantsSuccesses)
     }
 }

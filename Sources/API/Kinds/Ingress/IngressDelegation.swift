@@ -26,7 +26,9 @@ package struct IngressDelegation: Sendable {
         case "auth-url":
             guard isURL, read(url: value) else {
                 return .unenforceable(
-                    expected: "http://SERVICE.NAMESPACE.svc:PORT/PATH, or a URL that this Ingress controller serves")
+                    expected:
+                        "http://SERVICE.NAMESPACE.svc:PORT/PATH, or a URL that this Ingress controller serves"
+                )
             }
         case "auth-method":
             method = value.uppercased()
@@ -63,7 +65,8 @@ package struct IngressDelegation: Sendable {
         let path: Substring = rest.dropFirst(authority.count)
         target = path.hasPrefix("/") ? String(path) : "/" + path
         let host: String = authority.prefix { $0 != ":" }.lowercased()
-        let port: Int? = host.count == authority.count ? 80 : Int(authority.dropFirst(host.count + 1))
+        let port: Int? =
+            host.count == authority.count ? 80 : Int(authority.dropFirst(host.count + 1))
         let labels: [String] = host.split(separator: ".").map(String.init)
         if ["$host", "$http_host", "$best_http_host"].contains(host) {
             server = .ingress(host: nil)

@@ -29,7 +29,8 @@ package struct IngressRestrictions: Sendable {
         unenforceable.first.map { key in
             "The gateway cannot enforce the annotation \(key), so the rules respond with 403"
                 + (hostWideRefusal == nil ? "" : ", and so do all others of their hosts")
-                + (expectations[key].map { ": expected \($0)" } ?? ". If you need it, install Traefik")
+                + (expectations[key].map { ": expected \($0)" }
+                    ?? ". If you need it, install Traefik")
         }
     }
 
@@ -57,7 +58,8 @@ package struct IngressRestrictions: Sendable {
 
     /// Names the annotations without effect, apart from buffers and timeouts; nil if there are none.
     package var ignoredNotice: String? {
-        let keys: [String] = ignored.filter { key in !Self.quietWords.contains { key.contains($0) } }
+        let keys: [String] = ignored.filter { key in !Self.quietWords.contains { key.contains($0) }
+        }
         return keys.isEmpty
             ? nil
             : "The built-in Ingress ignores all or part of \(keys.prefix(10).joined(separator: ", ")). If you need that, install Traefik"

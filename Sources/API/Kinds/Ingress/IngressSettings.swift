@@ -91,7 +91,9 @@ package struct IngressSettings: Sendable {
             realm = value
         case "satisfy":
             // Forward authentication is always required.
-            guard value == "all" || value == "any" && delegation.server == nil else { return .ignored }
+            guard value == "all" || value == "any" && delegation.server == nil else {
+                return .ignored
+            }
             satisfiesAny = value == "any"
         default: return nil
         }

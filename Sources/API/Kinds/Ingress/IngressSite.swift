@@ -30,7 +30,9 @@ package struct IngressSite: Sendable {
     mutating func read(_ name: String, _ value: String) -> IngressSettings.Verdict? {
         let isText: Bool =
             value.utf8.count <= 4_096 && value.utf8.allSatisfy { (0x20...0x7E).contains($0) }
-        return (readHosts(name, value) ?? readCORS(name, value, isText) ?? readAffinity(name, value, isText))
+        return
+            (readHosts(name, value) ?? readCORS(name, value, isText)
+            ?? readAffinity(name, value, isText))
             .map { $0 ? .honoured : .ignored }
     }
 
@@ -50,7 +52,8 @@ package struct IngressSite: Sendable {
             redirectStatus = status
         case "from-to-www-redirect": return Self.read(value, into: &redirectsWWW)
         case "server-alias":
-            let names: [String] = value.lowercased().split { $0 == "," || $0 == " " }.map(String.init)
+            let names: [String] = value.lowercased().split { $0 == "," || $0 == " " }.map(
+                String.init)
             aliases = Array(
                 names.filter { NameRule.dns1123Subdomain.allows(String($0.trimmingPrefix("*."))) }
                     .prefix(100))

@@ -65,7 +65,9 @@ struct NginxSnippet {
                 while let next = rest.first, next != ";", !next.properties.isWhitespace {
                     word.unicodeScalars.append(rest.removeFirst())
                 }
-                guard word.unicodeScalars.allSatisfy({ $0.isASCII && $0 != "\\" }) else { return nil }
+                guard word.unicodeScalars.allSatisfy({ $0.isASCII && $0 != "\\" }) else {
+                    return nil
+                }
             }
             all[all.count - 1].append(word)
         }
@@ -87,7 +89,9 @@ package struct IngressHeader: Equatable, Sendable {
 
     static func isName(_ text: String) -> Bool {
         (1...256).contains(text.utf8.count)
-            && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
+            && text.allSatisfy {
+                $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_")
+            }
     }
 
     /// Whether a text may stand in a header, and has only variables that the gateway knows.

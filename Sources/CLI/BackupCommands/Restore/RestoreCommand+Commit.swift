@@ -39,7 +39,9 @@ extension RestoreCommand {
             }
             // A backup from before the commit was accepted would take back more than the commit.
             let seconds: Int64? = entry?.backup.flatMap { VolumeBackup(name: $0) }?.seconds
-            if saved.isEmpty || seconds ?? .min >= set.status.trialStartSeconds - Self.clockSkewSeconds {
+            if saved.isEmpty
+                || seconds ?? .min >= set.status.trialStartSeconds - Self.clockSkewSeconds
+            {
                 objects[id.namespace, default: []].append("persistentvolumeclaims/" + id.name)
             } else {
                 Standard.complain(

@@ -222,12 +222,17 @@ extension Analyzer {
     }
 
     /// - Returns: why the service of forward authentication is out of the gateway's reach.
-    private func checkAuthenticator(_ delegation: IngressDelegation, of ingress: Resource) -> String? {
+    private func checkAuthenticator(_ delegation: IngressDelegation, of ingress: Resource)
+        -> String?
+    {
         switch delegation.server {
         case .service(let namespace, let name, _)?:
-            require(ObjectID("Service", namespace, name), for: ObjectID(ingress), fields: ["annotations"])
+            require(
+                ObjectID("Service", namespace, name), for: ObjectID(ingress),
+                fields: ["annotations"])
         case .ingress(let host?)? where snapshot.namespace.isEmpty:
-            let served: [String] = snapshot.all(NetworkingV1.Ingress.self).flatMap(\.spec.rules).map(\.host)
+            let served: [String] = snapshot.all(NetworkingV1.Ingress.self).flatMap(\.spec.rules)
+                .map(\.host)
             guard !served.contains(where: { Self.covers($0, host) }) else { break }
             return
                 "The rules respond with 500, because auth-url names \(host), which no Ingress serves. Name a Service, or install Traefik"

@@ -64,7 +64,8 @@ extension Analyzer {
         for lease in snapshot.backendReports {
             let service = ObjectID(
                 "Service", lease.namespace, lease.labels[BackendFailure.label].stringValue ?? "")
-            let isEntry: Bool = ObjectKey(service.namespace, service.name) == IngressContract.service
+            let isEntry: Bool =
+                ObjectKey(service.namespace, service.name) == IngressContract.service
             let ingress: Resource? = objects("Ingress", in: service.namespace).first {
                 NetworkingV1.Ingress($0.json).backendServices.contains(service.name)
             }
@@ -77,13 +78,17 @@ extension Analyzer {
                 if let ingress, !isEntry {
                     finding = Finding(ObjectID(ingress), .requestsFail, outcome)
                     finding.suspects =
-                        [Suspect(finding.object, ["rules", "annotations", "defaultBackend"]), Suspect(service)]
+                        [
+                            Suspect(finding.object, ["rules", "annotations", "defaultBackend"]),
+                            Suspect(service),
+                        ]
                         + backends(ofService: service).prefix(1).map { Suspect($0.workload.id) }
                     finding.explainedBy = [finding.object]
                 } else {
                     finding = Finding(
                         ObjectID("Host", "", refusal.host), .requestsFail,
-                        outcome + ", and the Service that served it in \(refusal.namespace) is gone")
+                        outcome + ", and the Service that served it in \(refusal.namespace) is gone"
+                    )
                     finding.suspects = []
                     finding.nextCommand = "keelson history -n " + refusal.namespace.shellQuoted
                 }

@@ -13,9 +13,11 @@ struct Application {
     init(needing needed: Set<ObjectID>, good: PastState, now: PastState) {
         states = [good, now]
         let all: Set<ObjectID> = Set(good.objects.keys).union(now.objects.keys).filter {
-            Workload.kinds.contains($0.kind) && (now.objects[$0] ?? good.objects[$0])?.controller == nil
+            Workload.kinds.contains($0.kind)
+                && (now.objects[$0] ?? good.objects[$0])?.controller == nil
         }
-        let parts = Dictionary(uniqueKeysWithValues: all.map { ($0, Self.parts(of: $0, in: [good, now])) })
+        let parts = Dictionary(
+            uniqueKeysWithValues: all.map { ($0, Self.parts(of: $0, in: [good, now])) })
         // A workload that the failing one calls is reached through its Service.
         let workloads: Set<ObjectID> = all.filter { id in
             needed.contains(id)

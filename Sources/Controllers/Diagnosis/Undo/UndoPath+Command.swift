@@ -75,7 +75,8 @@ extension UndoPath {
             !$0.path.hasPrefix("metadata.") && $0.path != "spec.replicas"
         }
         return isSuspected(change)
-            || (hasEffect || change.action == .deleted && !contains(write.object)) && write.object.namespace == namespace
+            || (hasEffect || change.action == .deleted && !contains(write.object))
+                && write.object.namespace == namespace
                 && write.object.kind != "PersistentVolumeClaim"
             ? change : nil
     }

@@ -17,16 +17,20 @@ package struct HostRefusal: Equatable, Sendable {
 
     /// Those that have not expired. A report that cannot be read has none.
     package static func all(in lease: Resource, at now: WallTime) -> [HostRefusal] {
-        let entries: [JSON] = lease.annotation(annotation).flatMap { try? JSON(parsing: $0) }?.arrayValue ?? []
+        let entries: [JSON] =
+            lease.annotation(annotation).flatMap { try? JSON(parsing: $0) }?.arrayValue ?? []
         return entries.compactMap { entry in
             BackendFailure(entry, at: now).map {
-                HostRefusal(host: entry[string: "host"], namespace: entry[string: "namespace"], failure: $0)
+                HostRefusal(
+                    host: entry[string: "host"], namespace: entry[string: "namespace"], failure: $0)
             }
         }
     }
 
     /// - Parameter refusals: none withdraws the report.
-    package static func lease(_ refusals: [HostRefusal], of service: Resource, on node: String) -> Resource {
+    package static func lease(_ refusals: [HostRefusal], of service: Resource, on node: String)
+        -> Resource
+    {
         let entries: [JSON] = refusals.prefix(100).map { refusal in
             var entry: JSON = refusal.failure.json
             entry[string: "host"] = refusal.host

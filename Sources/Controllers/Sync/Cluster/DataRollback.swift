@@ -18,7 +18,9 @@ struct NearbyClaim: Sendable {
     static func data(of commit: RenderedCommit, _ risk: RollbackRisk, _ client: ObjectClient)
         async throws -> [NearbyClaim]
     {
-        try await all(of: commit, client).filter { $0.hasData && risk.isData($0.id, owners: $0.owners) }
+        try await all(of: commit, client).filter {
+            $0.hasData && risk.isData($0.id, owners: $0.owners)
+        }
     }
 
     /// A custom resource outside namespaces may own claims in any.

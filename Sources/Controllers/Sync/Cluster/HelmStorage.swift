@@ -82,11 +82,13 @@ struct HelmStorage: Sendable {
 
     /// The top-level keys of the values that were given to the deployed revision.
     func givenValues() async throws -> [String] {
-        guard let deployed = try await revisions().first(where: {
-            $0.metadata.labels["status"] == "deployed"
-        })
+        guard
+            let deployed = try await revisions().first(where: {
+                $0.metadata.labels["status"] == "deployed"
+            })
         else { return [] }
-        return (Self.content(of: deployed)["config"].objectValue?.members ?? []).map(\.name).sorted()
+        return (Self.content(of: deployed)["config"].objectValue?.members ?? []).map(\.name)
+            .sorted()
     }
 
     /// Names the objects that Helm has installed, and that the chart no longer has.

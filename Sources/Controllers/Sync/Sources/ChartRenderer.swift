@@ -39,9 +39,11 @@ struct ChartRenderer: Sendable {
         } catch let failure as SyncFailure {
             // Helm has no network while it renders, and names the URL of a schema only in its message.
             guard !inputs.contains(where: \.skipsSchema),
-                let url = failure.description.firstMatch(of: #/failing loading "(https?://[^"]+)"/#)?.1
+                let url = failure.description.firstMatch(
+                    of: #/failing loading "(https?://[^"]+)"/#)?.1
             else { throw failure }
-            try AllowedHosts(files.set.spec).check(String(url), namedIn: "a chart's values.schema.json")
+            try AllowedHosts(files.set.spec).check(
+                String(url), namedIn: "a chart's values.schema.json")
             output.warnings.append(
                 "the values were not checked against values.schema.json, because it refers to \(RedactedURL(String(url)))"
             )

@@ -27,12 +27,15 @@ package struct DerivedValues: Sendable {
 
     /// Those of a release's generated values for which Helm's new result is applied.
     /// - Parameter values: each as it was rendered, with what the cluster has in its place.
-    func renewed(among values: [GeneratedText.Line: GeneratedText.Line?]) -> Set<GeneratedText.Line> {
+    func renewed(among values: [GeneratedText.Line: GeneratedText.Line?]) -> Set<GeneratedText.Line>
+    {
         let blocks: [GeneratedText.Line] = values.keys.filter {
             ManifestText.contains("-----BEGIN", in: $0)
         }
-        let passwords: [Bytes] = values.keys.filter { $0.count <= 72 && Self.hashes(in: $0).isEmpty }
-            .map { Bytes($0) }
+        let passwords: [Bytes] = values.keys.filter {
+            $0.count <= 72 && Self.hashes(in: $0).isEmpty
+        }
+        .map { Bytes($0) }
         // The hash of a generated password stays, because that password does.
         let hashes: [GeneratedText.Line] = values.keys.filter { value in
             Self.hashes(in: value).contains { hash in !passwords.contains { isHash(hash, $0) } }

@@ -58,7 +58,8 @@ package struct GeneratedValues: Sendable {
                     generated[$0] ?? []
                 }
                 renewed.formUnion(
-                    derived?.renewed(among: Dictionary(values.map { ($0, known[$0]) }) { $1 }) ?? [])
+                    derived?.renewed(among: Dictionary(values.map { ($0, known[$0]) }) { $1 }) ?? []
+                )
             }
             for object in objects {
                 var merge = Merge(

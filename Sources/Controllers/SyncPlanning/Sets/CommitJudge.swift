@@ -117,7 +117,9 @@ package struct CommitJudge: Sendable {
             guard !hasPods || facts.now >= since + settlingTime else {
                 return .wait("checking that the pods stay ready")
             }
-            guard let worse = facts.worse?.filter({ $0.severity == .outage }) else { return .inspect }
+            guard let worse = facts.worse?.filter({ $0.severity == .outage }) else {
+                return .inspect
+            }
             if let finding = worse.first {
                 return (isLate ? Self.blame(worse) : nil) ?? .wait(finding.headline)
             }

@@ -111,7 +111,8 @@ extension SyncV1alpha1.ManifestSetStatus {
             } else if policy != "Always", !job.isEmpty {
                 "\(job) has run, and spec.rollback is not Always"
             } else if policy != "Always", let writer = currentRevision?.writer, !writer.isEmpty {
-                writer.replacing(" on claim ", with: " has started and may have changed the data of claim ")
+                writer.replacing(
+                    " on claim ", with: " has started and may have changed the data of claim ")
                     + ", and spec.rollback is not Always"
             } else { danger }
         updateCurrent {

@@ -17,14 +17,17 @@ struct CookieAffinity {
     }
 
     func replica(among replicas: [Replica]) -> String? {
-        presented.flatMap { value in replicas.first { Self.value(for: $0.address) == value }?.address }
+        presented.flatMap { value in
+            replicas.first { Self.value(for: $0.address) == value }?.address
+        }
     }
 
     /// Nil if the client has that replica's cookie already.
     func cookie(for address: String) -> HeaderField? {
         let value: String = Self.value(for: address)
         guard presented != value[...] else { return nil }
-        return HeaderField("set-cookie", (["\(name)=\(value)"] + attributes).joined(separator: "; "))
+        return HeaderField(
+            "set-cookie", (["\(name)=\(value)"] + attributes).joined(separator: "; "))
     }
 
     /// FNV-1a.

@@ -69,7 +69,9 @@ final class GuardedStream: MessageStream {
         hasResponse = true
         // What follows a switch of protocols is no body.
         if head.status == 101 { bytesLeft = .max }
-        guard !responseHeaders.isEmpty || !addedFields.isEmpty else { return client.send(head: head) }
+        guard !responseHeaders.isEmpty || !addedFields.isEmpty else {
+            return client.send(head: head)
+        }
         var edited: MessageHead = head
         edited.replace(responseHeaders)
         edited.fields += addedFields

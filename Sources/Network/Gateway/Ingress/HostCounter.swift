@@ -16,7 +16,8 @@ final class HostCounter {
         guard host.utf8.count <= 253 else { return }
         let path: Int = request.origin?.backend?.originalPath ?? request.path.hashValue
         if isRefusal {
-            traffic.noteRefusal(host: host, path: path, status: status, atSeconds: HostClock.unixSeconds)
+            traffic.noteRefusal(
+                host: host, path: path, status: status, atSeconds: HostClock.unixSeconds)
         } else if let served = route?.balancer.route {
             traffic.noteSuccess(
                 host: host, path: path, namespace: served.namespace, service: served.name,

@@ -56,7 +56,9 @@ final class IngressRouter {
     func rule(for request: MessageHead, host named: String, from client: IngressClient)
         throws(Refusal) -> IngressTable.Rule
     {
-        if let other = table.hostRedirects?[IngressTable.patterns(of: named)[0]], request.target != "*" {
+        if let other = table.hostRedirects?[IngressTable.patterns(of: named)[0]],
+            request.target != "*"
+        {
             throw Refusal(
                 status: 308, message: "", location: "\(client.scheme)://\(other)\(request.target)")
         }
@@ -111,7 +113,9 @@ final class IngressRouter {
         var request: MessageHead = original
         try rewrite(&request, from: client, by: rule, options)
         request.origin?.backend = try backend(of: rule, for: original, from: client)
-        if options.rewriteTarget != nil { request.origin?.backend?.originalPath = original.path.hashValue }
+        if options.rewriteTarget != nil {
+            request.origin?.backend?.originalPath = original.path.hashValue
+        }
         var passwords: PasswordFile?
         if let authentication = options.authentication, !authentication.secret.isEmpty {
             request.remove(["authorization"])
@@ -121,7 +125,8 @@ final class IngressRouter {
         }
         let guarded = GuardedStream(stream, request: request, bodyBytesMax: options.bodyBytesMax)
         if let cors = options.cors, let origin = cors.allowedOrigin(original["origin"]) {
-            guarded.responseHeaders = cors.headers.merging(["access-control-allow-origin": origin]) { $1 }
+            guarded.responseHeaders = cors.headers.merging(["access-control-allow-origin": origin])
+            { $1 }
             if origin != "*" { guarded.addedFields.append(HeaderField("vary", "Origin")) }
             // A browser sends no credentials with a preflight.
             guard original.method != "OPTIONS" else {
@@ -132,14 +137,18 @@ final class IngressRouter {
             }
         }
         func admit(_ vouched: [String: String]) {
-            let headers: [String: String] = (options.requestHeaders ?? [:]).mapValues(variables.expand)
-                .merging(vouched) { $1 }
+            let headers: [String: String] = (options.requestHeaders ?? [:]).mapValues(
+                variables.expand
+            )
+            .merging(vouched) { $1 }
             if !headers.isEmpty { request.replace(headers) }
             guarded.resume { forward(request, guarded, rule.target) }
         }
         func delegate() {
             guard let delegation = options.delegation else { return admit([:]) }
-            ask(delegation, about: original, from: client, variables, on: guarded, forward, then: admit)
+            ask(
+                delegation, about: original, from: client, variables, on: guarded, forward,
+                then: admit)
         }
         guard let passwords else { return delegate() }
         passwords.check(original["authorization"]) { verdict in
@@ -149,7 +158,8 @@ final class IngressRouter {
             }
             guarded.resume {
                 guard verdict != .busy else {
-                    return guarded.refuse(request, status: 503, "too many passwords are being checked")
+                    return guarded.refuse(
+                        request, status: 503, "too many passwords are being checked")
                 }
                 Self.challenge(request, on: guarded, realm: options.authentication?.realm ?? "")
             }
@@ -163,7 +173,8 @@ final class IngressRouter {
         from client: IngressClient, _ variables: IngressVariables, on guarded: GuardedStream,
         _ forward: Forward, then admit: @escaping ([String: String]) -> Void
     ) {
-        var request: MessageHead = AuthenticationCheck.request(about: original, delegation, variables)
+        var request: MessageHead = AuthenticationCheck.request(
+            about: original, delegation, variables)
         func decide(_ response: MessageHead?) {
             let fields: [HeaderField] = response?.allFields ?? []
             guarded.addedFields += fields.filter { $0.name == "set-cookie" }
@@ -179,15 +190,18 @@ final class IngressRouter {
                         fields: [HeaderField("location", variables.expand(signIn))])
                 case (let status?, _) where status == 401 || status == 403:
                     guarded.addedFields += fields.filter { $0.name == "www-authenticate" }
-                    guarded.refuse(original, status: status, "the authentication service refuses the request")
-                default: guarded.refuse(original, status: 500, "the authentication service has failed")
+                    guarded.refuse(
+                        original, status: status, "the authentication service refuses the request")
+                default:
+                    guarded.refuse(original, status: 500, "the authentication service has failed")
                 }
             }
         }
         var target: GatewayListener.Target? = delegation.service
         // The check does not leave the gateway, so it needs no TLS. A rule that asks for a sign-in cannot answer it.
         let inner = IngressClient(address: client.address, host: client.host, usesTLS: true)
-        if target == nil, let rule = try? self.rule(for: request, host: request["host"] ?? "", from: inner),
+        if target == nil,
+            let rule = try? self.rule(for: request, host: request["host"] ?? "", from: inner),
             rule.refusal == nil, rule.regex == nil || rule.options == nil
         {
             target = rule.target
@@ -200,7 +214,9 @@ final class IngressRouter {
         check.run(on: loop, forward: { forward(request, check, target) }, done: decide)
     }
 
-    private func backend(of rule: IngressTable.Rule, for request: MessageHead, from client: IngressClient)
+    private func backend(
+        of rule: IngressTable.Rule, for request: MessageHead, from client: IngressClient
+    )
         throws(Refusal) -> IngressBackend?
     {
         guard let index = rule.options, let all = table.options, all.indices.contains(index) else {

@@ -51,7 +51,9 @@ struct BackendReports {
                 HostRefusal(host: found.host, namespace: found.namespace, failure: failure))
         }
         for key in Set(wanted.keys).union(refusals.keys) where wanted[key] != refusals[key] {
-            if let service = services[key] { add(HostRefusal.lease(wanted[key] ?? [], of: service, on: node)) }
+            if let service = services[key] {
+                add(HostRefusal.lease(wanted[key] ?? [], of: service, on: node))
+            }
         }
         refusals = wanted
     }

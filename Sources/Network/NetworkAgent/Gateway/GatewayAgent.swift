@@ -386,7 +386,8 @@ package actor GatewayAgent {
     // MARK: Reports
 
     private func publish() async {
-        backends.note(status?.refusingHosts ?? [], services: caches[.service] ?? ObjectCache(), on: node)
+        backends.note(
+            status?.refusingHosts ?? [], services: caches[.service] ?? ObjectCache(), on: node)
         let leases: [Resource] = backends.due(
             status?.routes ?? [:], configuration, services: caches[.service] ?? ObjectCache(),
             on: node, at: clockwork.wall())

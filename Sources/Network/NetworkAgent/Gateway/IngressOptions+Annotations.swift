@@ -13,7 +13,9 @@ extension IngressOptions {
                     ? IngressSources(allowed: restrictions.allowed, denied: []) : nil)
         }
         if !restrictions.requestHeaders.isEmpty {
-            requestHeaders = Dictionary(restrictions.requestHeaders.map { ($0.name, $0.value) }) { $1 }
+            requestHeaders = Dictionary(restrictions.requestHeaders.map { ($0.name, $0.value) }) {
+                $1
+            }
         }
         add(settings.site)
         add(settings.delegation)
@@ -38,7 +40,9 @@ extension IngressOptions {
     }
 
     private mutating func add(_ site: IngressSite) {
-        if let location = site.redirect { (redirect, redirectStatus) = (location, site.redirectStatus) }
+        if let location = site.redirect {
+            (redirect, redirectStatus) = (location, site.redirectStatus)
+        }
         if site.allowsCORS { cors = CORS(origins: site.corsOrigins, headers: site.corsHeaders) }
         guard site.hasAffinity else { return }
         cookieName = site.cookieName

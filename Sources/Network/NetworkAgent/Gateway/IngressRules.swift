@@ -117,7 +117,9 @@ struct IngressRules {
         if let backend = spec.defaultBackend { wanted.append(("", nil, backend)) }
         for (host, path, backend) in wanted {
             let text: String = path?.path ?? ""
-            guard !Self.isCanary(ingress) || protectedHosts.isDisjoint(with: IngressTable.patterns(of: host))
+            guard
+                !Self.isCanary(ingress)
+                    || protectedHosts.isDisjoint(with: IngressTable.patterns(of: host))
             else {
                 note(
                     "NotServed",
@@ -147,7 +149,8 @@ struct IngressRules {
                 rule.plainHTTP = handling(
                     restrictions.plainHTTP, of: rule, hasTLS: !spec.tls.isEmpty)
                 var wanted = IngressOptions(restrictions)
-                wanted.delegation?.service = authenticator(of: ingress, restrictions, services, &routes)
+                wanted.delegation?.service = authenticator(
+                    of: ingress, restrictions, services, &routes)
                 guard apply(restrictions, wanted, to: &rule) else { continue }
             } else {
                 // Its expression keeps it ahead of the shorter expressions of other Ingresses.
@@ -167,7 +170,9 @@ struct IngressRules {
         of ingress: Resource, _ restrictions: IngressRestrictions, _ services: ObjectCache,
         _ routes: inout GatewayRoutes
     ) -> GatewayListener.Target? {
-        guard case .service(let namespace, let name, let number)? = restrictions.settings.delegation.server
+        guard
+            case .service(let namespace, let name, let number)? = restrictions.settings.delegation
+                .server
         else { return nil }
         guard let service = services[ObjectKey(namespace, name)],
             // In another namespace, a Service without a selector could lead anywhere.
@@ -194,16 +199,20 @@ struct IngressRules {
                 table.aliases = (table.aliases ?? [:]).merging([alias: host]) { first, _ in first }
             }
             let twin: String = host.hasPrefix("www.") ? String(host.dropFirst(4)) : "www." + host
-            guard site.redirectsWWW, !host.hasPrefix("*"), !served.contains(twin), mayServe(twin, ingress)
+            guard site.redirectsWWW, !host.hasPrefix("*"), !served.contains(twin),
+                mayServe(twin, ingress)
             else { continue }
-            table.hostRedirects = (table.hostRedirects ?? [:]).merging([twin: host]) { first, _ in first }
+            table.hostRedirects = (table.hostRedirects ?? [:]).merging([twin: host]) { first, _ in
+                first
+            }
         }
     }
 
     /// Gives a rule its regular expression and options.
     /// - Returns: false if it is left out, because its path is no usable expression.
     private mutating func apply(
-        _ restrictions: IngressRestrictions, _ given: IngressOptions, to rule: inout IngressTable.Rule
+        _ restrictions: IngressRestrictions, _ given: IngressOptions,
+        to rule: inout IngressTable.Rule
     ) -> Bool {
         let looksLikeRegex: Bool = IngressSettings.looksLikeRegex(rule.path)
         // cert-manager can add its solver to the site's own Ingress, whose options are not meant for it.
