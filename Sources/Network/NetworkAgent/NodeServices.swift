@@ -1,3 +1,5 @@
+internal import Planning
+internal import ResourceModel
 internal import ServiceModel
 internal import ServiceRules
 
@@ -47,7 +49,7 @@ struct NodeServices {
 
     /// The kernel does not translate from or to 127.0.0.1 unless `route_localnet` opens the
     /// machine's loopback ports to its neighbours. So the proxy carries those two cases: pods to an
-    /// API server on localhost, and localhost to node ports.
+    /// API server on localhost, and localhost to node ports and the Ingress.
     func relays(on node: NodeNetwork) -> [ServiceKey: ServiceRecord] {
         var wanted: [ServiceKey: ServiceRecord] = [:]
         if settings.apiHost.isLoopback {
@@ -69,8 +71,25 @@ struct NodeServices {
                 record.ports.append(ServicePort(name: port.name, number: nodePort))
                 record.endpoints[0].ports[port.name] = port.number
             }
+            if servesOnLoopback(service, on: node) {
+                // A port has one name, so the second use of each needs another.
+                for port in service.ports where port.protocol == .tcp {
+                    record.ports.append(ServicePort(name: "balancer-" + port.name, number: port.number))
+                    record.endpoints[0].ports["balancer-" + port.name] = port.number
+                }
+            }
             wanted[record.key] = record
         }
         return wanted
+    }
+
+    /// For a tunnel or a proxy in front of the Ingress. No other Service may take a port of the machine's loopback.
+    private func servesOnLoopback(_ service: ServiceRecord, on node: NodeNetwork) -> Bool {
+        ObjectKey(service.namespace, service.name) == IngressContract.service
+            && node.balancerRanges.contains { $0.contains(.localhost) }
+            && service.exposure.sourceRanges?.contains { $0.contains(.localhost) } != false
+            && service.exposure.loadBalancerIPs.contains {
+                $0 == node.address || behindNAT[$0]?.contains(node.address) == true
+            }
     }
 }

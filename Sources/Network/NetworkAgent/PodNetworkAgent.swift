@@ -44,6 +44,7 @@ actor PodNetworkAgent {
     /// Routes written before that would lift the encryption.
     private var knowsRouting: Bool = false
     private var disabled: Set<BuiltInPart> = []
+    private var balancerRanges: [IPv4Range] = []
     private var dnsAdditions: JSON = .emptyObject
     private let router: PeerRouter
     private var routes = PeerRouter.Inputs()
@@ -129,6 +130,7 @@ actor PodNetworkAgent {
 
     func follow(routing: PodRouting?, _ published: PublishedSettings) {
         (disabled, dnsAdditions) = (published.disabled, published.dns ?? .emptyObject)
+        balancerRanges = published.loadBalancerAddresses.compactMap(IPv4Range.init(addressOrCIDR:))
         (routes.routing, knowsRouting) = (routing, true)
         wake.yield()
     }
@@ -292,6 +294,7 @@ actor PodNetworkAgent {
             (routed, fingerprint) = (nil, nil)
             next.filtersBridge = try await runBlocking { [next] in try host.prepare(next) }
         }
+        next.balancerRanges = balancerRanges
         let node: NodeNetwork = next
         var isolation: PodIsolation? = node.hasExternalCNI ? nil : self.isolation
         if isolation != nil, !node.filtersBridge {

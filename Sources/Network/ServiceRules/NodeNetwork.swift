@@ -28,6 +28,8 @@ package struct NodeNetwork: Equatable, Sendable {
     package var hasExternalCNI: Bool = false
     /// Whether kube-proxy or the like serves all Services but those of Keelson's own processes.
     package var hasExternalProxy: Bool = false
+    /// A LoadBalancer that has the node's address also answers on the machine's addresses in these ranges.
+    package var balancerRanges: [IPv4Range] = []
 
     package init(cluster: ClusterNetwork, subnet: IPv4Range, address: IPv4Address) {
         self.cluster = cluster

@@ -29,6 +29,8 @@ package struct ServiceRules: Sendable {
     /// The verdicts for packets that were not translated, for lack of an endpoint.
     private var filtered: [String: String] = [:]
     private var filteredNodePorts: [String: String] = [:]
+    /// The verdicts for the machine's further addresses.
+    private var balancerPorts: [String: String] = [:]
     private var hairpins: Set<IPv4Address> = []
 
     /// - Parameter isolation: nil while the cluster has no NetworkPolicy.
@@ -116,6 +118,9 @@ package struct ServiceRules: Sendable {
                 chain = sources
             }
             if outside == nil { filtered[key] = "goto \(chain)" } else { claim(key, chain) }
+            if outside != nil, address == node.address, exposure.loadBalancerIPs.contains(address) {
+                balancerPorts["\(proto) . \(port.number)"] = "goto \(chain)"
+            }
             noteFlows(
                 of: port, at: UDPFlow.Destination(address: address, port: port.number), to: outer)
         }
@@ -214,6 +219,13 @@ package struct ServiceRules: Sendable {
             "\(Self.destination) vmap @service-ips", "\(Self.destination) @cluster-ips goto shared",
             "ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @node-ports",
         ])
+        if !node.balancerRanges.isEmpty {
+            ruleset.collections["balancer-ports"] = Self.map(
+                "type inet_proto . inet_service : verdict", balancerPorts)
+        }
+        ruleset.chains["services"]?.rules += node.balancerRanges.map {
+            "ip daddr \($0) ip daddr != 127.0.0.0/8 ip daddr != \(node.gateway) fib daddr type local meta l4proto . th dport vmap @balancer-ports"
+        }
         ruleset.chains["refuse"] = Ruleset.Chain(rules: [
             "meta l4proto tcp reject with tcp reset", "reject",
         ])

@@ -26,6 +26,15 @@ eventually k patch clustersettings default --type merge -p '{"spec": {"ingress":
 step "annotations and ACME"
 as_tenant team run_python public_site || fail "the site is not served as it should be"
 
+step "the Ingress answers on the machine's other addresses, until the setting narrows that"
+must on a1 ip address add 10.9.1.50/32 dev lo
+eventually $CURL -H 'Host: main.test' http://10.9.1.50/
+eventually on a1 $CURL -H 'Host: main.test' http://127.0.0.1/
+must fails_with 'no IPv6' k patch clustersettings default --type merge -p '{"spec": {"loadBalancer": {"addresses": ["::/0"]}}}'
+must k patch clustersettings default --type merge -p '{"spec": {"loadBalancer": {"addresses": ["10.9.1.64/26"]}}}'
+eventually fails_with connect $CURL -H 'Host: main.test' http://10.9.1.50/
+eventually fails_with connect on a1 $CURL -H 'Host: main.test' http://127.0.0.1/
+
 step "the agent and its gateway restart without a server"
 stop s1 -KILL; stop a1 -KILL
 must kill -9 "$(cat "$T/a1/node/gateway/pid")"

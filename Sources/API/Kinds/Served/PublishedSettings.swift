@@ -37,7 +37,7 @@ package struct PublishedSettings: Equatable, Sendable {
     private var fields: JSON = .emptyObject
 
     package init(spec: JSON?) {
-        for name in ["disable", "dns", "ingress"] { fields[name] = spec[name] }
+        for name in ["disable", "dns", "ingress", "loadBalancer"] { fields[name] = spec[name] }
     }
 
     package init(namespace: JSON?) {
@@ -58,6 +58,11 @@ package struct PublishedSettings: Equatable, Sendable {
 
     package var trustedProxies: [String] {
         (fields["ingress"]["trustedProxies"].arrayValue ?? []).compactMap(\.stringValue)
+    }
+
+    /// The ranges of a machine's further addresses on which LoadBalancer Services answer.
+    package var loadBalancerAddresses: [String] {
+        (fields["loadBalancer"]["addresses"].arrayValue ?? []).compactMap(\.stringValue)
     }
 
     /// Replacing the namespace from a manifest must not turn all parts on for a moment.

@@ -63,6 +63,7 @@ package enum ClusterServer {
             node, socketPath: settings.store.localSocketPath, peers: settings.peerIdentity)
         var host: APIHost = given
         host.settings = settings
+        host.settings.isNewCluster = startup == .found
         host.hooks.administration = administration
         host.hooks.storeMetrics = { await node.metricsPage() }
         host.hooks.memberName = settings.store.name

@@ -19,6 +19,8 @@ package struct ServerSettings: Sendable {
     package var restore: (any RestoreSource)?
     /// At the start that restores it.
     var original: OriginalCluster?
+    /// Whether this start founds the cluster.
+    var isNewCluster: Bool = false
     package var allowsRehearsalEgress: Bool = false
     /// The names of the built-in parts that the flags turn off.
     package var disabledParts: [String] = []

@@ -44,6 +44,7 @@ final class SettingsController: Sendable {
     private let reread: (@Sendable () throws -> AuthenticationConfiguration)?
     /// Exists while pod traffic is encrypted, so that it is noticed when a restore ends that.
     private let wireGuardMarker: String
+    private let isNewCluster: Bool
     private let wakeups = Wakeups()
     private let log: Logger
 
@@ -67,6 +68,7 @@ final class SettingsController: Sendable {
                 authentication: settings.api.authentication))
         reread = settings.api.rereadAuthentication
         wireGuardMarker = settings.api.dataDirectory + "/uses-wireguard"
+        isNewCluster = settings.isNewCluster
         self.store = store
         self.log = log
     }
@@ -189,6 +191,8 @@ final class SettingsController: Sendable {
         var written: ClusterSettings = stored
         if found == nil {
             written = .with { $0.metadata.name = ClusterKinds.objectName }
+            // An existing cluster never listens on more addresses after an upgrade.
+            if isNewCluster, stored.uid.isEmpty { wanted.spec.loadBalancer.addresses = ["0.0.0.0/0"] }
             written.spec = wanted.spec
             written = ClusterSettings(
                 try await client.put(

@@ -18,6 +18,12 @@ extension Findings {
                 "spec.ingress.trustedProxies[\(index)]", .string(text),
                 "must be an IPv4 address or range, such as 192.0.2.0/24")
         }
+        for (index, text) in spec.loadBalancer.addresses.enumerated()
+        where IPv4Range(addressOrCIDR: text) == nil {
+            invalid(
+                "spec.loadBalancer.addresses[\(index)]", .string(text),
+                "must be an IPv4 address or range, such as 0.0.0.0/0; Services have no IPv6")
+        }
         records(spec.dns.records)
         resolvers(spec.dns.resolvers, in: spec.network)
         if PublishedSettings(spec: spec.json).text.utf8.count > Self.publishedBytesMax {
