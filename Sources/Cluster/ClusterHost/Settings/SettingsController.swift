@@ -192,7 +192,9 @@ final class SettingsController: Sendable {
         if found == nil {
             written = .with { $0.metadata.name = ClusterKinds.objectName }
             // An existing cluster never listens on more addresses after an upgrade.
-            if isNewCluster, stored.uid.isEmpty { wanted.spec.loadBalancer.addresses = ["0.0.0.0/0"] }
+            if isNewCluster, stored.uid.isEmpty, !wanted.spec.network.isAbsent {
+                wanted.spec.loadBalancer.addresses = ["0.0.0.0/0"]
+            }
             written.spec = wanted.spec
             written = ClusterSettings(
                 try await client.put(

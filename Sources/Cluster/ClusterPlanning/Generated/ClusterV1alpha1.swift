@@ -36,6 +36,8 @@ package enum ClusterV1alpha1 {
         package var dns: ClusterV1alpha1.DNSSettings { get { json[view: "dns"] } set { json[view: "dns"] = newValue } }
         /// Settings of the built-in Ingress.
         package var ingress: ClusterV1alpha1.IngressSettings { get { json[view: "ingress"] } set { json[view: "ingress"] = newValue } }
+        /// Settings of the built-in load balancer.
+        package var loadBalancer: ClusterV1alpha1.LoadBalancerSettings { get { json[view: "loadBalancer"] } set { json[view: "loadBalancer"] = newValue } }
     }
 
     package struct ClusterSettingsStatus: JSONView {
@@ -141,6 +143,13 @@ package enum ClusterV1alpha1 {
         package init(_ json: JSON) { self.json = json }
         /// Addresses or ranges whose X-Forwarded headers are trusted.
         package var trustedProxies: [String] { get { json[strings: "trustedProxies"] } set { json[strings: "trustedProxies"] = newValue } }
+    }
+
+    package struct LoadBalancerSettings: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// Ranges of a machine's further addresses on which the Ingress and LoadBalancers answer.
+        package var addresses: [String] { get { json[strings: "addresses"] } set { json[strings: "addresses"] = newValue } }
     }
 
     package struct MachineStatus: JSONView {
