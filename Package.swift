@@ -414,7 +414,7 @@ let cli: [Module] = [
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
-        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4", "Released/cbfe913c"], needs: "keelson"),
+        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4", "Released/cbfe913c", "Released/4a1a3ae6"], needs: "keelson"),
 ]
 
 let tools: [Module] = [

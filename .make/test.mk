@@ -110,7 +110,7 @@ MINUTES ?= 30
 # The first release, from which `make faults` upgrades.
 RELEASED ?= .build/495e27a/.build/release/keelson
 # The last release, which is also one of the servers in its last run. `make test-upgrade` and the step `upgrade` begin with it.
-PREVIOUS ?= .build/cbfe913c/.build/release/keelson
+PREVIOUS ?= .build/4a1a3ae6/.build/release/keelson
 HISTORY = $(TESTED)/history
 faults: tools $(if $(KEELSON),,keelson) $(RELEASED) $(PREVIOUS) ## Upgrades and breaks a cluster under load; as root (MINUTES= SEED=)
 	@$(call build_only,history)

@@ -9,6 +9,7 @@ enum Released: String, CaseIterable {
     case fourth = "7364003"
     case fifth = "5a81f3e4"
     case sixth = "cbfe913c"
+    case seventh = "4a1a3ae6"
 
     func path(_ name: String) -> String {
         Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name

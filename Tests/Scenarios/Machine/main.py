@@ -27,7 +27,7 @@ import steps_volumes
 from lab import Lab
 from manual import ROOT
 
-PREVIOUS_COMMIT: str = "cbfe913c"
+PREVIOUS_COMMIT: str = "4a1a3ae6"
 STEPS: dict[str, Callable[[Lab], None]] = {
     "install": steps_install.install,
     "deployment": steps_pods.deployment,

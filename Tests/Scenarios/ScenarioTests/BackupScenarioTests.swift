@@ -34,8 +34,9 @@ struct BackupScenarioTests {
         try Scenario.run("Upgrades/released-revisions", "5a81f3e4")
     }
 
-    @Test func `a released server keeps its set, settings, upgrade and named backup`() throws {
-        try Scenario.run("Upgrades/released-server", "cbfe913c")
+    @Test(arguments: ["cbfe913c", "4a1a3ae6"])
+    func `a released server keeps its set, settings, upgrade and named backup`(commit: String) throws {
+        try Scenario.run("Upgrades/released-server", commit)
     }
 
     @Test(

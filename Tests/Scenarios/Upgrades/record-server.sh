@@ -41,6 +41,17 @@ printf 'town,rooms\nHilo,3\nKona,4\n' > "$T/rows.csv"
 must k model serve /run/model --name m --example "$T/rows.csv"
 must says rooms field model/m-1 ..schema
 field model/m-1 ..schema > schema.txt
+field modeldeployment/m ..contract > contract.txt
+must test -s contract.txt
+
+step "a Problem and a recovery file"
+must k create ingress lost --rule 'lost.example/*=absent:80'
+eventually says 'NotFound' k get problems
+must k delete ingress lost
+eventually says 'NotFound +Outage +Ended' k get problems
+k get problems --no-headers -o custom-columns=:.metadata.name | grep absent > problem.txt
+must k backup recovery-file cluster.recovery
+must k backup now last
 field secret/login .data.password > password.txt
 k get controllerrevisions,deployments,replicasets -o name > names.txt
 must k down --purge --data-dir "$PWD/server"

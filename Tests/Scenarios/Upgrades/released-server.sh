@@ -34,5 +34,22 @@ must k restore configmap/settings --to red --yes
 must says '^red$' field configmap/settings .data.colour
 must says '^Upgraded$' field clusterupgrade/default .status.phase
 must says confirmed k upgrade --confirm
+if [ -e cluster.recovery ]; then
+    step "the contract, the Helm release and the backup's record are read"
+    must diff contract.txt <(field modeldeployment/m ..contract)
+    must says '1 .*superseded .*shop-1.0.0' helm history manifests
+    must says '^red: complete' k backup list red
+    must says 'manifestset manifests +commit' k backup list red
+
+    # A Problem is deleted a week after its end, so it is read from a backup.
+    must says 'reason: NotFound' k get problem "$(cat problem.txt)" -n default -o yaml --at last
+
+    step "the recovery file brings the cluster back"
+    must k down --data-dir "$DATA"
+    rm -rf server backups
+    must tar -xf "$ROOT/Tests/CLI/EndToEndTests/Released/$2/server.tar.xz" ./backups
+    must says '^Lost' k recover cluster.recovery --data-dir "$DATA" --timeout 1s -- --roles store,api,controllers
+    must says '^blue$' field configmap/settings .data.colour
+fi
 must k down --data-dir "$DATA"
 passed
