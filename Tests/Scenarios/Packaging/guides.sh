@@ -72,6 +72,21 @@ CONTAINERS() {
     must k wait pod/web --for condition=Ready
     run 'kubectl debug' 's/POD|CONTAINER/web/g; s/ -it / /'
 }
+CONTROLLERS() {
+    up; run 'cat > mirror.py'
+    PYTHONPATH=$ROOT/.build/tools/python serve '^python3' 's|^|/usr/bin/|'
+    run 'label configmap'
+    must says '^aGVsbG8=$' field secret/motto .data.text
+    run 'delete configmap'
+    end
+    # The README's controller. It ends with its watch.
+    sed -n '/^## Write a controller/,/^```$/p' "$ROOT/README.md" | sed '1,/^```sh$/d; $d' > readme.sh
+    bash readme.sh > "$T/$guide.log" 2>&1 & disown
+    must k create configmap second --from-literal text=hello
+    must k label configmap second mirror=true
+    eventually says '^aGVsbG8=$' field secret/second .data.text
+    must pkill --full '^keelson get configmaps -l mirror=true'
+}
 CUSTOM-RESOURCES() { up; run 'CustomResourceDefinition'; run_failing 'self.low <= self.high' 'name: wrong'; }
 DASHBOARD() {
     up; serve 'dashboard'
@@ -221,7 +236,7 @@ done
 
 guides=("${@:2}")
 [ ${#guides[@]} != 0 ] || guides=(
-    ADMISSION ALERTS AUTOSCALING BACKUPS APPLICATIONS CONTAINERS CUSTOM-RESOURCES DASHBOARD DIAGNOSIS DOCTOR ENVTEST ETCD EXTERNAL-STORE HISTORY INGRESS
+    ADMISSION ALERTS AUTOSCALING BACKUPS APPLICATIONS CONTAINERS CONTROLLERS CUSTOM-RESOURCES DASHBOARD DIAGNOSIS DOCTOR ENVTEST ETCD EXTERNAL-STORE HISTORY INGRESS
     LLM-GATEWAY FROM-KSERVE FROM-K3S MONITORING NETWORKING ROLLOUTS STORAGE SYNC USERS VOLUME-BACKUPS FORM-A-CLUSTER SCHEDULING
 )
 for guide in "${guides[@]}"; do
