@@ -73,6 +73,18 @@ let isDevelopment: Bool = Context.environment["KEELSON_DEVELOPMENT"] != nil
 /// The development build with planted bugs, which only the simulators and their tests use.
 let hasPlantedBugs: Bool = Context.environment["KEELSON_DEVELOPMENT"] == "planted"
 
+/// Whether the package manager is run by hand, and not by the Makefile.
+let isPlain: Bool = !isDevelopment && Context.environment["KEELSON_ONLY"] == nil
+
+/// The test modules that `swift test` leaves out, beside the end-to-end ones. They need real clocks, sockets, processes,
+/// root or a peer, and are not safe beside a thousand other tests in one process. .make/test.mk runs them.
+let isolatedTests: Set<String> = Set(
+    """
+    APIClient APIServer Backups Benchmark Certificates Cluster ClusterConnection ClusterHost Container Controllers EtcdClient
+    EtcdServer EtcdSurface Gateway HTTPClient HostSystem Hostile ModelStorage NameServer NodeAgent NodeCache ObjectStorage
+    Reconciliation Runtimes Scenario ServiceProxy Sweep Transport
+    """.split(whereSeparator: \.isWhitespace).map { $0 + "Tests" })
+
 /// The development build optimises only these modules (docs/internals/decisions/0015-what-is-optimised.md).
 let optimisedInDevelopment: Set<String> = [
     // The path of a request to the store.
@@ -480,8 +492,6 @@ func module(
     var settings: [SwiftSetting] = [
         .swiftLanguageMode(.v6), .treatAllWarnings(as: .error),
         .enableUpcomingFeature("ExistentialAny"),
-        // The simulators' planted bugs and fault points.
-        .define("SIMULATION", .when(configuration: .debug)),
     ]
     if !isTest {
         settings += [.strictMemorySafety(), .enableUpcomingFeature("InternalImportsByDefault")]
@@ -499,7 +509,9 @@ func module(
         settings.append(.unsafeFlags(flags, .when(configuration: .release)))
     }
     if isDevelopment { settings.append(.unsafeFlags(["-enable-testing"] + withoutVerifiers)) }
+    // The simulators' planted bugs and fault points.
     if hasPlantedBugs { settings.append(.define("SIMULATION")) }
+    if isPlain, isTest { settings.append(.define("SWIFT_TEST")) }
     if name == "TidyTests" { settings.append(.unsafeFlags(["-O"], .when(configuration: .debug))) }
     let isFuzzed: Bool = fuzzed.contains(name)
     if isFuzzed { settings.append(.unsafeFlags(["-sanitize=fuzzer", "-O", "-assert-config", "Debug"])) }
@@ -549,9 +561,11 @@ func dependency(_ name: String) -> Target.Dependency {
 
 /// The modules that a word of `KEELSON_ONLY` names, with all that they import. A word is a module,
 /// a subject in lower case (with its tests), or `tests` (all but the benchmarks').
-/// Without the variable, all modules.
+/// Without the variable, all modules but the tests that `swift test` leaves out.
 func selected(from modules: [Module]) -> [Module] {
-    guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else { return modules }
+    guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else {
+        return modules.filter { !isPlain || $0.kind != .endToEndTests && !isolatedTests.contains($0.name) }
+    }
     let roots: [String] = only.split(separator: " ").flatMap { word -> [String] in
         let named: [Module] = modules.filter {
             let isOfSubject: Bool = $0.kind != .endToEndTests || $0.subject == .cli

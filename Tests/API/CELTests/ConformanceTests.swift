@@ -1,4 +1,5 @@
 import Foundation
+import TestThreads
 import Testing
 
 @testable import CEL
@@ -7,7 +8,7 @@ private let directory = ProcessInfo.processInfo.environment["CEL_CONFORMANCE"] ?
 
 /// Runs the `simple` test files of the CEL specification. docs/reference/CUSTOM-RESOURCES.md has
 /// the count.
-@Suite struct FullConformanceTests {
+@Suite(.heavy) struct FullConformanceTests {
     /// Tests in which Kubernetes' CEL differs from the specification.
     private static let differences: Set<String> = [
         "ipv4/ipv4_equals_ipv6", "ipv4/ipv4_not_equals_ipv6",

@@ -1,3 +1,4 @@
+import TestThreads
 import Testing
 
 private func endings(of count: UInt64, worse: Double, isFast: Bool) -> [SeededRollout.Ending: Int] {
@@ -29,7 +30,7 @@ private func expectFigures(of count: UInt64, isFast: Bool = false) {
     }
 }
 
-@Suite struct FullJudgeTests {
+@Suite(.heavy) struct FullJudgeTests {
     @Test func `the figures of the manual hold over 10,000 rollouts`() { expectFigures(of: 10_000) }
 
     @Test func `they hold at thousands of requests a second`() {
