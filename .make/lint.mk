@@ -49,5 +49,5 @@ views: unit-deps ## Regenerates the typed views from the schemas
 	$(TESTED)/Generate
 
 SCREENSHOT ?= docs/dashboard.png
-screenshot: tools $(if $(KEELSON),,keelson) ## Retakes the README's picture; as root (SCREENSHOT=DIRECTORY/ takes all pages)
+screenshot: tools $(if $(KEELSON),,keelson) ## Retakes the dashboard's picture; as root (SCREENSHOT=DIRECTORY/ takes all pages)
 	$(DASHBOARD) screenshots '$(SCREENSHOT)'

@@ -1,4 +1,4 @@
-"""screenshots.py FILE: the README's picture. screenshots.py DIRECTORY/: every view, light, dark and narrow."""
+"""screenshots.py FILE: the guide's picture. screenshots.py DIRECTORY/: every view, light, dark and narrow."""
 
 import re
 import sys

@@ -1,4 +1,4 @@
-package import ResourceModel
+internal import ResourceModel
 
 /// A gateway's report that a host refuses the requests that it served before. It is kept in the Lease of the Service
 /// that served them, or in that of the Ingress's own Service if that one is gone.
