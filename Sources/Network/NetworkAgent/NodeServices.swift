@@ -74,7 +74,8 @@ struct NodeServices {
             if servesOnLoopback(service, on: node) {
                 // A port has one name, so the second use of each needs another.
                 for port in service.ports where port.protocol == .tcp {
-                    record.ports.append(ServicePort(name: "balancer-" + port.name, number: port.number))
+                    record.ports.append(
+                        ServicePort(name: "balancer-" + port.name, number: port.number))
                     record.endpoints[0].ports["balancer-" + port.name] = port.number
                 }
             }

@@ -4,12 +4,13 @@ extension Trait where Self == ConditionTrait {
     /// For a suite named Full... in a module that `swift test` runs. The Makefile selects those by their name.
     public static var heavy: Self {
         #if SWIFT_TEST
-            let isWanted = false
+        let isWanted = false
         #else
-            let isWanted = true
+        let isWanted = true
         #endif
         return .enabled(
             if: isWanted,
-            "swift test runs only the quick tests: make test, make test-integration and make test-full run the rest")
+            "swift test runs only the quick tests: make test, make test-integration and make test-full run the rest"
+        )
     }
 }

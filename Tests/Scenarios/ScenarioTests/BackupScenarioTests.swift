@@ -35,7 +35,9 @@ struct BackupScenarioTests {
     }
 
     @Test(arguments: ["cbfe913c", "4a1a3ae6"])
-    func `a released server keeps its set, settings, upgrade and named backup`(commit: String) throws {
+    func `a released server keeps its set, settings, upgrade and named backup`(commit: String)
+        throws
+    {
         try Scenario.run("Upgrades/released-server", commit)
     }
 

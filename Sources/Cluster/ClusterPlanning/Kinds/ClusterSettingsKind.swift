@@ -144,7 +144,9 @@ private enum ClusterSettingsSchema {
             Field(7, "disable", .list(.text), "The built-in parts that are turned off."),
             Field(8, "dns", .object(dns), "Additions to the cluster's DNS."),
             Field(9, "ingress", .object(ingress), "Settings of the built-in Ingress."),
-            Field(10, "loadBalancer", .object(loadBalancer), "Settings of the built-in load balancer."),
+            Field(
+                10, "loadBalancer", .object(loadBalancer), "Settings of the built-in load balancer."
+            ),
         ])
 
     private static let dns = ObjectSchema(
@@ -179,11 +181,13 @@ private enum ClusterSettingsSchema {
         ])
 
     private static let loadBalancer = ObjectSchema(
-        ClusterKinds.schemaPrefix + "LoadBalancerSettings", "Settings of the built-in load balancer.",
+        ClusterKinds.schemaPrefix + "LoadBalancerSettings",
+        "Settings of the built-in load balancer.",
         [
             Field(
                 1, "addresses", .list(.text),
-                "Ranges of a machine's further addresses on which the Ingress and LoadBalancers answer.")
+                "Ranges of a machine's further addresses on which the Ingress and LoadBalancers answer."
+            )
         ])
 
     private static let notifications = ObjectSchema(

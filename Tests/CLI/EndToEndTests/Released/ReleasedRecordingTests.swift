@@ -4,7 +4,9 @@ import Testing
 @testable import EndToEndSupport
 
 @Suite(.ownThreads, .tags(.smoke)) struct ReleasedRecordingTests {
-    @Test(arguments: [(Released.fourth, "r260"), (.fifth, "r248"), (.sixth, "r248"), (.seventh, "r260")])
+    @Test(arguments: [
+        (Released.fourth, "r260"), (.fifth, "r248"), (.sixth, "r248"), (.seventh, "r260"),
+    ])
     func `a released recording verifies, and has each version of an object`(
         release: Released, last: String
     ) throws {
