@@ -66,6 +66,15 @@ struct FullClusterScenarioTests {
         try Scenario.run("Backup/volume-postgres")
     }
 
+    @Test(
+        .enabled(
+            if: FileManager.default.isExecutableFile(
+                atPath: BuiltPrograms.tools + "/postgresql/bin/postgres"),
+            "needs `make application-tools`"))
+    func `the reference application survives the loss of its machine`() throws {
+        try Scenario.run("Shop/recovery")
+    }
+
     @Test(arguments: [
         "Cluster/joining", "Cluster/restart", "Cluster/settings", "API/roles",
         "API/store-overrides",
