@@ -32,7 +32,7 @@ package final class Listener: @unchecked Sendable {
 
     /// Seconds that a client has for its TLS handshake and its first bytes
     /// (GHSA-6vch-q96h-7gc3: etcd once had no limit).
-    package static let handshakeSeconds: Int64 = 5
+    package var handshakeSeconds: Int64 = 5
 
     /// Seconds of silence after which the client's machine is asked whether it is there, and
     /// again as many until it is taken for gone.
@@ -184,7 +184,7 @@ package final class Listener: @unchecked Sendable {
             let make = { [refused] in TLSHandler(server: contexts.current(), refused: refused) }
             try pipeline.addHandler(plainRouter == nil ? make() : TLSDetector(make) as any ChannelHandler)
         }
-        let patience = Patience(.seconds(Self.handshakeSeconds), on: loop) {
+        let patience = Patience(.seconds(handshakeSeconds), on: loop) {
             channel.close(promise: nil)
         }
         try pipeline.addHandler(

@@ -162,6 +162,8 @@ package struct APIServerNode: Sendable {
             let listener = try Listener(
                 loop: loop, router: parts.router.value, turn: LoopTurn(loop: loop), tls: files,
                 limits: limits, connectionsMax: Self.connectionsMax)
+            // As kube-apiserver's. A JVM on a busy machine needs more than five seconds.
+            listener.handshakeSeconds = 32
             listener.connected = parts.service.metrics.countHandshake
             return listener
         }.get()
