@@ -134,6 +134,11 @@ package struct ProblemController: Sendable {
             surveyed, notifier.findings, last.report.findings, last.report.notes,
         ]
         let now: WallTime = clockwork.wall()
+        let settings: JSON? = await loop.read {
+            $0[ClusterSettings.groupVersionKind].all.first?.json ?? .null
+        }
+        planner.silences = PlannedSilences(
+            ClusterSettings(settings ?? .null).spec.silences, nodes: snapshot.all(Node.self))
         planner.observe(
             findings.joined().filter { namespaces.contains($0.problemNamespace) }, stored: stored,
             at: now)

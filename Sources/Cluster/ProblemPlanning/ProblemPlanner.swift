@@ -25,6 +25,7 @@ package struct ProblemPlanner: Sendable {
     /// When the findings were first and last seen, by key. A new controller starts without them.
     private var sightings: [String: (first: WallTime, last: WallTime)] = [:]
     private var present: [Finding] = []
+    package var silences = PlannedSilences()
 
     package init() {}
 
@@ -84,7 +85,7 @@ package struct ProblemPlanner: Sendable {
                 }
                 last.status.endTime = nil
                 removable.removeAll { $0.name == last.name }
-                steps.append(.open(last, finding))
+                steps.append(opening(last, finding, at: now))
                 continue
             }
             var problem = Problem(opening: finding, at: first)
@@ -106,12 +107,20 @@ package struct ProblemPlanner: Sendable {
             }
             counts[problem.namespace] = count + 1
             total += 1
-            steps.append(.open(problem, finding))
+            steps.append(opening(problem, finding, at: now))
         }
         steps += removable.filter {
             now.seconds(since: $0.status.endTime ?? now) > Self.retentionSeconds
         }.map(Step.delete)
         return Array(steps.prefix(Self.stepsMax))
+    }
+
+    private func opening(_ given: Problem, _ finding: Finding, at now: WallTime) -> Step {
+        var problem: Problem = given
+        if let end = silences.end(for: finding, at: now), !problem.isSilenced(at: end) {
+            problem.spec.silencedUntil = end
+        }
+        return .open(problem, finding)
     }
 
     /// Each recurrence doubles the time that a problem must stay away, so one that flaps stays open.

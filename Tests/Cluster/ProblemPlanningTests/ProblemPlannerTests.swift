@@ -51,6 +51,38 @@ private struct Cluster {
 }
 
 @Suite struct ProblemPlannerTests {
+    @Test(arguments: [
+        (["kind": "Deployment", "namespace": "shop", "name": "web"], true),
+        (["kind": "Namespace", "name": "shop"], true), ([:], true),
+        (["kind": "Deployment", "namespace": "blog", "name": "web"], false),
+        (["kind": "Namespace", "name": "blog"], false),
+    ] as [(JSON, Bool)])
+    func `a planned silence holds a message back until its end`(object: JSON, covers: Bool) {
+        var cluster = Cluster()
+        var silence = ClusterV1alpha1.Silence(object)
+        silence.until = WallTime(seconds: cluster.now.seconds + 300)
+        cluster.planner.silences = PlannedSilences([silence], nodes: [])
+        cluster.run([finding()], for: 290)
+        #expect(cluster.messages.isEmpty == covers)
+        cluster.run([finding()], for: 20)
+        #expect(cluster.messages == [["+web"]])
+    }
+
+    @Test(arguments: [(true, false, true), (true, true, false), (false, false, false)])
+    func `a drained node may be down for an hour`(isCordoned: Bool, isNeeded: Bool, isQuiet: Bool) {
+        var cluster = Cluster()
+        let node = Node([
+            "kind": "Node", "metadata": ["name": "n2"], "spec": ["unschedulable": .bool(isCordoned)],
+        ])
+        cluster.planner.silences = PlannedSilences([], nodes: [node])
+        var down = Finding(ObjectID("Node", "", "n2"), .nodeNotReady, "not ready")
+        down.affects = isNeeded ? [ObjectID("StatefulSet", "shop", "db")] : []
+        cluster.run([down], for: 3_500)
+        #expect(cluster.messages.isEmpty == isQuiet)
+        cluster.run([down], for: 200)
+        #expect(cluster.messages == [["+n2"]])
+    }
+
     @Test(arguments: [(6, 0, 0), (14, 1, 0), (600, 1, 2)])
     func `a finding is recorded and announced only if it lasts`(
         seconds: Int, records: Int, messages: Int

@@ -19,4 +19,12 @@ must says 'silenced until' k problem silence svc/gone --for 1h
 must says 'NotFound +Outage +Ended +20[0-9-]+T' k get problems
 must says 'no longer silenced' k problem silence "$(k get problems -o name)" --off
 must k status -A
+
+step "a silence is set before the problem"
+must fails_with 'not found' k problem silence namespace/mistyped --for 1h
+must says 'New problems of namespace/default are silenced until' k problem silence namespace/default --for 1h
+must k create ingress planned --rule 'planned.example/*=later:80'
+eventually says 'service-later.*Open +20[0-9-]+T' k get problems
+must says 'no longer silenced' k problem silence namespace/default --off
+eventually says 'Outage since .*Service `later` does not exist' messages
 passed

@@ -38,6 +38,8 @@ package enum ClusterV1alpha1 {
         package var ingress: ClusterV1alpha1.IngressSettings { get { json[view: "ingress"] } set { json[view: "ingress"] = newValue } }
         /// Settings of the built-in load balancer.
         package var loadBalancer: ClusterV1alpha1.LoadBalancerSettings { get { json[view: "loadBalancer"] } set { json[view: "loadBalancer"] = newValue } }
+        /// Planned maintenance.
+        package var silences: [ClusterV1alpha1.Silence] { get { json[views: "silences"] } set { json[views: "silences"] = newValue } }
     }
 
     package struct ClusterSettingsStatus: JSONView {

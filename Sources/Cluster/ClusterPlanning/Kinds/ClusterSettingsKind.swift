@@ -46,6 +46,14 @@ extension Findings {
                 "spec.notifications.secretName", .string(spec.notifications.secretName),
                 "must be the name of a Secret in kube-system")
         }
+        for (index, silence) in spec.silences.enumerated() {
+            let path: String = "spec.silences[\(index)]."
+            if silence.until == nil { required(path + "until") }
+            if silence.name.isEmpty, !silence.kind.isEmpty { required(path + "name") }
+            if silence.kind.isEmpty, !(silence.namespace + silence.name).isEmpty {
+                required(path + "kind")
+            }
+        }
         for (index, name) in spec.encryptionKeys.enumerated() {
             let path: String = "spec.encryptionKeys[\(index)]"
             if name.isEmpty { required(path) }
@@ -147,6 +155,17 @@ private enum ClusterSettingsSchema {
             Field(
                 10, "loadBalancer", .object(loadBalancer), "Settings of the built-in load balancer."
             ),
+            Field(11, "silences", .list(.object(silence)), "Planned maintenance."),
+        ])
+
+    private static let silence = ObjectSchema(
+        ClusterKinds.schemaPrefix + "Silence",
+        "Sends no message about an object's problems. Without a kind it covers all problems.",
+        [
+            Field(1, "kind", .text, "The object's kind. A Namespace stands for all that is in it."),
+            Field(2, "namespace", .text, "Empty if the object is cluster-scoped."),
+            Field(3, "name", .text, "The object's name."),
+            Field(4, "until", .time(isMicro: false), "The end of the silence."),
         ])
 
     private static let dns = ObjectSchema(
