@@ -11,6 +11,7 @@ package enum MachineFindings {
             MachineProblem.all(of: node.json).map {
                 var finding = Finding(ObjectID(node), $0.kind, $0.message)
                 finding.suspects = []
+                finding.isLatent = $0.kind == .diskFilling
                 return finding
             }
         }

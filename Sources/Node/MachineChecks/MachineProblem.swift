@@ -13,6 +13,7 @@ package struct MachineProblem: Sendable, Hashable {
         case network = "PodNetworkFailing"
         case sandbox = "PodSandboxFailing"
         case disk = "DiskUnwritable"
+        case diskFilling = "DiskFillingUp"
     }
 
     package var kind: Kind

@@ -7,9 +7,14 @@ enum DiskCheck {
     /// O_TMPFILE without O_DIRECTORY, which Glibc hides. Such a file leaves nothing behind.
     private static let unnamed: Int32 = 0o20_000_000
 
+    struct Disk: Sendable {
+        let path: String
+        let problem: MachineProblem?
+        let usage: DiskForecast.Usage?
+    }
+
     /// - Parameter writes: whether to write and sync a block too, which wears flash memory.
-    static func problems(nodeDirectory: String, others: [String], writes: Bool) -> [MachineProblem]
-    {
+    static func disks(nodeDirectory: String, others: [String], writes: Bool) -> [Disk] {
         let inside: [String] = HostFiles.names(in: nodeDirectory).sorted().map {
             nodeDirectory + "/" + $0
         }
@@ -18,9 +23,16 @@ enum DiskCheck {
             guard let status = HostFiles.status(path), status.st_mode.kind == S_IFDIR,
                 devices.insert(status.st_dev).inserted
             else { return nil }
-            return problem(at: path, writes: writes).map {
-                MachineProblem(.disk, "the disk of \(path) \($0)")
-            }
+            return Disk(
+                path: path,
+                problem: problem(at: path, writes: writes).map {
+                    MachineProblem(.disk, "the disk of \(path) \($0)")
+                },
+                usage: NodePressure.fileSystem(of: path).map {
+                    DiskForecast.Usage(
+                        usedBytes: Int64($0.f_blocks - min($0.f_bfree, $0.f_blocks)) * Int64($0.f_frsize),
+                        freeBytes: Int64($0.f_bavail) * Int64($0.f_frsize))
+                })
         }
     }
 

@@ -29,6 +29,8 @@ struct MachineMonitor {
     /// A module that was there once stays, or is loaded on demand. Only br_netfilter is not.
     private var unproven: [KernelModule] = KernelModule.allCases.filter { $0 != .bridgeNetfilter }
     private var clockProblem: MachineProblem?
+    /// By path.
+    private var forecasts: [String: DiskForecast] = [:]
     private var logged: [MachineProblem] = []
 
     init(
@@ -84,10 +86,18 @@ struct MachineMonitor {
             settings.dataFolder, hasPodNetwork ? ["/run/keelson", "/var/lib/cni"] : []
         )
         // It throws only when the task is cancelled.
-        return
-            (try? await offPoolUntilCancelled {
-                DiskCheck.problems(nodeDirectory: directory, others: others, writes: writes)
-            }) ?? []
+        let disks: [DiskCheck.Disk]? = try? await offPoolUntilCancelled {
+            DiskCheck.disks(nodeDirectory: directory, others: others, writes: writes)
+        }
+        var problems: [MachineProblem?] = []
+        for disk in disks ?? [] {
+            if let usage = disk.usage {
+                forecasts[disk.path, default: DiskForecast()].observe(
+                    usage, atSeconds: clockwork.wall().seconds)
+            }
+            problems.append(disk.problem ?? forecasts[disk.path]?.problem(at: disk.path))
+        }
+        return problems.compactMap { $0 }
     }
 
     private mutating func networkProblems() async -> [MachineProblem] {
