@@ -1,4 +1,4 @@
-internal import ResourceModel
+internal import Objects
 
 /// Follows one file system, and warns before it is full.
 package struct DiskForecast: Sendable {

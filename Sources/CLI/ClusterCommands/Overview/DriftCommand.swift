@@ -110,7 +110,7 @@ package struct DriftCommand: ClusterCommand {
 
     /// The diagnosis gives a new pod some time before it reports it.
     private static func reasonNotStarted(_ live: JSON) -> String? {
-        MemberID(live).groupKind == "Pod" && Pod(live).status.phase == "Pending"
+        MemberID(live).groupKind == "Pod" && Pod(live).status.phase == .pending
             ? "the pod has not started" : nil
     }
 

@@ -40,7 +40,7 @@ struct ProblemSilenceCommand: ClusterCommand {
         let isWide: Bool = planned.map { ["", "Namespace"].contains($0.kind) } ?? false
         let all: [Problem] =
             isWide
-            ? try RecordedProblems.all(in: nil, session)
+            ? try RecordedProblems.all(in: "", session)
             : try RecordedProblems.all(in: session.namespace, session)
                 + RecordedProblems.visible(in: Problem.systemNamespace, session).filter(
                     \.subject.namespace.isEmpty)

@@ -283,4 +283,17 @@ package enum ClusterV1alpha1 {
         /// The value that the flags stand for.
         package var value: JSON? { get { json["value"] } set { json["value"] = newValue } }
     }
+
+    package struct Silence: JSONView {
+        package var json: JSON
+        package init(_ json: JSON) { self.json = json }
+        /// The object's kind. A Namespace stands for all that is in it.
+        package var kind: String { get { json[string: "kind"] } set { json[string: "kind"] = newValue } }
+        /// Empty if the object is cluster-scoped.
+        package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
+        /// The object's name.
+        package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
+        /// The end of the silence.
+        package var until: WallTime? { get { json[time: "until"] } set { json[time: "until"] = newValue } }
+    }
 }

@@ -127,6 +127,10 @@ extension SetWorker {
 
     /// A watch may still show the state before the last write.
     private func health(of object: DeclaredObject) -> MemberHealth {
+        // A set may declare itself.
+        if object.id.groupKind == MemberID.setKind, object.id.name == set.name {
+            return .ready(hasPods: false)
+        }
         let compared: Observation? = enforced.compared[object.id]
         if let seen = observed[object.id], seen.version >= compared?.version ?? 0 {
             // A change by hand that is about to be taken back proves nothing about the commit.
@@ -148,6 +152,13 @@ extension SetWorker {
     private func monitor(_ health: MemberHealth) async {
         guard health.obstacle != nil else {
             enforced.trial.problems = []
+            return
+        }
+        let children: [String] = enforced.commit.objects.values.filter {
+            $0.id.groupKind == MemberID.setKind && !set.spec.ignoresHealth(of: $0.id)
+        }.compactMap { self.health(of: $0).obstacle }.sorted()
+        guard children.isEmpty else {
+            enforced.trial.problems = children.map { SyncFailure(.unhealthy, $0) }
             return
         }
         // A diagnosis that fails is repeated at the next interval.

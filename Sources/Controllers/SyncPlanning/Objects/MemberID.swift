@@ -5,6 +5,7 @@ package import ResourceModel
 /// Names an object, whatever its API version.
 package struct MemberID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package static let definitionKind: String = "CustomResourceDefinition.apiextensions.k8s.io"
+    package static let setKind: String = "ManifestSet.keelson.dev"
 
     /// As in `Deployment.apps`.
     package let groupKind: String

@@ -62,8 +62,14 @@ package enum MemberHealth: Equatable, Sendable {
                 ready >= wanted && set.status.observedGeneration >= set.generation
                 ? .ready(hasPods: hasPods)
                 : .waiting("\(id) has \(ready) of \(wanted) pods available")
-        // A set may declare itself.
-        case "ManifestSet.keelson.dev": self = .ready(hasPods: false)
+        // A set answers for its own commits, so its parent waits for it and never goes back.
+        case MemberID.setKind:
+            let ready: MemberHealth = Self.condition("Ready", of: json)
+            self =
+                ManifestSet(json).spec.suspend
+                ? .ready(hasPods: false)
+                : !Self.isAnswered(json)
+                    ? .held("\(id) has not started") : ready.obstacle.map(MemberHealth.held) ?? ready
         case MemberID.definitionKind: self = Self.condition("Established", of: json)
         default: return nil
         }
