@@ -1,4 +1,5 @@
-internal import Objects
+internal import Primitives
+internal import ResourceModel
 
 /// Follows one file system, and warns before it is full.
 package struct DiskForecast: Sendable {
@@ -45,7 +46,7 @@ package struct DiskForecast: Sendable {
         guard samples.count >= 2, let last = samples.last else { return nil }
         let day: String? = secondsLeft.flatMap {
             $0 > Self.warningDays * Self.daySeconds
-                ? nil : String(WallTime(seconds: last.seconds + $0).text.prefix(10))
+                ? nil : String(Timestamp.text(seconds: last.seconds + $0).prefix(10))
         }
         guard day != nil || samples.suffix(2).allSatisfy({ $0.usage.percent >= Self.percentMax })
         else { return nil }

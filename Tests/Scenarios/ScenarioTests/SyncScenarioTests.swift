@@ -14,6 +14,9 @@ struct SyncScenarioTests {
 
     @Test(.enabled(if: areInstalled("helm"), "helm is not installed"))
     func `charts behave as under Helm`() throws { try Scenario.run("Sync/run", "charts") }
+
+    @Test(.enabled(if: areInstalled("helm"), "helm is not installed"))
+    func `a repository of Flux is followed`() throws { try Scenario.run("Sync/run", "flux") }
 }
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))

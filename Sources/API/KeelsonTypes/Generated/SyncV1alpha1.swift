@@ -123,6 +123,8 @@ package enum SyncV1alpha1 {
         package var suspend: Bool { get { json[bool: "suspend"] } set { json[bool: "suspend"] = newValue } }
         /// Further hosts from which the source may name charts, bases and submodules.
         package var allowedHosts: [String] { get { json[strings: "allowedHosts"] } set { json[strings: "allowedHosts"] = newValue } }
+        /// Changes to the manifests, in the fields of a Flux Kustomization.
+        package var overlay: JSON? { get { json["overlay"] } set { json["overlay"] = newValue } }
     }
 
     package struct ManifestSetStatus: JSONView {

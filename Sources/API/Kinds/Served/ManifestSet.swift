@@ -24,6 +24,13 @@ extension KindDefinition {
     ).with(.admission, .condition("Ready"))
 }
 
+extension SyncV1alpha1.ManifestSetSpec {
+    package static let overlayFields: [String] = [
+        "targetNamespace", "patches", "images", "namePrefix", "nameSuffix", "components",
+        "commonMetadata", "postBuild",
+    ]
+}
+
 extension Findings {
     fileprivate mutating func manifestSet(_ set: SyncV1alpha1.ManifestSet) {
         let spec: SyncV1alpha1.ManifestSetSpec = set.spec
@@ -63,6 +70,12 @@ extension Findings {
         }
         if let values = spec.helm.values, values.objectValue == nil {
             forbidden("spec.helm.values", "must be a map")
+        }
+        let overlayFields: [String] = SyncV1alpha1.ManifestSetSpec.overlayFields
+        if let overlay = spec.overlay,
+            overlay.objectValue?.members.allSatisfy({ overlayFields.contains($0.name) }) != true
+        {
+            forbidden("spec.overlay", "must be a map of " + overlayFields.joined(separator: ", "))
         }
         let durations: [(name: String, text: String, leastSeconds: Int64)] = [
             ("interval", spec.interval, 1), ("timeout", spec.timeout, 1),

@@ -44,6 +44,9 @@ enum ManifestSetSchema {
             Field(
                 16, "allowedHosts", .list(.text),
                 "Further hosts from which the source may name charts, bases and submodules."),
+            Field(
+                17, "overlay", .any(preservesUnknown: true),
+                "Changes to the manifests, in the fields of a Flux Kustomization."),
         ])
 
     private static let gitSource = ObjectSchema(

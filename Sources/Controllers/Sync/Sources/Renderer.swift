@@ -64,10 +64,28 @@ struct Renderer: Sendable {
                 throw try explained(locked.first { error.text.contains($0.key) }?.value ?? error)
             }
         }
-        result.documents = collected.documents
+        result.documents = try overlaid(collected.documents)
         var second = SourceOutput()
-        second.documents = repeated.documents
+        second.documents = try overlaid(repeated.documents)
         return (result, second, charts.filter { !markers.contains($0 + ".skip") })
+    }
+
+    /// Applies the part of `spec.overlay` that Kustomize knows.
+    private func overlaid(_ documents: [SourceDocument]) throws -> [SourceDocument] {
+        guard !documents.isEmpty,
+            let kustomization = FluxOverlay(set.spec.overlay).kustomization(path: set.spec.path)
+        else { return documents }
+        // The name is new, so no file or link of the source has it.
+        let name: String = ".overlay-\(UInt64.random(in: 0...UInt64.max))"
+        let directory: String = sandbox.tree + "/" + name
+        try HostFiles.makeFolder(directory)
+        try HostFiles.write(kustomization.encoded, at: directory + "/kustomization.yaml", mode: 0o600)
+        try HostFiles.write(
+            documents.flatMap { Bytes("---\n".utf8) + $0.bytes + [0x0A] },
+            at: directory + "/" + FluxOverlay.resourcesFile, mode: 0o600)
+        var collector = DocumentCollector()
+        try collector.add(try kustomize(name), name: "output of the overlay")
+        return collector.documents
     }
 
     /// The refusal of an LFS pointer, if the error is about one.

@@ -15,6 +15,7 @@ struct SourceReader: Sendable {
     private var checkOut: @Sendable () async throws -> GitRepository.Checkout
     /// The set's own chart, if its version had to be looked up.
     private var pulled: String?
+    private var substitution: Substitution?
     /// The commit that the source names now.
     private(set) var head: String
     /// Changes when the same commit would render differently.
@@ -33,6 +34,13 @@ struct SourceReader: Sendable {
         gitCredentials = try await secret(spec.git.secretName)
         let login: [String: String] = try await secret(spec.helm.secretName)
         let chart = RemoteChart(spec.helm)
+        let overlay = FluxOverlay(spec.overlay)
+        substitution = try overlay.substitution(
+            try await FluxReader(checker: checker, sandbox: sandbox).data(of: overlay.inputs))
+        if let variables = substitution?.variables {
+            settings = Self.digest(
+                ([settings] + variables.map { "\($0)=\($1)" }.sorted()).map { Bytes($0.utf8) })
+        }
         if let config = login[".dockerconfigjson"] {
             downloader.addLogins(ofDockerConfig: config, beside: login)
         } else if let host = login["host"]?.filter({ !$0.isWhitespace })
@@ -132,7 +140,13 @@ struct SourceReader: Sendable {
             ) { try files.render() }
         output.warnings += fetcher.warnings
         let served: [MemberKind] = try await kinds
-        let sources: [ChartSource] = try charts(at: paths, &output, served: served)
+        try substitution?.apply(to: &output)
+        try substitution?.apply(to: &repeated)
+        let own: [ChartSource] = try charts(at: paths, &output, served: served)
+        // A chart may install Flux, and then Flux acts on its objects.
+        let mayHaveFlux: Bool = !own.isEmpty || served.contains { $0.type.group.hasSuffix(".toolkit.fluxcd.io") }
+        let sources: [ChartSource] =
+            mayHaveFlux ? own : try await FluxReader(checker: checker, sandbox: sandbox).translate(&output)
         let digests: [String] = try await runBlocking { try sources.map(digest(of:)) }
         revision.inputs =
             sources.isEmpty
@@ -257,7 +271,7 @@ struct SourceReader: Sendable {
                 downloader.logins[host] = try await secret(chart.secretName)
             } else if !chart.secretName.isEmpty, chart.secretName != set.spec.helm.secretName {
                 throw SyncFailure.invalid(
-                    "the authSecret of \(source.release) must be the set's spec.helm.secretName")
+                    "the Secret of the chart of \(source.release) must be the set's spec.helm.secretName")
             }
             return try await sandbox.perform(within: SourceLimits.fetchTime) { [downloader] in
                 try downloader.pull(chart)

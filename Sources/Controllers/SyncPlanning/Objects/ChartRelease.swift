@@ -60,6 +60,8 @@ package struct SourceOutput: Sendable {
     /// The files that are to be neither applied nor pruned.
     package var skippedFiles: [String] = []
     package var warnings: [String] = []
+    /// Whether Flux's objects were taken out of the documents.
+    package var isTranslated: Bool = false
 
     package init() {}
 }

@@ -28,6 +28,7 @@ package struct CommitBuilder {
         guard
             mayBeEmpty || !builder.commit.objects.isEmpty || !builder.commit.hooks.isEmpty
                 || !output.skippedFiles.isEmpty || !output.unchangedReleases.isEmpty
+                || output.isTranslated
         else { throw .invalid("it declares no objects") }
         builder.commit.warnings += builder.unhonoured.sorted { $0.key < $1.key }.map { text, ids in
             "\(text) is not honoured, on \(ids[0])"

@@ -113,7 +113,7 @@ extension SyncV1alpha1.ManifestSetSpec {
         digest.update(
             JSON.array([
                 .string(path), .string(defaultNamespace), .string(sopsSecretName), helm.json,
-            ]).encoded)
+            ]).encoded + (overlay?.encoded ?? []))
         return String(digest.text.suffix(12))
     }
 

@@ -82,6 +82,17 @@ package struct ChartSource: Sendable {
         values = [(helm.values ?? [:]).encodedText]
     }
 
+    /// - Parameter line: where the object stands that declares it.
+    init(_ place: Place, release: String, namespace: String, declaredBy object: String, at line: String) {
+        origin = "output of " + object
+        file = Self.file(of: line)
+        (self.place, self.release, self.namespace) = (place, release, namespace)
+    }
+
+    private static func file(of line: String) -> String {
+        String(line.reversed().drop { $0 != ":" }.dropFirst().reversed())
+    }
+
     /// Takes k3s's HelmCharts and HelmChartConfigs out of the documents.
     package static func extract(from output: inout SourceOutput, defaultNamespace: String)
         throws(SyncFailure) -> [ChartSource]
@@ -127,7 +138,7 @@ package struct ChartSource: Sendable {
         let spec: JSON = object.json["spec"] ?? [:]
         origin = "output of helmchart/" + object.name
         release = object.name
-        self.file = String(file.reversed().drop { $0 != ":" }.dropFirst().reversed())
+        self.file = Self.file(of: file)
         namespace =
             [spec[string: "targetNamespace"], object.namespace].first { !$0.isEmpty }
             ?? defaultNamespace
