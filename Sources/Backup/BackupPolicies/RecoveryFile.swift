@@ -1,6 +1,7 @@
 internal import BackupArchive
 internal import HostSystem
 package import Messages
+internal import ObjectStorage
 internal import Primitives
 internal import ResourceModel
 
@@ -10,6 +11,23 @@ package typealias RecoveryFile = KeelsonV1.RecoveryFile
 
 extension RecoveryFile {
     package static let currentVersion: Int = 1
+
+    package init(reading path: String) throws {
+        let text: String = SettingsText.decode(try HostFiles.read(path, bytesMax: 64 << 20))
+        do {
+            self.init(try JSON(parsing: text))
+        } catch {
+            throw ArchiveError.failed("\(path) is not a recovery file, which is JSON: \(error)")
+        }
+        guard version >= 1, !location.isEmpty else {
+            throw ArchiveError.failed(
+                "\(path) is not a recovery file: it lacks a version, as a whole number, or a location. keelson backup recovery-file writes one"
+            )
+        }
+        guard version == Self.currentVersion else {
+            throw ArchiveError.failed("\(path) needs a newer Keelson")
+        }
+    }
 
     /// Adds what opens the cluster's backups to a server's flags.
     package func opening(_ location: String, with resolved: ResolvedBackupPolicy) -> RecoveryFile {

@@ -1,6 +1,6 @@
 internal import APIServer
 package import ArgumentParser
-internal import BackupArchive
+package import BackupArchive
 internal import ClusterAccess
 package import CommandSupport
 internal import HTTPClient
@@ -62,6 +62,11 @@ package struct BackupSourceOptions: ParsableArguments {
         return try OpenedBackup(
             from, at: moment, cluster: fromCluster, keys: try BackupKeys(file: encryptionKeyFile),
             providers: try providers.keys())
+    }
+
+    /// Reads a location whose place and keys the caller has found.
+    package func open(_ location: String, cluster: String?, keys: BackupKeys, at moment: Moment?) throws -> OpenedBackup {
+        try OpenedBackup(location, at: moment, cluster: fromCluster ?? cluster, keys: keys, providers: try providers.keys())
     }
 
     /// With `--from`, a session with an API server in this process, which has the backup's objects.

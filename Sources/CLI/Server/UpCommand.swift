@@ -95,6 +95,15 @@ struct UpCommand: ParsableCommand {
         var flags: [String] = ["--data-dir", directory.path, "--pods-on-exit", "stop"]
         flags += ["--default-backup-dir", directory.backups] + rest
         if named != nil, !given.contains("api-listen") { flags += ["--api-listen", "127.0.0.1:0"] }
+        let startsEmpty: Bool =
+            isNew && !RecoveredDirectory(directory.path).isRecovered
+            && given.isDisjoint(with: ["restore-from", "join", "store-endpoints"])
+        let earlierBackups: String? =
+            startsEmpty
+            ? EarlierBackups.notice(
+                in: (try? OwnFlags.take(["backup-dir"], from: rest))?.values["backup-dir"]
+                    ?? directory.backups,
+                dataDirectory: directory.path == DataDirectory(nil).path ? nil : directory.path) : nil
         var usesContainerd: Bool =
             given.contains("container-runtime-endpoint")
             || (try? OwnFlags.take(["runtime"], from: rest))?.values["runtime"] == "containerd"
@@ -155,6 +164,7 @@ struct UpCommand: ParsableCommand {
                         + "            in \(directory.backups), which does not survive the loss of this disk"
                 )
             }
+            if let earlierBackups { StandardStream.error.offer(earlierBackups) }
             if given.contains("restore-from") {
                 print("If the cluster has other servers, they join again: keelson token create")
             }

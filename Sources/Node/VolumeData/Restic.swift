@@ -95,7 +95,7 @@ struct Restic: Sendable {
     /// Reads and authenticates all of a backup, without keeping it. Files are deleted to make room only after this.
     func verify(_ backup: VolumeBackup) async throws {
         do {
-            try await run(["dump", "--no-lock", backup.snapshot, "/"], discardsOutput: true)
+            try await run(["dump", "--no-lock", backup.snapshot, "/"], outputPath: "/dev/null")
         } catch let error as VolumeError {
             throw VolumeError(
                 "\(backup.summary) cannot be read whole, so the volume's files stay: \(error)")
@@ -107,11 +107,11 @@ struct Restic: Sendable {
     @discardableResult
     func run(
         _ arguments: [String], in workingDirectory: String = "/", toleratesUnread: Bool = false,
-        discardsOutput: Bool = false,
+        outputPath: String? = nil,
         onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
     ) async throws -> (snapshot: String?, output: ResticOutput) {
         try HostFiles.makeFolder(directory)
-        let process = ResticProcess(discardsOutput: discardsOutput)
+        let process = ResticProcess(outputPath: outputPath)
         let relay: RepositoryRelay = RepositoryRelay(
             transport, route: route, stop: process.stop, onStage: onStage
         )

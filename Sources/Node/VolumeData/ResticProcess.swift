@@ -17,10 +17,10 @@ final class ResticProcess: Sendable {
 
     private let state: Mutex<State> = Mutex(State())
 
-    private let discardsOutput: Bool
+    private let outputPath: String?
 
-    /// - Parameter discardsOutput: only its errors are kept.
-    init(discardsOutput: Bool = false) { self.discardsOutput = discardsOutput }
+    /// - Parameter outputPath: gets its standard output, so that only its errors are kept.
+    init(outputPath: String? = nil) { self.outputPath = outputPath }
 
     /// The archive's runs through its loader, so that it needs neither root nor a writable /run.
     static var command: [String]? {
@@ -86,10 +86,14 @@ final class ResticProcess: Sendable {
     ) throws(HostFailure) -> (Int32, Descriptor) {
         let pipe: Pipe = try Pipe()
         let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDWR)
+        let output: Descriptor =
+            try outputPath.map { path throws(HostFailure) in
+                try HostFiles.open(path, O_WRONLY | O_CREAT | O_TRUNC)
+            } ?? pipe.writer
         var spawn: Spawn = Spawn(
             path: path, arguments: [path] + arguments,
             standard: [
-                nothing.number, (discardsOutput ? nothing : pipe.writer).number, pipe.writer.number,
+                nothing.number, output.number, pipe.writer.number,
             ])
         spawn.environment = environment
         spawn.workingDirectory = directory
@@ -97,7 +101,7 @@ final class ResticProcess: Sendable {
             unsafe process.parent_death_signal = SIGKILL
             return unsafe keelson_start_process(&process)
         }
-        withExtendedLifetime((pipe, nothing)) {}
+        withExtendedLifetime((pipe, nothing, output)) {}
         guard started.error == 0 else { throw HostFailure("exec", path, started.error) }
         return (started.process, pipe.reader)
     }

@@ -201,7 +201,7 @@ USERS() {
     eventually grep 'ready to serve' "$T/$guide.log"
     end
 }
-VOLUME-BACKUPS() { up; run 'volume backup'; run 'annotate namespace'; }
+VOLUME-BACKUPS() { up; run 'volume backup'; run 'list-files'; run 'annotate namespace'; }
 # These two come last, since they leave the one machine for several.
 FORM-A-CLUSTER() {
     omit 'create --open' 'Packaging/systemd.sh runs it under systemd'

@@ -90,7 +90,23 @@ struct BackupListCommand: LocationCommand {
                         }
                     ).lines)
         }
-        Standard.say([""] + remarks.compactMap { $0.map { PlainText.line($0) } })
+        let test: String? = catalog == nil ? lastTestRestore(session) : nil
+        Standard.say([""] + (remarks + [test]).compactMap { $0.map { PlainText.line($0) } })
+    }
+
+    /// Nil if the user may not read the policy, or the cluster has none.
+    private func lastTestRestore(_ session: Session) -> String? {
+        guard let kind = try? session.directory.kind(named: "backuppolicies"),
+            let policy = try? session.get(ObjectPlace(kind, namespace: "", name: "default"))
+        else { return nil }
+        let last: BackupV1alpha1.DrillResult = BackupV1alpha1.BackupPolicy(policy).status.lastDrill
+        guard let time = last[optional: \.time] else {
+            return "The cluster has not tested a restore from this location yet. To test one now, run: keelson backup verify --test-restore"
+        }
+        let age: String = HumanDuration.age(time, nowSeconds: Standard.nowSeconds)
+        return last.passed
+            ? "A test restore from this location passed \(age) ago."
+            : "The test restore of \(age) ago failed: \(last.message)"
     }
 
     /// A restore point.
@@ -153,96 +169,6 @@ extension KeelsonV1.Snapshot {
         return [head]
             + (rows.isEmpty
                 ? [] : PrintedTable(names: ["WHAT", "THE BACKUP HOLDS"], rows: rows).lines)
-    }
-}
-
-/// `keelson backup verify`.
-struct BackupVerifyCommand: LocationCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "verify",
-        abstract: "Read every snapshot, segment and volume backup, and name what is damaged.",
-        discussion: """
-            It uses this shell's credentials and your copy of the key, as a restore after the loss of the \
-            cluster would. A damaged file of a volume is marked, so that the next backup replaces it. \
-            Exits with 1 if anything is damaged or missing.
-
-            keelson backup verify
-            keelson backup verify --from s3://bucket/prod --encryption-key-file backup.key
-            """)
-    @OptionGroup var location: LocationChoice
-    @Option(help: ArgumentHelp("File with the backups' encryption key.", valueName: "file"))
-    var encryptionKeyFile: String?
-    @OptionGroup(title: "Connection") var cluster: ClusterOptions
-
-    func run(_ session: Session) throws {
-        let own: KeelsonV1.SnapshotList? = location.from == nil ? try session.backups() : nil
-        guard let place = location.from ?? own?.location else {
-            throw CommandFailure(
-                "only a cluster administrator may see where the backups are: give --from")
-        }
-        guard own == nil || isBucketLocation(place) || HostFiles.status(place) != nil else {
-            throw CommandFailure(
-                "the backups are in \(place) on the server, which this user cannot read here: run the command on the server"
-            )
-        }
-        let chosen: String? = location.fromCluster ?? own?.items.first?.cluster
-        let ancestors: Set<String> =
-            location.fromCluster == nil
-            ? Set(own?.items.map(\.cluster) ?? []).subtracting([chosen ?? ""]) : []
-        let flags: [String?] =
-            ancestors.map { "--ancestor=" + $0 } + [
-                chosen.map { "--from-cluster=" + $0 },
-                encryptionKeyFile.map { "--encryption-key-file=" + $0 }, "--", place,
-            ]
-        if own != nil {
-            session.attempt { try reportLostBackups(session) }
-            verifyRestorePoints(session)
-        }
-        do {
-            try SnapshotVerifyCommand.parse(flags.compactMap(\.self)).run()
-        } catch is ExitCode {
-            throw CommandFailure.told
-        }
-    }
-
-    /// Retention does not keep their volume backups, so one that is gone is a warning.
-    private func verifyRestorePoints(_ session: Session) {
-        let points = RestorePoints(session)
-        session.attempt {
-            for (path, error) in try points.unreadable(keyFile: encryptionKeyFile) {
-                let text: String = PlainText.line(
-                    "the restore point \(path) cannot be read: \(session.describe(error))")
-                if [.missingKey(path: path), .wrongKey(path: path)].contains(error as? ArchiveError)
-                {
-                    Standard.complain("Warning: " + text)
-                } else {
-                    session.tell("error: " + text)
-                }
-            }
-        }
-        for point in points.all() {
-            session.attempt {
-                for gap in try points.contents(of: point.name)?.record.gaps ?? [] {
-                    Standard.complain(
-                        PlainText.line(
-                            "Warning: the restore point \(point.name) is partial: \(gap)"))
-                }
-            }
-        }
-    }
-
-    /// The cluster knows of volume backups that are newer than every snapshot.
-    private func reportLostBackups(_ session: Session) throws {
-        do {
-            let lost: KeelsonV1.ClaimList = try ClaimVolume.plainly {
-                try session.client.call("POST", VolumeKeys.route + "/claims", .emptyObject)
-            }
-            for problem in ClaimVolume.problems(in: lost.items) {
-                session.tell(PlainText.line("error: " + problem))
-            }
-        } catch let failure as APIFailure where failure.code == 404 {
-            // The server is of an earlier release.
-        }
     }
 }
 

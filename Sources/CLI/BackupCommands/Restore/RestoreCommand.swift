@@ -29,6 +29,7 @@ package struct RestoreCommand: ClusterCommand {
 
             keelson restore -n shop --to 10m
             keelson restore configmap/settings --to r4710 --yes
+            keelson restore pvc/uploads --to 2h --path photos/cat.jpg --to-directory .
             keelson restore -n shop --from s3://bucket/prod --to 10m
             """)
     @Argument(help: "Objects, as TYPE/NAME.", completion: Completion.resources(behind: 1))
@@ -75,6 +76,7 @@ package struct RestoreCommand: ClusterCommand {
         String = "10m"
     @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
     var output: String?
+    @OptionGroup(title: "Files of a claim") var files: FileOptions
     @OptionGroup(title: "Backup") var backup: BackupSourceOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
@@ -85,6 +87,7 @@ package struct RestoreCommand: ClusterCommand {
     }
 
     func run(_ session: Session) throws {
+        guard !files.areGiven else { return try FileRestore(command: self, session: session).run() }
         if let to, to.hasPrefix(CommitBackup.prefix), undo == nil, backup.from == nil, !all,
             objects.isEmpty,
             try takeBackCommit(to, session)

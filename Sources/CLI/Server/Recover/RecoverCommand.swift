@@ -16,19 +16,20 @@ internal import SystemdUnits
 /// `keelson recover`.
 struct RecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "recover", abstract: "Make this machine the cluster of a recovery file.",
+        commandName: "recover", abstract: "Make this machine the cluster of a recovery file, or of a location.",
         discussion: """
             It restores the cluster's objects, settings, manifests, imported images, models and volumes, under the node name \
             of the server that wrote the file. It does what keelson up --service does if Keelson is installed, and otherwise \
             what keelson up does. Then it waits, and says what runs and what was lost. It exits with 1 if a workload \
-            does not run or a claim lacks its data. Running it again only waits and reports.
+            does not run or a claim lacks its data. Running it again only waits and reports. \
+            A location holds no flags and no node name, so give those after --, or add --alone.
 
             keelson backup recovery-file cluster.recovery
             keelson recover cluster.recovery
             keelson recover cluster.recovery --to before-upgrade -- --api-listen 10.0.0.7:6443
             """)
 
-    @Argument(help: "The file that keelson backup recovery-file has written.", completion: .file())
+    @Argument(help: "The file that keelson backup recovery-file has written, or the directory or bucket of the backups.", completion: .file())
     var file: String
     @Option(
         help: ArgumentHelp(
@@ -42,6 +43,8 @@ struct RecoverCommand: ParsableCommand {
         help: ArgumentHelp(
             "ID of the cluster, if the location has backups of several.", valueName: "id"))
     var fromCluster: String?
+    @Option(help: ArgumentHelp("With a location, the file with its encryption key.", valueName: "file"))
+    var encryptionKeyFile: String?
     @Flag(
         help:
             "The other machines are lost too: remove their nodes, and bring their volumes and images here."
@@ -135,22 +138,18 @@ struct RecoverCommand: ParsableCommand {
     }
 
     private func read() throws -> RecoveryFile {
-        let text: String = SettingsText.decode(try HostFiles.read(file, bytesMax: 64 << 20))
-        let recovery: RecoveryFile
-        do {
-            recovery = RecoveryFile(try JSON(parsing: text))
-        } catch {
-            throw LifecycleError("\(file) is not a recovery file, which is JSON: \(error)")
+        guard isBucketLocation(file) || HostFiles.isFolder(file) else {
+            guard encryptionKeyFile == nil else {
+                throw LifecycleError("a recovery file has its key, so --encryption-key-file needs a location")
+            }
+            return try RecoveryFile(reading: file)
         }
-        guard recovery.version >= 1, !recovery.location.isEmpty else {
-            throw LifecycleError(
-                "\(file) is not a recovery file: it lacks a version, as a whole number, or a location. keelson backup recovery-file writes one"
-            )
-        }
-        guard recovery.version == RecoveryFile.currentVersion else {
-            throw LifecycleError("\(file) needs a newer Keelson")
-        }
-        return recovery
+        guard from == nil else { throw LifecycleError("give a location or --from, not both") }
+        let keys = try BackupKeys(file: encryptionKeyFile ?? BackupEnvironment.keyFile)
+        return RecoveryFile(
+            version: RecoveryFile.currentVersion,
+            location: isBucketLocation(file) ? file : URL(filePath: file).standardizedFileURL.path,
+            encryptionKey: keys.isEmpty ? nil : keys.text)
     }
 
     private func startProcess(_ directory: DataDirectory, _ place: RecoveredDirectory) throws {

@@ -168,6 +168,12 @@ struct RecoveredDirectory {
         guard !all.isEmpty else { return (nil, []) }
         let location: String = store.path(of: "")
         let choice = try RecoveryChoice(recovery, among: all, location: location)
+        // A location alone does not say which of its clusters is meant.
+        guard !recovery.time.isEmpty || choice.strangers.isEmpty else {
+            throw LifecycleError(
+                "\(location) has backups of several clusters: choose one with --from-cluster"
+                    + all.map { "\n  " + $0.timeline.summary }.joined())
+        }
         let notes: [String] = choice.strangers.map {
             "The location also has the backups of another cluster, which were left alone: \($0.summary)"
         }

@@ -13,7 +13,7 @@ internal import Storage
 internal import VolumeBackups
 internal import VolumeData
 
-struct SnapshotDrillCommand: ParsableCommand {
+package struct SnapshotDrillCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "drill", abstract: "Rehearse a restore, and report how long it takes.",
         discussion: """
@@ -30,7 +30,9 @@ struct SnapshotDrillCommand: ParsableCommand {
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
 
-    func run() throws {
+    package init() {}
+
+    package func run() throws {
         let command: SnapshotDrillCommand = self
         try runOnBackups { try await command.drill() }
     }

@@ -1,0 +1,47 @@
+# Single files of a claim's backup, a test restore, and a cluster that is recovered from its location alone.
+. "$(dirname "$0")/../Harness/harness.sh"
+. "$HERE/volume-helpers.sh"
+BACKUPS=$DATA-backups
+mkdir /run/data "$T/out"
+must k up --runtime process
+inside() { k exec -n shop app-0 -- sh -c "cd /run/data; $1"; }
+files() { k restore pvc/data-app-0 -n shop "$@"; }
+must k create namespace shop
+application shop host /run/data 'exec sleep 9999'
+must inside 'mkdir -p photos/old; echo cat > "photos/a [1]*.jpg"; echo dog > "photos/a 1.jpg"; echo monday > rows; seq 3000 | sed s,^,photos/old/, | xargs touch'
+must k backup now monday
+must inside 'echo tuesday > rows; rm -r photos'
+sleep 1
+must k backup now tuesday
+
+step "files are listed and fetched"
+must says '7 B +rows$' files --to monday --list-files
+must test "$(grep -c photos/old/ "$T/heard")" = 3000
+must not says photos files --list-files
+must files --to monday --path '/photos/a [1]*.jpg' --to-directory "$T/out"
+must files --to 1ms --path rows --to-directory "$T/out"
+must says '^cat tuesday $' eval 'cat "$T"/out/* | tr "\n" " "'
+must fails_with 'exists already' files --to monday --path rows --to-directory "$T/out"
+must fails_with 'has no file photos' files --to tuesday --path photos --to-directory "$T/out"
+must files --to monday --from "$BACKUPS" --path photos --to-directory "$T/out"
+must test "$(find "$T/out/photos" -type f | wc -l)" = 3002
+must not says keelson ls -A "$T/out"
+must says '^tuesday$' inside 'cat rows'
+
+step "a recovery file is proved without the cluster"
+must says 'test restore|tested a restore' k backup list
+must k backup recovery-file "$T/cluster.recovery"
+must k down --purge
+must says 'drill passed' k backup verify --recovery-file "$T/cluster.recovery" --test-restore
+must fails_with 'is not a recovery file' k backup verify --recovery-file /etc/passwd
+
+step "a new cluster names the earlier backups, and its command brings them back"
+rm -rf --one-file-system "$DATA"
+must says 'this is a new, empty cluster' k up --runtime process
+command=$(grep -o 'recover .*' "$T/heard")
+eventually k backup now
+must k down
+must fails_with 'several clusters' k recover "$BACKUPS" --replace --data-dir "$DATA"
+must says '^Running: 1 pod' k $command --data-dir "$DATA" -- --runtime process
+must says '^tuesday$' inside 'cat rows'
+passed
