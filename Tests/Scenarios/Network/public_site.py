@@ -253,8 +253,8 @@ def a_certificate_is_issued_and_renewed():
 
 
 def nothing_escapes_a_restriction():
-    secret("staff", {"auth": output("htpasswd", "-nbm", "ann", "right")})
-    login = {"auth_type": "basic", "auth_secret": "staff"}
+    secret("members", {"auth": output("htpasswd", "-nbm", "ann", "right")})
+    login = {"auth_type": "basic", "auth_secret": "members"}
     ingress("named", **login, configuration_snippet="proxy_set_header X-User $remote_user; proxy_set_header X-Subject $ssl_client_s_dn;")
     ingress("named-canary", "/api", host="named.test", canary="true", canary_by_header="x-beta")
     for name, restriction in ("certified", {"auth_tls_verify_client": "on"}), ("walled", {"server_snippet": "deny all;"}):

@@ -123,7 +123,13 @@ struct ChartRenderer: Sendable {
                 }
             }
             async let second: JSON = run(on: Self.secondQueue)
-            return [try await run(on: Renderer.queue), try await second]
+            do {
+                return [try await run(on: Renderer.queue), try await second]
+            } catch {
+                // Cancelling it would close the sandbox for the caller's next attempt too.
+                _ = try? await second
+                throw error
+            }
         }
         output.warnings += relay.warnings
         return try await sandbox.perform(within: SourceLimits.renderTime, on: Renderer.queue) {
