@@ -205,8 +205,9 @@ def a_commit_that_has_started_beside_data_stays(site):
     site.commit(workload("web"), workload("api"), data)
     site.add()
     until("the binding", lambda: site.get("PersistentVolumeClaim", "data")["status"]["phase"] == "Bound", pause=0.3)
-    says("It stays applied, since pod/api-.*may have changed the data of claim .*/data", site.fail(workload("web", "broken"), workload("api", "app:2"), data))
+    site.push(workload("web"), workload("api", "app:2"), data)
     site.shows("not backed up before the commit")
+    says("It stays applied, since pod/api-.*may have changed the data of claim .*/data", site.fail(workload("web", "broken"), workload("api", "app:3"), data))
 
 
 def a_statefulset_gets_its_pod_back(site):
