@@ -87,8 +87,8 @@ extension ModelRollout {
 
     /// Whether the first replica of a new revision is installing its packages or loading its model.
     func isStarting(_ name: String) -> Bool {
-        name != stable && environment(of: name) != nil
-            && pods(of: name).contains { $0.isActive && !$0.isReady && $0.phase == .running }
+        name != stable && progress?.percent == nil && environment(of: name) != nil
+            && pods(of: name).contains { $0.isActive && $0.phase == .running }
     }
 
     func readyPods(of name: String) -> [Pod] { pods(of: name).filter { $0.isActive && $0.isReady } }

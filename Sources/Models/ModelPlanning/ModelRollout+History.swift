@@ -32,10 +32,10 @@ extension ModelRollout {
         let next: Int = min(entries.last?.revision ?? 0, Int.max - 1) + 1
         for entry in entries {
             var patch: ControllerRevision = .absent
-            // An undo may still return to a revision that has served, and only differs from the stable one.
+            // A revision that has served stays as an undo needs it, unless it fails on its return.
+            let isKept: Bool = entry.annotation(key) == "Promoted" && entry.name != stable
             let hasFailed: Bool =
-                entry.name == revision.name && isBlocked
-                && (entry.annotation(key) == nil || lastFailure.reason != Self.comparisonReason)
+                entry.name == revision.name && isBlocked && !(isKept && isRefusedAsUnfit)
             let outcome: String? =
                 entry.name == stable ? "Promoted" : hasFailed ? "RolledBack" : nil
             if let outcome, entry.annotation(key) != outcome {
@@ -44,7 +44,7 @@ extension ModelRollout {
             if entry.name == revision.name, entry.name != entries.last?.name {
                 patch.revision = next
             }
-            for (name, value) in entry.name == revision.name ? verification : []
+            for (name, value) in entry.name == revision.name && !isKept ? verification : []
             where entry.annotation(name) != value {
                 patch.metadata.annotations.json[name] = value.map(JSON.string) ?? .null
             }
@@ -71,6 +71,13 @@ extension ModelRollout {
                 spec: .init(revision.pinnedSpec), runtime: revision.runtimeRecord.map { .init($0) }
             ).json
         plan.append(.create(entry.json))
+    }
+
+    /// Whether the target was refused for how it differs from the stable revision, before it had any traffic.
+    private var isRefusedAsUnfit: Bool {
+        lastFailure.reason == Self.comparisonReason
+            || lastFailure.exitCode == PythonServer.refusedCode
+            || (hasChecks && progress?.step == 0)
     }
 
     /// As annotations, since they can change while the revision stays.

@@ -203,7 +203,10 @@ import Testing
     mutating func `a file that has served before is compared again`(fallbackSeconds: JSON) throws {
         let first = try serveTwo(fallbackSeconds: fallbackSeconds)
         let fallback = status["fallback"]
-        edit(reference) { $0["spec"]["model"]["uri"] = "data:,x" }
+        edit(reference) {
+            $0["spec"]["model"]["uri"] = "data:,x"
+            $0["spec"]["rollout"]["checks"] = [["path": "/", "body": "{}"]]
+        }
         #expect(environment == first && queries.first == "Baseline")
         #expect(inputs(of: first) == ["b", "a", "c"])
         #expect(
@@ -212,6 +215,8 @@ import Testing
         report(["rows": 4, "changed": 4])
         #expect(status["rollout"]["phase"] == "RolledBack" && status["fallback"] == fallback)
         let entry = loop.cluster.objects[ObjectReference(.controllerRevision, "a", first.name)]
+        #expect(
+            Resource(entry ?? .null).annotation(ModelDeploymentPlanner.checksAnnotation) == "[]")
         #expect(
             Resource(entry ?? .null).annotation(ModelDeploymentPlanner.outcomeAnnotation)
                 == "Promoted")

@@ -1,10 +1,10 @@
 """Seeded lives of a deployment, under a client of each contract that it has had. No client is told of a change, and each gets
-scikit-learn's own answers, or the step is refused. SEEDS and STEPS in the environment choose the lives."""
+scikit-learn's own answers, or the step is refused."""
 
 import functools
 import json
-import os
 import random
+import re
 
 from package_index import Index
 from predictions import python
@@ -51,7 +51,7 @@ class Life:
         if code == 0:
             self.by_version[self.status["servingModel"]] = version
         else:
-            assert "breaks the" in text and "contract" in text, text
+            assert re.search("breaks the .*contract|check 1 .* missing column", text), text
             same(self.status["latestReadyRevision"], before)
         return code == 0
 
@@ -103,12 +103,11 @@ class Life:
             same((found["predictions"], found["classes"]), (labels, ["cheap", "dear"]))
             assert max(abs(one[1] - other[1]) for one, other in zip(found["probabilities"], probabilities)) < 1e-9, (names, text)
 
-    def live(self, steps):
+    def live(self, rounds):
         same(self.serve(self.train(COLUMNS[:3])), True)
         patch("modeldeployment/" + self.name, {"spec": {"rollout": {"verifySeconds": 0}}})
         self.check_clients(False)
-        kinds = [kind for _ in range(steps) for kind in self.random.sample(STEPS, len(STEPS))][:steps]
-        for kind in kinds:
+        for kind in [kind for _ in range(rounds) for kind in self.random.sample(STEPS, len(STEPS))]:
             went_ahead = self.step(kind)
             print(self.name, kind, self.serving[1] if went_ahead else "refused", flush=True)
             self.check_clients(kind in ("state", "undo"))
@@ -117,11 +116,11 @@ class Life:
 
 def life(seed):
     def case():
-        Life(seed).live(int(os.environ.get("STEPS", "16")))
+        Life(seed).live(2)
 
     case.__name__ = f"life_{seed}"
     return case
 
 
 k("create", "secret", "generic", "python-index", "--from-literal=UV_INDEX_URL=" + Index("192.0.2.2").url)
-run([life(int(seed)) for seed in os.environ.get("SEEDS", "1 2 3").split()], width=2)
+run([life(seed) for seed in (1, 2, 3)], width=3)
