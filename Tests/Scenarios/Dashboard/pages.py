@@ -39,7 +39,7 @@ def confirm(page, button, command, preview=None):
 
 def the_reason_of_an_unready_pod_is_found(page):
     visit(page, "overview")
-    expect(page.locator(".problems")).to_contain_text(re.compile("configmap/lacking in default: .*does not exist"))
+    expect(page.locator(".problems")).to_contain_text(re.compile("(Outage|At risk) configmap/lacking in default: [^`]*does not exist"))
     expect(page.get_by_role("region", name="Store members")).to_contain_text(re.compile("leader.*0 entries"))
     expect(page.get_by_role("progressbar", name="memory of node-1")).to_be_visible()
     shows(page, re.compile(r"Last snapshot\d+[sm].* ago"))

@@ -4,7 +4,7 @@ import { href, objectHref, read, session } from "./api.js";
 import { h } from "./dom.js";
 import { bytes, condition, decimal, get, list, plural, quantity } from "./format.js";
 import { Collection, follow, poll } from "./live.js";
-import { badge, card, code, empty, facts, heading, loaded, meter, pending, table } from "./parts.js";
+import { badge, card, code, empty, facts, heading, loaded, meter, pending, prose, severityBadge, table } from "./parts.js";
 import { followStatus, problemHref, recordedProblems, timeline } from "./problem.js";
 
 /** @typedef {import("./format.js").Json} Json */
@@ -12,10 +12,15 @@ import { followStatus, problemHref, recordedProblems, timeline } from "./problem
 
 const PROBLEMS_MAX = 25;
 
+/** @type {(finding?: Json) => boolean} the problems of the store and the servers have no finding, and stay first */
+const isAtRisk = (finding) => Boolean(finding && finding.severity !== "Outage");
+
 /** @type {(status: Json, scope: string) => Element} */
 function problemCard(status, scope) {
   // The findings are the last of the problems.
-  const problems = list(status, "problems").map((text, index, all) => problem(text, status.findings[index - all.length + status.findings.length]));
+  const problems = list(status, "problems").map((text, index, all) => ({ text, finding: status.findings[index - all.length + status.findings.length] }))
+    .sort((left, right) => Number(isAtRisk(left.finding)) - Number(isAtRisk(right.finding)))
+    .map(({ text, finding }) => [finding && [severityBadge(finding.severity), " "], problem(text, finding)]);
   const checked = scope + (status.notChecked.length ? ` Not checked: ${status.notChecked.join(", ")}.` : "");
   if (!problems.length) return h("section.card.verdict.good", null, h("h2", null, "All is well"), h("p", null, checked));
   return h("section.card.verdict.bad", null,
@@ -28,7 +33,7 @@ function problemCard(status, scope) {
 function problem(text, finding) {
   const [, subject = "", kind, name, namespace, rest = text] = /^((\w+)\/(\S+?)(?: in (\S+))?)(: .*)$/.exec(text) || [];
   const known = [...session.kinds.values()].find((one) => one.kind.toLowerCase() === kind);
-  const parts = rest.split(/(?<=run:? )((?:keelson|sudo|systemctl) .*?)(?=\. |$)/).map((part, index) => (index % 2 ? code(part) : part));
+  const parts = rest.split(/(?<=run:? )((?:keelson|sudo|systemctl) .*?)(?=\. |$)/).map((part, index) => (index % 2 ? code(part) : prose(part)));
   return [known ? h("a", { href: finding ? problemHref(finding) : objectHref(known.id, namespace, name) }, subject) : subject, ...parts];
 }
 

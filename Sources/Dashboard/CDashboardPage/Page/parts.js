@@ -21,6 +21,12 @@ export const empty = (title, ...advice) => h("div.state", null, h("strong", null
 /** @param {string} text */
 export const code = (text) => h("code", null, text);
 
+/** @type {(text: string) => Child[]} a message, in which the words between backticks are code */
+export const prose = (text) => text.split(/`([^`]*)`/).map((part, index) => (index % 2 ? code(part) : part));
+
+/** @type {(severity: string) => Element} */
+export const severityBadge = (severity) => (severity === "Outage" ? badge("bad", "Outage") : badge("warn", "At risk"));
+
 /** @param {string} what */
 export const loading = (what) => h("div.state", { role: "status" }, h("strong", null, `Loading ${what}…`), h("p", null, "If this takes long, check the cluster with ", code("keelson status"), "."));
 

@@ -5,7 +5,7 @@ import { Failure, href, objectHref, post, session } from "./api.js";
 import { h } from "./dom.js";
 import { clock, compare, list } from "./format.js";
 import { Collection, poll } from "./live.js";
-import { badge, card, code, empty, facts, heading, loaded, pending, table } from "./parts.js";
+import { badge, card, code, empty, facts, heading, loaded, pending, prose, table } from "./parts.js";
 
 /** @typedef {import("./format.js").Json} Json */
 
@@ -80,7 +80,7 @@ export function timeline(problems, isWanted = () => true) {
       cells: [
         h("a", { href: objectHref(PROBLEMS, metadata.namespace, metadata.name) }, clock(status.startTime)), status.endTime ? clock(status.endTime) : "open",
         badge(status.endTime || status.severity === "Note" ? "idle" : status.severity === "Outage" ? "bad" : "warn", status.severity),
-        h("span.wraps", null, status.message), h("span.wraps", null, list(status, "log").slice(-1)),
+        h("span.wraps", null, prose(status.message || "")), h("span.wraps", null, list(status, "log").slice(-1)),
       ],
     }));
   return card("Timeline", pending(problems, "past problems") ||
@@ -89,8 +89,8 @@ export function timeline(problems, isWanted = () => true) {
 
 /** @param {Json} finding */
 export const details = (finding) => h("div", { "data-key": finding.reason },
-  card("Cause", picture(finding), h("p.reason", null, finding.message),
-    h("ul.problems", null, list(finding, "evidence").map((line) => h("li", null, line))),
+  card("Cause", picture(finding), h("p.reason", null, prose(finding.message)),
+    h("ul.problems", null, list(finding, "evidence").map((line) => h("li", null, prose(line)))),
     h("p.note", null, "Next, run ", code(finding.nextCommand))),
   h("div.columns", null,
     card("Changed before", changeDetails(finding.change)),
