@@ -100,6 +100,10 @@ struct ServiceFieldPlanner: Planner {
             warnings.append(
                 ("FieldIgnored", "The annotation \(name) is ignored; use spec.trafficDistribution"))
         }
+        for address in spec.externalIPs where address.contains(":") {
+            warnings.append(
+                ("FieldIgnored", "The external IP \(address) is not served, because Services are IPv4 only"))
+        }
         guard !unserved.isEmpty else { return warnings }
         let message: String =
             "Not served in loopback mode: \(unserved.joined(separator: ", ")). "

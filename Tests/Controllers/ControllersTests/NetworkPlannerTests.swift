@@ -122,6 +122,8 @@ import Testing
         let spec: JSON = ["type": "LoadBalancer", "loadBalancerIP": "192.0.2.9"]
         let text = plan(ServiceFieldPlanner(mode: .pod), service("a", spec), among: [])
         #expect(text.contains("spec.loadBalancerIP is ignored") && !text.contains("NeedsPod"))
+        let external = service("a", ["externalIPs": ["2001:db8::1"]])
+        #expect(plan(ServiceFieldPlanner(mode: .pod), external, among: []).contains("IPv4 only"))
         var hinted = service("a", [:])
         hinted["metadata"]["annotations"] = ["service.kubernetes.io/topology-mode": "Auto"]
         #expect(
