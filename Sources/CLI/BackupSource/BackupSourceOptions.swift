@@ -65,8 +65,12 @@ package struct BackupSourceOptions: ParsableArguments {
     }
 
     /// Reads a location whose place and keys the caller has found.
-    package func open(_ location: String, cluster: String?, keys: BackupKeys, at moment: Moment?) throws -> OpenedBackup {
-        try OpenedBackup(location, at: moment, cluster: fromCluster ?? cluster, keys: keys, providers: try providers.keys())
+    package func open(_ location: String, cluster: String?, keys: BackupKeys, at moment: Moment?)
+        throws -> OpenedBackup
+    {
+        try OpenedBackup(
+            location, at: moment, cluster: fromCluster ?? cluster, keys: keys,
+            providers: try providers.keys())
     }
 
     /// With `--from`, a session with an API server in this process, which has the backup's objects.

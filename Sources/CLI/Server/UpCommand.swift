@@ -103,7 +103,8 @@ struct UpCommand: ParsableCommand {
             ? EarlierBackups.notice(
                 in: (try? OwnFlags.take(["backup-dir"], from: rest))?.values["backup-dir"]
                     ?? directory.backups,
-                dataDirectory: directory.path == DataDirectory(nil).path ? nil : directory.path) : nil
+                dataDirectory: directory.path == DataDirectory(nil).path ? nil : directory.path)
+            : nil
         var usesContainerd: Bool =
             given.contains("container-runtime-endpoint")
             || (try? OwnFlags.take(["runtime"], from: rest))?.values["runtime"] == "containerd"

@@ -102,7 +102,10 @@ struct ServiceFieldPlanner: Planner {
         }
         for address in spec.externalIPs where address.contains(":") {
             warnings.append(
-                ("FieldIgnored", "The external IP \(address) is not served, because Services are IPv4 only"))
+                (
+                    "FieldIgnored",
+                    "The external IP \(address) is not served, because Services are IPv4 only"
+                ))
         }
         guard !unserved.isEmpty else { return warnings }
         let message: String =

@@ -34,7 +34,10 @@ package struct DiskForecast: Sendable {
         // After a clock was set back, the earlier samples lie in the future.
         samples.removeAll { $0.seconds > now || now - $0.seconds > Self.daySeconds }
         // Space that a person has freed ends the warning at once.
-        if let last = samples.last, usage.percent + 5 <= last.usage.percent || last.usage.percent >= Self.percentMax && usage.percent < Self.percentMax {
+        if let last = samples.last,
+            usage.percent + 5 <= last.usage.percent
+                || last.usage.percent >= Self.percentMax && usage.percent < Self.percentMax
+        {
             samples = []
         }
         if samples.last.map({ now - $0.seconds >= Self.sampleSeconds }) ?? true {

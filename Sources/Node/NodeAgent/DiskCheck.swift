@@ -30,7 +30,8 @@ enum DiskCheck {
                 },
                 usage: NodePressure.fileSystem(of: path).map {
                     DiskForecast.Usage(
-                        usedBytes: Int64($0.f_blocks - min($0.f_bfree, $0.f_blocks)) * Int64($0.f_frsize),
+                        usedBytes: Int64($0.f_blocks - min($0.f_bfree, $0.f_blocks))
+                            * Int64($0.f_frsize),
                         freeBytes: Int64($0.f_bavail) * Int64($0.f_frsize))
                 })
         }

@@ -27,21 +27,27 @@ package struct BackupFiles: Sendable {
         _ backup: VolumeBackup, in repository: any APITransport, password: String, scratch: String
     ) {
         self.backup = backup
-        restic = Restic(transport: repository, route: "", password: password, directory: scratch) { _ in }
+        restic = Restic(transport: repository, route: "", password: password, directory: scratch) {
+            _ in
+        }
     }
 
     /// What lies at and below a path, which is empty for the whole volume.
     package func list(_ path: String) async throws -> [Entry] {
         let root: String = try await root()
-        let found: [Entry] = try await nodes(["--recursive", root + (path.isEmpty ? "" : "/" + path)]).compactMap {
-            let own: String = BytePath($0[string: "path"]).components.dropFirst().joined(separator: "/")
+        let found: [Entry] = try await nodes([
+            "--recursive", root + (path.isEmpty ? "" : "/" + path),
+        ]).compactMap {
+            let own: String = BytePath($0[string: "path"]).components.dropFirst().joined(
+                separator: "/")
             guard !own.isEmpty, path.isEmpty || BytePath(own).isWithin(path) else { return nil }
             return Entry(
                 path: own, type: $0[string: "type"], bytes: $0[int64: "size"],
                 modified: $0[string: "mtime"])
         }
         guard path.isEmpty || !found.isEmpty else {
-            throw VolumeError("\(backup.summary) has no file \(path). To see its files, give --list-files")
+            throw VolumeError(
+                "\(backup.summary) has no file \(path). To see its files, give --list-files")
         }
         return found
     }
@@ -74,10 +80,14 @@ package struct BackupFiles: Sendable {
 
     private func nodes(_ arguments: [String]) async throws -> [JSON] {
         let file: String = restic.directory + "/listing"
-        try await restic.run(["ls", "--no-lock", "--json", backup.snapshot] + arguments, outputPath: file)
-        let text: Bytes = try await runBlocking { try HostFiles.read(file, bytesMax: Self.listingBytesMax) }
+        try await restic.run(
+            ["ls", "--no-lock", "--json", backup.snapshot] + arguments, outputPath: file)
+        let text: Bytes = try await runBlocking {
+            try HostFiles.read(file, bytesMax: Self.listingBytesMax)
+        }
         guard text.count < Self.listingBytesMax else {
-            throw VolumeError("\(backup.summary) has too many files to list: give --path with a directory")
+            throw VolumeError(
+                "\(backup.summary) has too many files to list: give --path with a directory")
         }
         return try text.split(separator: 0x0A).map { try JSON(parsing: Bytes($0)) }.filter {
             $0["path"] != nil

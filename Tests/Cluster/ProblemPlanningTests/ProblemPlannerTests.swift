@@ -51,12 +51,13 @@ private struct Cluster {
 }
 
 @Suite struct ProblemPlannerTests {
-    @Test(arguments: [
-        (["kind": "Deployment", "namespace": "shop", "name": "web"], true),
-        (["kind": "Namespace", "name": "shop"], true), ([:], true),
-        (["kind": "Deployment", "namespace": "blog", "name": "web"], false),
-        (["kind": "Namespace", "name": "blog"], false),
-    ] as [(JSON, Bool)])
+    @Test(
+        arguments: [
+            (["kind": "Deployment", "namespace": "shop", "name": "web"], true),
+            (["kind": "Namespace", "name": "shop"], true), ([:], true),
+            (["kind": "Deployment", "namespace": "blog", "name": "web"], false),
+            (["kind": "Namespace", "name": "blog"], false),
+        ] as [(JSON, Bool)])
     func `a planned silence holds a message back until its end`(object: JSON, covers: Bool) {
         var cluster = Cluster()
         var silence = ClusterV1alpha1.Silence(object)
@@ -72,7 +73,8 @@ private struct Cluster {
     func `a drained node may be down for an hour`(isCordoned: Bool, isNeeded: Bool, isQuiet: Bool) {
         var cluster = Cluster()
         let node = Node([
-            "kind": "Node", "metadata": ["name": "n2"], "spec": ["unschedulable": .bool(isCordoned)],
+            "kind": "Node", "metadata": ["name": "n2"],
+            "spec": ["unschedulable": .bool(isCordoned)],
         ])
         cluster.planner.silences = PlannedSilences([], nodes: [node])
         var down = Finding(ObjectID("Node", "", "n2"), .nodeNotReady, "not ready")

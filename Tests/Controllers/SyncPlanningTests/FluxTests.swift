@@ -12,13 +12,17 @@ struct FluxTests {
 
     private func translated(_ texts: String...) throws -> [ManifestSet] {
         var output = try output(texts)
-        let set = ManifestSet(try yaml("{metadata: {name: top}, spec: {git: {url: 'https://host/a'}, path: cluster}}"))
+        let set = ManifestSet(
+            try yaml("{metadata: {name: top}, spec: {git: {url: 'https://host/a'}, path: cluster}}")
+        )
         let flux = FluxTranslation(extractingFrom: &output, of: set)
         _ = try flux?.translate(into: &output)
         return output.documents.map { ManifestSet($0.json) }
     }
 
-    private func kustomization(_ name: String, _ fields: String, source: String = "GitRepository, name: flux-system") -> String {
+    private func kustomization(
+        _ name: String, _ fields: String, source: String = "GitRepository, name: flux-system"
+    ) -> String {
         "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: \(name), namespace: flux-system}, spec: {sourceRef: {kind: \(source)}, \(fields)}}"
     }
 
@@ -37,7 +41,9 @@ struct FluxTests {
         #expect(sets.map(\.name) == ["top-c", "top-b", "top-a"])
         #expect(sets.map { $0.annotation("argocd.argoproj.io/sync-wave") } == ["2", "1", "0"])
         #expect(sets.map(\.spec.path) == ["c", "b", "a"])
-        #expect(throws: SyncFailure.self) { try translated(kustomization("a", "path: a, dependsOn: [{name: a}]")) }
+        #expect(throws: SyncFailure.self) {
+            try translated(kustomization("a", "path: a, dependsOn: [{name: a}]"))
+        }
     }
 
     @Test func `an artifact is read where it was copied from`() throws {
@@ -48,7 +54,8 @@ struct FluxTests {
 
     @Test(
         arguments: [
-            ("${N}", 3), ("a${N}", "a3"), ("${X:=4}", 4), ("${X:-${W}}", "word"), ("${W:1:2}", "or"),
+            ("${N}", 3), ("a${N}", "a3"), ("${X:=4}", 4), ("${X:-${W}}", "word"),
+            ("${W:1:2}", "or"),
             ("${W/o/a}", "ward"), ("$${N} $N", "${N} $N"), ("${Q}${N}${Q}", "3"), ("${X}", ""),
         ] as [(String, JSON)])
     func `variables are replaced`(text: String, expected: JSON) throws {

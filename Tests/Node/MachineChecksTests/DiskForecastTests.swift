@@ -28,7 +28,8 @@ import Testing
 
     @Test func `a nearly full disk is reported until space is freed`() {
         #expect(message(hours: 0.1) { _ in 92 } == nil)
-        #expect(message(hours: 0.2) { _ in 92 }?.hasPrefix("the disk of /data is 92 % full.") == true)
+        #expect(
+            message(hours: 0.2) { _ in 92 }?.hasPrefix("the disk of /data is 92 % full.") == true)
         #expect(message(hours: 1.05) { $0 < 1.02 ? 92 : 89 } == nil)
     }
 }

@@ -101,7 +101,8 @@ struct BackupListCommand: LocationCommand {
         else { return nil }
         let last: BackupV1alpha1.DrillResult = BackupV1alpha1.BackupPolicy(policy).status.lastDrill
         guard let time = last[optional: \.time] else {
-            return "The cluster has not tested a restore from this location yet. To test one now, run: keelson backup verify --test-restore"
+            return
+                "The cluster has not tested a restore from this location yet. To test one now, run: keelson backup verify --test-restore"
         }
         let age: String = HumanDuration.age(time, nowSeconds: Standard.nowSeconds)
         return last.passed

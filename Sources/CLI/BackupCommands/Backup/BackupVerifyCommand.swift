@@ -31,7 +31,10 @@ struct BackupVerifyCommand: LocationCommand {
     @OptionGroup var location: LocationChoice
     @Option(help: ArgumentHelp("File with the backups' encryption key.", valueName: "file"))
     var encryptionKeyFile: String?
-    @Option(help: ArgumentHelp("Take the location, its credentials and the key from this file.", valueName: "file"), completion: .file())
+    @Option(
+        help: ArgumentHelp(
+            "Take the location, its credentials and the key from this file.", valueName: "file"),
+        completion: .file())
     var recoveryFile: String?
     @Flag(help: "Also restore the newest backup into a scratch directory, and start a store on it.")
     var testRestore: Bool = false
@@ -47,7 +50,9 @@ struct BackupVerifyCommand: LocationCommand {
     func run(_ session: Session) throws {
         let access = try LocationAccess()
         defer { withExtendedLifetime(access) {} }
-        let fileKey: String? = try recoveryFile.flatMap { try access.useSettings(of: RecoveryFile(reading: $0)) }
+        let fileKey: String? = try recoveryFile.flatMap {
+            try access.useSettings(of: RecoveryFile(reading: $0))
+        }
         let keyFile: String? = encryptionKeyFile ?? fileKey
         let own: KeelsonV1.SnapshotList? = location.from == nil ? try session.backups() : nil
         let place: String = try own.map(LocationAccess.location) ?? location.from ?? ""
@@ -57,7 +62,8 @@ struct BackupVerifyCommand: LocationCommand {
             location.fromCluster == nil
             ? Set(own?.items.map(\.cluster) ?? []).subtracting([chosen ?? ""]) : []
         let flags: [String] = [
-            chosen.map { "--from-cluster=" + $0 }, keyFile.map { "--encryption-key-file=" + $0 }, "--", place,
+            chosen.map { "--from-cluster=" + $0 }, keyFile.map { "--encryption-key-file=" + $0 },
+            "--", place,
         ].compactMap(\.self)
         if own != nil {
             session.attempt { try reportLostBackups(session) }

@@ -24,7 +24,8 @@ final class LocationAccess {
     /// The cluster's location, if this machine can read it.
     static func location(of own: KeelsonV1.SnapshotList) throws -> String {
         guard let place = own.location else {
-            throw CommandFailure("only a cluster administrator may see where the backups are: give --from")
+            throw CommandFailure(
+                "only a cluster administrator may see where the backups are: give --from")
         }
         guard isBucketLocation(place) || HostFiles.status(place) != nil else {
             throw CommandFailure(
@@ -39,10 +40,12 @@ final class LocationAccess {
     @discardableResult
     func useSettings(of session: Session) throws -> BackupKeys {
         guard let kind = try? session.directory.kind(named: "backuppolicies"),
-            let policy = try? BackupPolicy(session.get(ObjectPlace(kind, namespace: "", name: "default"))),
+            let policy = try? BackupPolicy(
+                session.get(ObjectPlace(kind, namespace: "", name: "default"))),
             let name = policy.secretName,
             // A user who may not read it has only this shell's settings.
-            let secret = try? session.client.call("GET", "/api/v1/namespaces/kube-system/secrets/" + name)
+            let secret = try? session.client.call(
+                "GET", "/api/v1/namespaces/kube-system/secrets/" + name)
         else { return BackupKeys() }
         let resolved = try ResolvedBackupPolicy(policy, secret: secret)
         try export(resolved.secret)
@@ -61,7 +64,9 @@ final class LocationAccess {
         for (name, value) in settings where BackupSecret.locationKeys.contains(name) {
             if name == BackupSecret.authorities {
                 let path: String = try write(value, as: name)
-                for variable in ["AWS_CA_BUNDLE", "RCLONE_CA_CERT"] { unsafe setenv(variable, path, 0) }
+                for variable in ["AWS_CA_BUNDLE", "RCLONE_CA_CERT"] {
+                    unsafe setenv(variable, path, 0)
+                }
             } else if name != "AWS_SESSION_TOKEN" || !hasLogin {
                 unsafe setenv(name, value, 0)
             }

@@ -18,10 +18,12 @@ internal import VolumeData
 internal import VolumeProtocol
 
 struct FileOptions: ParsableArguments {
-    @Flag(help: "List the files of a claim's backup, and change nothing.") var listFiles: Bool = false
+    @Flag(help: "List the files of a claim's backup, and change nothing.") var listFiles: Bool =
+        false
     @Option(help: "Only this file or directory, from the root of the volume.") var path: String?
     @Option(
-        help: ArgumentHelp("Write the files into this directory of your machine.", valueName: "dir"),
+        help: ArgumentHelp(
+            "Write the files into this directory of your machine.", valueName: "dir"),
         completion: .directory)
     var toDirectory: String?
 
@@ -38,15 +40,20 @@ struct FileRestore {
         let parts: [String] = BytePath(command.files.path ?? "").components.filter { $0 != "." }
         guard !parts.contains("..") else { throw CommandFailure("--path may not contain \"..\"") }
         let path: String = parts.joined(separator: "/")
-        let target: String? = try command.files.toDirectory.map { try self.target(parts.last ?? claim.name, in: $0) }
+        let target: String? = try command.files.toDirectory.map {
+            try self.target(parts.last ?? claim.name, in: $0)
+        }
         let access = try LocationAccess()
         defer { withExtendedLifetime(access) {} }
         try session.perform { [scratch = access.scratch] in
             let saved: SavedVolume = try await backup(of: claim, access)
             let files = BackupFiles(
-                saved.backup, in: saved.repository, password: saved.repository.password, scratch: scratch)
+                saved.backup, in: saved.repository, password: saved.repository.password,
+                scratch: scratch)
             let entries: [BackupFiles.Entry] = try await files.list(path)
-            guard let target, command.dryRun == .none else { return show(entries, of: saved.backup) }
+            guard let target, command.dryRun == .none else {
+                return show(entries, of: saved.backup)
+            }
             let staging: String = "\(BytePath(target).directory)/.keelson-\(UUID().uuidString)"
             try HostFiles.makeFolder(staging)
             defer { session.attempt { try HostFiles.removeTree(staging) } }
@@ -54,31 +61,39 @@ struct FileRestore {
                 Standard.complain("Warning: " + warning)
             }
             let size: String = VolumeKeys.size(entries.map(\.bytes).reduce(0, +))
-            Standard.say(PlainText.line("Restored \(target) (\(size)) from \(saved.backup.summary)."))
+            Standard.say(
+                PlainText.line("Restored \(target) (\(size)) from \(saved.backup.summary)."))
         }
     }
 
     private func claimName() throws -> ObjectName {
-        let words: [String] = command.objects.count == 1 ? BytePath(command.objects[0]).segments : []
+        let words: [String] =
+            command.objects.count == 1 ? BytePath(command.objects[0]).segments : []
         guard words.count == 2, !words[1].isEmpty,
-            ["pvc", "persistentvolumeclaim", "persistentvolumeclaims"].contains(words[0].lowercased())
+            ["pvc", "persistentvolumeclaim", "persistentvolumeclaims"].contains(
+                words[0].lowercased())
         else { throw CommandFailure("files are restored from one claim: name it as pvc/NAME") }
         guard command.files.listFiles == (command.files.toDirectory == nil) else {
             throw CommandFailure(
-                "give either --list-files or --to-directory. To put a file back into the claim, copy it with keelson cp afterwards")
+                "give either --list-files or --to-directory. To put a file back into the claim, copy it with keelson cp afterwards"
+            )
         }
         let changesObjects: Bool =
             command.all || command.prune || command.overwriteVolumes || command.suspendSync
             || (command.undo ?? command.toNamespace ?? command.selector ?? command.output) != nil
-            || !(command.includeResources + command.excludeResources + command.mapStorageClass).isEmpty
+            || !(command.includeResources + command.excludeResources + command.mapStorageClass)
+                .isEmpty
         guard !changesObjects else {
-            throw CommandFailure("--list-files and --to-directory cannot be combined with the flags for objects")
+            throw CommandFailure(
+                "--list-files and --to-directory cannot be combined with the flags for objects")
         }
         return ObjectName(kind: ObjectName.claims, namespace: session.namespace, name: words[1])
     }
 
     private func target(_ name: String, in directory: String) throws -> String {
-        guard HostFiles.isFolder(directory) else { throw CommandFailure("\(directory) is not a directory") }
+        guard HostFiles.isFolder(directory) else {
+            throw CommandFailure("\(directory) is not a directory")
+        }
         let path: String = URL(filePath: directory).standardizedFileURL.path + "/" + name
         guard HostFiles.status(path) == nil, HostFiles.link(path) == nil else {
             throw CommandFailure("\(path) exists already, so nothing was written")
@@ -86,7 +101,8 @@ struct FileRestore {
         return path
     }
 
-    private func backup(of claim: ObjectName, _ access: LocationAccess) async throws -> SavedVolume {
+    private func backup(of claim: ObjectName, _ access: LocationAccess) async throws -> SavedVolume
+    {
         let options: BackupSourceOptions = command.backup
         let own: KeelsonV1.SnapshotList? = options.from == nil ? try session.backups() : nil
         let place: String = try own.map(LocationAccess.location) ?? options.from ?? ""
@@ -94,7 +110,8 @@ struct FileRestore {
             own == nil ? BackupKeys() : try access.useSettings(of: session))
         let named: KeelsonV1.Snapshot? = try command.namedBackup(session)
         func open(at moment: Moment?) throws -> OpenedBackup {
-            try options.open(place, cluster: named?.cluster ?? own?.items.first?.cluster, keys: keys, at: moment)
+            try options.open(
+                place, cluster: named?.cluster ?? own?.items.first?.cluster, keys: keys, at: moment)
         }
         let moment: Moment? = try (named.map { "r\($0.revision)" } ?? command.to).map {
             try HistoryRequests.moment($0, flag: "to")
@@ -109,22 +126,32 @@ struct FileRestore {
         guard let identity = object.flatMap({ ClaimIdentity(PersistentVolumeClaim($0)) }) else {
             throw CommandFailure(
                 "the backups have no claim \(session.namespace)/\(claim.name)"
-                    + (moment == nil ? ". If it was deleted, give --to with a moment before that" : " at that moment"))
+                    + (moment == nil
+                        ? ". If it was deleted, give --to with a moment before that"
+                        : " at that moment"))
         }
         var exact: VolumeBackup?
         if let snapshot = named.flatMap({ SnapshotName($0.file) }),
             let record = try openBackupStore(place).record(of: snapshot, keys: keys)
         {
-            exact = record.claims.first { $0.uid == identity.uid && $0.missing == nil }?.backup.flatMap(VolumeBackup.init(name:))
-            guard exact != nil else { throw CommandFailure("the backup \(command.to ?? "") has no data of that claim") }
+            exact = record.claims.first { $0.uid == identity.uid && $0.missing == nil }?.backup
+                .flatMap(VolumeBackup.init(name:))
+            guard exact != nil else {
+                throw CommandFailure("the backup \(command.to ?? "") has no data of that claim")
+            }
         }
-        let seconds: Int64? = exact?.seconds ?? moment.map { _ in (milliseconds ?? opened.state.milliseconds) / 1_000 }
+        let seconds: Int64? =
+            exact?.seconds
+            ?? moment.map { _ in (milliseconds ?? opened.state.milliseconds) / 1_000 }
         let location: String = isBucketLocation(place) ? place : URL(filePath: place).path
-        guard let saved = try await SavedVolumes(beside: opened.objects, in: location, keys: keys).find(identity, atOrBefore: seconds),
+        guard
+            let saved = try await SavedVolumes(beside: opened.objects, in: location, keys: keys)
+                .find(identity, atOrBefore: seconds),
             exact == nil || exact?.name == saved.backup.name
         else {
             throw CommandFailure(
-                "claim \(session.namespace)/\(claim.name) has no backup of that moment: see keelson volume list \(claim.name) -n \(session.namespace)")
+                "claim \(session.namespace)/\(claim.name) has no backup of that moment: see keelson volume list \(claim.name) -n \(session.namespace)"
+            )
         }
         return saved
     }
@@ -133,8 +160,10 @@ struct FileRestore {
         Standard.complain("These files are in \(backup.summary):")
         let rows: [[String]] = entries.map { entry in
             [
-                Timestamp.seconds(entry.modified).map { Timestamp.text(seconds: $0) } ?? entry.modified,
-                entry.type == "file" ? VolumeKeys.size(entry.bytes) : entry.type, PlainText.line(entry.path),
+                Timestamp.seconds(entry.modified).map { Timestamp.text(seconds: $0) }
+                    ?? entry.modified,
+                entry.type == "file" ? VolumeKeys.size(entry.bytes) : entry.type,
+                PlainText.line(entry.path),
             ]
         }
         Standard.say(PrintedTable(names: ["MODIFIED", "SIZE", "PATH"], rows: rows).lines)

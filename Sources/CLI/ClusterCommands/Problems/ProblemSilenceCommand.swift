@@ -21,7 +21,8 @@ struct ProblemSilenceCommand: ClusterCommand {
             keelson problem silence all --for 30m
             """)
     @Argument(
-        help: "A name from keelson get problems, TYPE/NAME for the problems of that object, or all.")
+        help: "A name from keelson get problems, TYPE/NAME for the problems of that object, or all."
+    )
     var name: String
     @Option(name: .customLong("for"), help: "How long, such as 2h or 7d (default: for good).")
     var duration: String?
@@ -44,9 +45,12 @@ struct ProblemSilenceCommand: ClusterCommand {
             : try RecordedProblems.all(in: session.namespace, session)
                 + RecordedProblems.visible(in: Problem.systemNamespace, session).filter(
                     \.subject.namespace.isEmpty)
-        let named: [Problem] = (isWide ? all.filter { planned?.covers($0.subject) == true } : problems(among: all, session)).filter {
-            !off || $0.isSilenced(at: now)
-        }
+        let named: [Problem] =
+            (isWide
+            ? all.filter { planned?.covers($0.subject) == true } : problems(among: all, session))
+            .filter {
+                !off || $0.isSilenced(at: now)
+            }
         var hasPlanned: Bool = false
         if let planned, off || end != nil {
             hasPlanned = try save(planned, until: end, isKnown: !named.isEmpty, at: now, session)

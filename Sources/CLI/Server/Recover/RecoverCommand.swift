@@ -16,7 +16,8 @@ internal import SystemdUnits
 /// `keelson recover`.
 struct RecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "recover", abstract: "Make this machine the cluster of a recovery file, or of a location.",
+        commandName: "recover",
+        abstract: "Make this machine the cluster of a recovery file, or of a location.",
         discussion: """
             It restores the cluster's objects, settings, manifests, imported images, models and volumes, under the node name \
             of the server that wrote the file. It does what keelson up --service does if Keelson is installed, and otherwise \
@@ -29,7 +30,10 @@ struct RecoverCommand: ParsableCommand {
             keelson recover cluster.recovery --to before-upgrade -- --api-listen 10.0.0.7:6443
             """)
 
-    @Argument(help: "The file that keelson backup recovery-file has written, or the directory or bucket of the backups.", completion: .file())
+    @Argument(
+        help:
+            "The file that keelson backup recovery-file has written, or the directory or bucket of the backups.",
+        completion: .file())
     var file: String
     @Option(
         help: ArgumentHelp(
@@ -43,7 +47,8 @@ struct RecoverCommand: ParsableCommand {
         help: ArgumentHelp(
             "ID of the cluster, if the location has backups of several.", valueName: "id"))
     var fromCluster: String?
-    @Option(help: ArgumentHelp("With a location, the file with its encryption key.", valueName: "file"))
+    @Option(
+        help: ArgumentHelp("With a location, the file with its encryption key.", valueName: "file"))
     var encryptionKeyFile: String?
     @Flag(
         help:
@@ -140,7 +145,8 @@ struct RecoverCommand: ParsableCommand {
     private func read() throws -> RecoveryFile {
         guard isBucketLocation(file) || HostFiles.isFolder(file) else {
             guard encryptionKeyFile == nil else {
-                throw LifecycleError("a recovery file has its key, so --encryption-key-file needs a location")
+                throw LifecycleError(
+                    "a recovery file has its key, so --encryption-key-file needs a location")
             }
             return try RecoveryFile(reading: file)
         }

@@ -27,7 +27,9 @@ struct FluxReader: Sendable {
     /// Replaces Flux's objects with sets.
     /// - Returns: the releases of its HelmReleases.
     func translate(_ output: inout SourceOutput) async throws -> [ChartSource] {
-        guard var flux = FluxTranslation(extractingFrom: &output, of: checker.set) else { return [] }
+        guard var flux = FluxTranslation(extractingFrom: &output, of: checker.set) else {
+            return []
+        }
         let live: [FluxInput: [String: String]] = try await data(
             of: flux.inputs.filter { flux.data[$0] == nil })
         flux.data.merge(live) { own, _ in own }
@@ -39,9 +41,12 @@ struct FluxReader: Sendable {
         let tree = FileTree(root: sandbox.tree)
         var found: [FluxObject] = []
         for path in try tree.files(
-            in: "", skipping: { FileTree.isHidden($0) || HostFiles.link(sandbox.tree + "/" + $0) != nil })
+            in: "",
+            skipping: { FileTree.isHidden($0) || HostFiles.link(sandbox.tree + "/" + $0) != nil })
         where path.hasSuffix(".yaml") || path.hasSuffix(".yml") {
-            guard try tree.status(path)?.st_size ?? 0 <= SourceLimits.documentBytes else { continue }
+            guard try tree.status(path)?.st_size ?? 0 <= SourceLimits.documentBytes else {
+                continue
+            }
             let text: Bytes = try tree.read(path)
             guard ManifestText.contains(".fluxcd.io/", in: text[...]) else { continue }
             var collector = DocumentCollector()

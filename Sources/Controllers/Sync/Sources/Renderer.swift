@@ -79,7 +79,8 @@ struct Renderer: Sendable {
         let name: String = ".overlay-\(UInt64.random(in: 0...UInt64.max))"
         let directory: String = sandbox.tree + "/" + name
         try HostFiles.makeFolder(directory)
-        try HostFiles.write(kustomization.encoded, at: directory + "/kustomization.yaml", mode: 0o600)
+        try HostFiles.write(
+            kustomization.encoded, at: directory + "/kustomization.yaml", mode: 0o600)
         try HostFiles.write(
             documents.flatMap { Bytes("---\n".utf8) + $0.bytes + [0x0A] },
             at: directory + "/" + FluxOverlay.resourcesFile, mode: 0o600)

@@ -144,9 +144,11 @@ struct SourceReader: Sendable {
         try substitution?.apply(to: &repeated)
         let own: [ChartSource] = try charts(at: paths, &output, served: served)
         // A chart may install Flux, and then Flux acts on its objects.
-        let mayHaveFlux: Bool = !own.isEmpty || served.contains { $0.type.group.hasSuffix(".toolkit.fluxcd.io") }
+        let mayHaveFlux: Bool =
+            !own.isEmpty || served.contains { $0.type.group.hasSuffix(".toolkit.fluxcd.io") }
         let sources: [ChartSource] =
-            mayHaveFlux ? own : try await FluxReader(checker: checker, sandbox: sandbox).translate(&output)
+            mayHaveFlux
+            ? own : try await FluxReader(checker: checker, sandbox: sandbox).translate(&output)
         let digests: [String] = try await runBlocking { try sources.map(digest(of:)) }
         revision.inputs =
             sources.isEmpty
@@ -271,7 +273,8 @@ struct SourceReader: Sendable {
                 downloader.logins[host] = try await secret(chart.secretName)
             } else if !chart.secretName.isEmpty, chart.secretName != set.spec.helm.secretName {
                 throw SyncFailure.invalid(
-                    "the Secret of the chart of \(source.release) must be the set's spec.helm.secretName")
+                    "the Secret of the chart of \(source.release) must be the set's spec.helm.secretName"
+                )
             }
             return try await sandbox.perform(within: SourceLimits.fetchTime) { [downloader] in
                 try downloader.pull(chart)

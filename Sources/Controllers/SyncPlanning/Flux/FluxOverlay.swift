@@ -15,7 +15,9 @@ package struct FluxOverlay: Sendable {
     /// Nil if the Kustomization changes nothing.
     static func json(of object: FluxObject) -> JSON? {
         var result: JSON = .emptyObject
-        for field in SyncV1alpha1.ManifestSetSpec.overlayFields { result[field] = object.spec[field] }
+        for field in SyncV1alpha1.ManifestSetSpec.overlayFields {
+            result[field] = object.spec[field]
+        }
         if !object["postBuild.substituteFrom"].isEmpty {
             result["postBuild"]["namespace"] = .string(object.namespace)
         }
@@ -26,7 +28,9 @@ package struct FluxOverlay: Sendable {
     /// - Parameter path: the set's, from which the components are named.
     package func kustomization(path: String) -> JSON? {
         var result: JSON = .emptyObject
-        for field in ["patches", "images", "namePrefix", "nameSuffix"] { result[field] = json[field] }
+        for field in ["patches", "images", "namePrefix", "nameSuffix"] {
+            result[field] = json[field]
+        }
         result["namespace"] = json["targetNamespace"]
         result["components"] = json["components"].arrayValue.map {
             .array($0.map { .string("../\(path)/\($0.stringValue ?? "")") })
@@ -40,19 +44,24 @@ package struct FluxOverlay: Sendable {
 
     /// What it takes variables from.
     package var inputs: [FluxInput] {
-        references.map { FluxInput($0, in: json["postBuild"]["namespace"].stringValue ?? FluxObject.systemName) }
+        references.map {
+            FluxInput($0, in: json["postBuild"]["namespace"].stringValue ?? FluxObject.systemName)
+        }
     }
 
     private var references: [JSON] { json["postBuild"]["substituteFrom"].arrayValue ?? [] }
 
     /// Nil if nothing is to be substituted.
     /// - Parameter data: that of the `inputs` that exist.
-    package func substitution(_ data: [FluxInput: [String: String]]) throws(SyncFailure) -> Substitution? {
+    package func substitution(_ data: [FluxInput: [String: String]]) throws(SyncFailure)
+        -> Substitution?
+    {
         guard let settings = json["postBuild"] else { return nil }
         var variables: [String: String] = [:]
         for (reference, input) in zip(references, inputs) {
             guard data[input] != nil || reference[bool: "optional"] else {
-                throw SyncFailure(.sourceUnavailable, "\(input.text) has the set's variables, and does not exist")
+                throw SyncFailure(
+                    .sourceUnavailable, "\(input.text) has the set's variables, and does not exist")
             }
             variables.merge(data[input] ?? [:]) { $1 }
         }

@@ -3,7 +3,8 @@ internal import Primitives
 internal import ResourceModel
 
 extension FluxTranslation {
-    func chart(of release: FluxObject, warnings: inout [String]) throws(SyncFailure) -> ChartSource {
+    func chart(of release: FluxObject, warnings: inout [String]) throws(SyncFailure) -> ChartSource
+    {
         warnings += try release.check(
             read: [
                 "chart", "chartRef", "releaseName", "targetNamespace", "values", "valuesFrom",
@@ -13,7 +14,9 @@ extension FluxTranslation {
             // A set retries and rolls back by its own rules.
             warnings += (release.spec[step].objectValue?.members ?? []).map(\.name).filter {
                 !["createNamespace", "remediation", "strategy"].contains($0)
-            }.map { "\(release.origin): spec.\(step).\($0) of HelmRelease \(release.name) is not honoured" }
+            }.map {
+                "\(release.origin): spec.\(step).\($0) of HelmRelease \(release.name) is not honoured"
+            }
         }
         let target: String = release["targetNamespace"]
         let name: String =
@@ -30,7 +33,8 @@ extension FluxTranslation {
         chart.values = try values(of: release)
         for file in release.spec.value(at: "chart.spec.valuesFiles").arrayValue ?? [] {
             guard case .path = chart.place else {
-                throw release.refusal("has valuesFiles inside a packaged chart. Put them into spec.values")
+                throw release.refusal(
+                    "has valuesFiles inside a packaged chart. Put them into spec.values")
             }
             chart.valuesFiles.append(try localPath(file.stringValue ?? "", of: release))
         }
@@ -54,7 +58,10 @@ extension FluxTranslation {
             throw release.refusal("names \(kind) \(name), which the repository does not declare")
         }
         warnings += try found.check(
-            read: ["url", "type", "ref", "interval", "timeout", "layerSelector", "insecure", "secretRef"],
+            read: [
+                "url", "type", "ref", "interval", "timeout", "layerSelector", "insecure",
+                "secretRef",
+            ],
             refused: ["verify"])
         let digest: String = found["ref.digest"]
         var chart: RemoteChart =
@@ -87,17 +94,20 @@ extension FluxTranslation {
             let key: String = reference["valuesKey"].stringValue ?? "values.yaml"
             guard let text = data[input]?[key] else {
                 if data[input] == nil, reference[bool: "optional"] { continue }
-                throw release.refusal("takes values from the key \(key) of \(input.text), which does not exist")
+                throw release.refusal(
+                    "takes values from the key \(key) of \(input.text), which does not exist")
             }
             let target: String = reference[string: "targetPath"]
             guard !target.contains(where: { "[\\".contains($0) }) else {
-                throw release.refusal("has the targetPath \(target), and a set supports only names between dots")
+                throw release.refusal(
+                    "has the targetPath \(target), and a set supports only names between dots")
             }
             if target.isEmpty {
                 documents.append(text)
             } else {
                 singles.append(
-                    target.split(separator: ".").reversed().reduce(Substitution.scalar(text)) { value, name in
+                    target.split(separator: ".").reversed().reduce(Substitution.scalar(text)) {
+                        value, name in
                         var object: JSON = .emptyObject
                         object[String(name)] = value
                         return object

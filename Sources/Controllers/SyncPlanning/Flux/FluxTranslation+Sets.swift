@@ -5,8 +5,11 @@ internal import ResourceModel
 
 extension FluxTranslation {
     /// Nil for the Kustomization with which Flux follows the set's own path.
-    func childSet(of object: FluxObject, warnings: inout [String]) throws(SyncFailure) -> ManifestSet? {
-        let (git, path): (SyncV1alpha1.GitSource, String) = try location(of: object, warnings: &warnings)
+    func childSet(of object: FluxObject, warnings: inout [String]) throws(SyncFailure)
+        -> ManifestSet?
+    {
+        let (git, path): (SyncV1alpha1.GitSource, String) = try location(
+            of: object, warnings: &warnings)
         if git.json == set.spec.git.json, path == (try localPath(set.spec.path, of: object)) {
             return nil
         }
@@ -16,10 +19,12 @@ extension FluxTranslation {
                 "healthChecks", "dependsOn", "decryption", "suspend", "serviceAccountName",
             ]), refused: ["kubeConfig"])
         var child = ManifestSet([
-            "apiVersion": .string("\(ManifestSet.groupVersionKind.groupVersion)"), "kind": "ManifestSet",
+            "apiVersion": .string("\(ManifestSet.groupVersionKind.groupVersion)"),
+            "kind": "ManifestSet",
         ])
         child.metadata.name = [
-            set.name, object.namespace == FluxObject.systemName ? "" : object.namespace, object.name,
+            set.name, object.namespace == FluxObject.systemName ? "" : object.namespace,
+            object.name,
         ].filter { !$0.isEmpty }.joined(separator: "-")
         child.metadata.annotations["argocd.argoproj.io/sync-wave"] = String(
             try depth(of: object, below: [], warnings: &warnings))
@@ -33,12 +38,16 @@ extension FluxTranslation {
         child.spec = SyncV1alpha1.ManifestSetSpec(spec)
         if !git.url.isEmpty { (child.spec.git, child.spec.json["manifestsDirectory"]) = (git, nil) }
         if !path.isEmpty { child.spec.path = path }
-        if !set.spec.helm.secretName.isEmpty { child.spec.helm.secretName = set.spec.helm.secretName }
+        if !set.spec.helm.secretName.isEmpty {
+            child.spec.helm.secretName = set.spec.helm.secretName
+        }
         if !object["serviceAccountName"].isEmpty {
             child.spec.serviceAccount.namespace = object.namespace
             child.spec.serviceAccount.name = object["serviceAccountName"]
         }
-        if PolicyDuration.milliseconds(object["timeout"]) != nil { child.spec.timeout = object["timeout"] }
+        if PolicyDuration.milliseconds(object["timeout"]) != nil {
+            child.spec.timeout = object["timeout"]
+        }
         if object["prune"] != "true" { child.spec.prune = "Never" }
         if object["suspend"] == "true" { child.spec.suspend = true }
         child.spec.overlay = FluxOverlay.json(of: object)
@@ -46,28 +55,38 @@ extension FluxTranslation {
     }
 
     /// How many Kustomizations must be Ready one after another before this one.
-    private func depth(of object: FluxObject, below: [String], warnings: inout [String]) throws(SyncFailure) -> Int {
+    private func depth(of object: FluxObject, below: [String], warnings: inout [String])
+        throws(SyncFailure) -> Int
+    {
         let id: String = object.namespace + "/" + object.name
         guard !below.contains(id) else { throw object.refusal("depends on itself") }
         var result: Int = 0
         for reference in object.spec[items: "dependsOn"] {
             let name: String = reference[string: "name"]
             let namespace: String = reference["namespace"].stringValue ?? object.namespace
-            if let needed = objects.first(where: { $0.kind == object.kind && $0.name == name && $0.namespace == namespace }) {
-                result = max(result, 1 + (try depth(of: needed, below: below + [id], warnings: &warnings)))
+            if let needed = objects.first(where: {
+                $0.kind == object.kind && $0.name == name && $0.namespace == namespace
+            }) {
+                result = max(
+                    result, 1 + (try depth(of: needed, below: below + [id], warnings: &warnings)))
             } else if below.isEmpty {
                 warnings.append(
-                    "\(object.origin): Kustomization \(object.name) does not wait for \(name), which is not in this set")
+                    "\(object.origin): Kustomization \(object.name) does not wait for \(name), which is not in this set"
+                )
             }
         }
         return result
     }
 
-    private func location(of object: FluxObject, warnings: inout [String]) throws(SyncFailure) -> (SyncV1alpha1.GitSource, String) {
+    private func location(of object: FluxObject, warnings: inout [String]) throws(SyncFailure) -> (
+        SyncV1alpha1.GitSource, String
+    ) {
         let (kind, name): (String, String) = (object["sourceRef.kind"], object["sourceRef.name"])
         let found: FluxObject? = try source(at: "sourceRef", of: object)
         let path: String = try localPath(object["path"], of: object)
-        if kind == "GitRepository", isOwnRepository(named: name, found) { return (set.spec.git, path) }
+        if kind == "GitRepository", isOwnRepository(named: name, found) {
+            return (set.spec.git, path)
+        }
         guard ["GitRepository", "ExternalArtifact"].contains(kind) else {
             throw object.refusal("needs a GitRepository as its source")
         }
@@ -75,9 +94,14 @@ extension FluxTranslation {
             throw object.refusal("names \(kind) \(name), which the repository does not declare")
         }
         if kind == "ExternalArtifact" {
-            return (set.spec.git, try localPath(try root(ofArtifact: name, of: found) + "/" + path, of: object))
+            return (
+                set.spec.git,
+                try localPath(try root(ofArtifact: name, of: found) + "/" + path, of: object)
+            )
         }
-        warnings += try found.check(read: ["url", "ref", "interval", "timeout", "secretRef", "recurseSubmodules"], refused: ["verify", "include"])
+        warnings += try found.check(
+            read: ["url", "ref", "interval", "timeout", "secretRef", "recurseSubmodules"],
+            refused: ["verify", "include"])
         guard (found["ref.semver"] + found["ref.name"]).isEmpty else {
             throw found.refusal("needs a branch, a tag or a commit in spec.ref")
         }
@@ -87,18 +111,23 @@ extension FluxTranslation {
             git.json[field] = .string(found["ref." + field])
         }
         if !found["secretRef.name"].isEmpty {
-            git.secretName = found["url"] == set.spec.git.url ? set.spec.git.secretName : found["secretRef.name"]
+            git.secretName =
+                found["url"] == set.spec.git.url ? set.spec.git.secretName : found["secretRef.name"]
         }
         return (git, path)
     }
 
     /// The directory of the set's repository of which an ArtifactGenerator copies parts, each to its own place.
-    private func root(ofArtifact name: String, of generator: FluxObject) throws(SyncFailure) -> String {
+    private func root(ofArtifact name: String, of generator: FluxObject) throws(SyncFailure)
+        -> String
+    {
         let aliases: [String] = generator.spec[items: "sources"].filter {
             $0[string: "kind"] == "GitRepository" && $0[string: "name"] == FluxObject.systemName
         }.map { "@" + $0[string: "alias"] }
-        let copies: [JSON] = generator.spec[items: "artifacts"].filter { $0[string: "name"] == name }
-            .flatMap { $0[items: "copy"] }
+        let copies: [JSON] = generator.spec[items: "artifacts"].filter {
+            $0[string: "name"] == name
+        }
+        .flatMap { $0[items: "copy"] }
         let roots: [String?] = copies.map { copy in
             let from: [String] = BytePath(copy[string: "from"]).components
             let to: [String] = Array(BytePath(copy[string: "to"]).components.dropFirst()) + ["**"]
@@ -109,7 +138,8 @@ extension FluxTranslation {
         }
         guard Set(roots).count == 1, let root = roots[0] else {
             throw generator.refusal(
-                "rearranges files for \(name). Point the Kustomization at a path of a GitRepository")
+                "rearranges files for \(name). Point the Kustomization at a path of a GitRepository"
+            )
         }
         return root
     }

@@ -20,7 +20,9 @@ package struct FluxTranslation: Sendable {
     package init?(extractingFrom output: inout SourceOutput, of set: ManifestSet) {
         let found: [FluxObject?] = output.documents.map(FluxObject.init)
         guard found.contains(where: { $0 != nil }),
-            !MemberKind.defined(among: output).contains(where: { $0.type.group.hasSuffix(".fluxcd.io") })
+            !MemberKind.defined(among: output).contains(where: {
+                $0.type.group.hasSuffix(".fluxcd.io")
+            })
         else { return nil }
         self.set = set
         objects = found.compactMap { $0 }.map { given in
@@ -86,7 +88,8 @@ package struct FluxTranslation: Sendable {
         let others: [FluxObject] = otherSources.filter(isMeant)
         if let rival = others.first(where: { $0.spec != others[0].spec }) {
             throw owner.refusal(
-                "names \(kind) \(name), which \(others[0].origin) and \(rival.origin) declare differently")
+                "names \(kind) \(name), which \(others[0].origin) and \(rival.origin) declare differently"
+            )
         }
         return others.first
     }
@@ -94,13 +97,18 @@ package struct FluxTranslation: Sendable {
     /// Whether a GitRepository, which may be undeclared, stands for the set's own source.
     func isOwnRepository(named name: String, _ repository: FluxObject?) -> Bool {
         name == FluxObject.systemName
-            || repository.map { $0["url"] == set.spec.git.url && $0["ref.branch"] == set.spec.git.branch && $0["ref.tag"] == set.spec.git.tag && $0["ref.commit"] == set.spec.git.commit } == true
+            || repository.map {
+                $0["url"] == set.spec.git.url && $0["ref.branch"] == set.spec.git.branch
+                    && $0["ref.tag"] == set.spec.git.tag && $0["ref.commit"] == set.spec.git.commit
+            } == true
     }
 
     /// A path from the root of a repository.
     func localPath(_ text: String, of owner: FluxObject) throws(SyncFailure) -> String {
         let parts: [String] = BytePath(text).components.filter { $0 != "." }
-        guard !parts.contains("..") else { throw owner.refusal("names \(text), outside its source") }
+        guard !parts.contains("..") else {
+            throw owner.refusal("names \(text), outside its source")
+        }
         return parts.joined(separator: "/")
     }
 }

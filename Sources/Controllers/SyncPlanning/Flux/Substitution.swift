@@ -37,7 +37,9 @@ package struct Substitution: Sendable {
         return (isTyped ? try? JSON(parsing: Bytes(text.utf8)) : nil) ?? .string(text)
     }
 
-    private func expand(_ json: JSON, isText: Bool, _ unset: inout Set<String>) throws(SyncFailure) -> JSON {
+    private func expand(_ json: JSON, isText: Bool, _ unset: inout Set<String>) throws(SyncFailure)
+        -> JSON
+    {
         if let text = json.stringValue {
             let result: String = try expand(text, &unset)
             guard result != text else { return json }
@@ -56,7 +58,8 @@ package struct Substitution: Sendable {
         var result: JSON = .emptyObject
         for member in members {
             let name: String = try expand(member.name, &unset)
-            result[name] = try expand(member.value, isText: isText || Self.textFields.contains(name), &unset)
+            result[name] = try expand(
+                member.value, isText: isText || Self.textFields.contains(name), &unset)
         }
         return result
     }
@@ -76,19 +79,26 @@ package struct Substitution: Sendable {
         return result + text[position...]
     }
 
-    private func value(of name: String, _ operation: String, _ unset: inout Set<String>) throws(SyncFailure) -> String {
+    private func value(of name: String, _ operation: String, _ unset: inout Set<String>)
+        throws(SyncFailure) -> String
+    {
         let value: String = variables[name] ?? ""
         if let fallback = operation.wholeMatch(of: #/(?s)(?::=|:-|=)(.*)/#), !name.isEmpty {
             return value.isEmpty ? try expand(String(fallback.1), &unset) : value
         }
         if variables[name] == nil { unset.insert(name) }
         if operation.isEmpty, !name.isEmpty { return value }
-        if let part = operation.wholeMatch(of: #/:(\d{1,9})(?::(\d{1,9}))?/#), let start = Int(part.1) {
+        if let part = operation.wholeMatch(of: #/:(\d{1,9})(?::(\d{1,9}))?/#),
+            let start = Int(part.1)
+        {
             return String(value.dropFirst(start).prefix(part.2.flatMap { Int($0) } ?? .max))
         }
         if let change = operation.wholeMatch(of: #/(\/\/?)([^\/#%][^\/]*)\/(.*)/#) {
-            return value.replacing(change.2, with: change.3, maxReplacements: change.1 == "/" ? 1 : .max)
+            return value.replacing(
+                change.2, with: change.3, maxReplacements: change.1 == "/" ? 1 : .max)
         }
-        throw .invalid("${\(name)\(operation)} is no substitution that a set knows. To keep the text, begin it with $$")
+        throw .invalid(
+            "${\(name)\(operation)} is no substitution that a set knows. To keep the text, begin it with $$"
+        )
     }
 }

@@ -69,7 +69,8 @@ package enum MemberHealth: Equatable, Sendable {
                 ManifestSet(json).spec.suspend
                 ? .ready(hasPods: false)
                 : !Self.isAnswered(json)
-                    ? .held("\(id) has not started") : ready.obstacle.map(MemberHealth.held) ?? ready
+                    ? .held("\(id) has not started")
+                    : ready.obstacle.map(MemberHealth.held) ?? ready
         case MemberID.definitionKind: self = Self.condition("Established", of: json)
         default: return nil
         }

@@ -83,7 +83,10 @@ package struct ChartSource: Sendable {
     }
 
     /// - Parameter line: where the object stands that declares it.
-    init(_ place: Place, release: String, namespace: String, declaredBy object: String, at line: String) {
+    init(
+        _ place: Place, release: String, namespace: String, declaredBy object: String,
+        at line: String
+    ) {
         origin = "output of " + object
         file = Self.file(of: line)
         (self.place, self.release, self.namespace) = (place, release, namespace)

@@ -206,12 +206,14 @@ extension ContainerFactory {
             } catch {
                 // As with the kubelet, a pod does not wait for the source of a volume that it does not mount.
                 guard name == InClusterAccess.volumeName || isMounted(name) else { continue }
-                guard !isRefresh, volume.configMap != nil || volume.secret != nil || volume.projected != nil
+                guard !isRefresh,
+                    volume.configMap != nil || volume.secret != nil || volume.projected != nil
                 else { throw error }
                 // Programs such as Airflow's executor give a pod up on any other waiting reason.
                 throw PodFailure.delay(
                     reason: "FailedMount",
-                    message: "MountVolume.SetUp failed for volume \(GoText.quoted(name)) : \(error)",
+                    message:
+                        "MountVolume.SetUp failed for volume \(GoText.quoted(name)) : \(error)",
                     milliseconds: PodStateMachine.retryInterval.milliseconds)
             }
             if case .host(let path, let type) = content {
