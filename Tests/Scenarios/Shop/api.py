@@ -24,7 +24,7 @@ def digest(path):
 
 
 def advice():
-    request = {"inputs": [{"name": "x", "shape": [1, 2], "datatype": "FP32", "data": [[1.4, 0.2]]}]}
+    request = {"inputs": [{"name": "petals", "shape": [1, 2], "datatype": "FP64", "data": [1.4, 0.2]}]}
     with urllib.request.urlopen(os.environ["MODEL_URL"], json.dumps(request).encode(), timeout=10) as response:
         return json.load(response)["outputs"][0]["data"]
 
