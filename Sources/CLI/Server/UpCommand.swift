@@ -179,8 +179,9 @@ struct UpCommand: ParsableCommand {
         // Without a current context, commands go to the installed server. They must not move to this cluster.
         let isInstalled: Bool =
             HostFiles.status(LocalStore.packagedDirectory + "/kubeconfig") != nil
-        UserKubeconfig.announce(
+        for line in UserKubeconfig.add(
             directory, as: named?.name ?? "keelson-" + own, maySelect: !isInstalled)
+        { print(line) }
     }
 
     private static func obstacle(_ directory: DataDirectory) -> String? {

@@ -49,7 +49,8 @@ package enum SystemdUnit: String, CaseIterable, Sendable {
         let cause: String? =
             state.phase == .failing && ending.isEmpty ? ServerLog.fatalReason(in: lines) : nil
         let text: String =
-            cause.map { $0 + ". " } ?? lines.last.map { "its log ends with: \($0). " } ?? ""
+            cause.map { $0 + ". " } ?? lines.last.map { "its log ends with: \($0). " }
+            ?? "its log is empty or not readable. "
         return ending + text + "See: sudo journalctl -u \(name)"
     }
 }

@@ -41,8 +41,21 @@ struct CompletionCommand: ParsableCommand {
         case .zsh:
             return script.replacing(#"command_name="${words[1]}""#, with: #"command_name="${${aliases[${words[1]}]:-${words[1]}}%% *}""#)
         default:
-            return script.replacing(#"$tokens[..$index] \'\' "#, with: "$tokens[..$index] '' ").replacing("(__keelson_tokens -tC)", with: #"(string length -- "$(commandline -ct)")"#)
+            return script.replacing(#"$tokens[..$index] \'\' "#, with: "$tokens[..$index] '' ")
+                .replacing("(__keelson_tokens -tC)", with: #"(string length -- "$(commandline -ct)")"#)
+                .split(separator: "\n", omittingEmptySubsequences: false).map(withCommandCondition)
+                .joined(separator: "\n")
         }
+    }
+
+    /// fish evaluates each distinct condition once, and each of these parses the line. A first condition that
+    /// all flags of a command share spares it the thousands of other commands' flags.
+    private static func withCommandCondition(_ line: Substring) -> String {
+        let start: String = "complete -c 'keelson' "
+        guard line.hasPrefix(start + "-n "), let command = line.split(separator: "\"", maxSplits: 2).dropFirst().first
+        else { return String(line) }
+        let condition: String = "-n '__keelson_should_offer_completions_for_flags_or_options \"\(command)\"' "
+        return start + condition + String(line.dropFirst(start.count))
     }
 
     private static func failure(_ message: String) -> ExitCode {

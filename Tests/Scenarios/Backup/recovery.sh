@@ -16,7 +16,7 @@ new_machine() {
         sed 's|@BINDIR@|/usr/local/bin|' "$file" | must inside "$name" tee "/etc/systemd/system/${file##*/}"
     done
     must inside "$name" tee /etc/default/keelson-server <<< $'ETCD_ELECTION_TIMEOUT=3000\nETCD_WAL_SEGMENT_BYTES=4194304'
-    must inside "$name" systemctl daemon-reload
+    must inside "$name" sh -c 'systemctl daemon-reload && systemctl start systemd-journald'
 }
 for n in 1 2 3 4; do new_machine $n; done
 bucket "${2:-}"
@@ -33,7 +33,7 @@ follow() {
         text=$(sed -e "s|10\.0\.0\.|10.9.0.|g; s|s3://backups/|s3://bucket/|g" \
             -e "s|https://s3.example.org|$ENDPOINT|; s|=KEY-ID|=test|; s|=SECRET-KEY|=secret|; s|2026-01-31T12:00:00Z|$MOMENT|" \
             -e "s|K1\.…|$(grep -s "^sudo keelson up --service $role" "$T/tokens" | grep -o 'K1\.[^ ]*')|" "$T/block$block")
-        inside "$name" bash -ec "$text" > "$T/followed" 2>&1 || fail "on $name: $text"$'\n'"$(cat "$T/followed")"
+        inside "$name" timeout "$PATIENCE" bash -ec "$text" > "$T/followed" 2>&1 || fail "on $name: $text"$'\n'"$(cat "$T/followed")"
         ! grep -q 'token create' <<< "$text" || cp "$T/followed" "$T/tokens"
     done
 }

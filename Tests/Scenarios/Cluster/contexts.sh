@@ -41,6 +41,7 @@ must fails_with "refused.*kubeconfig $DATA/kubeconfig, context keelson" k get na
 must k down
 must reaches of-test k
 must not grep keelson-local .kube/config
+must says 'The store does not run' k server --data-dir "$DATA" --check
 
 step "a context follows its cluster to a new port"
 cp .kube/config copy

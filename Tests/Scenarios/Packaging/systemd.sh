@@ -12,7 +12,8 @@ quickstart=/usr/share/doc/keelson/manifests/quickstart
 
 step "install and start"
 must inside tee /tmp/keelson.deb < "$T"/package/keelson_*.deb
-must inside dpkg --install /tmp/keelson.deb
+must says 'up --service' inside dpkg --install /tmp/keelson.deb
+must inside systemctl start systemd-journald
 must fails_with 'needs root' as_user keelson up --service
 must fails_with 'nothing was changed' inside keelson up --service --api-lisen 0.0.0.0:6443
 must says 'node .* is ready' inside keelson up --service

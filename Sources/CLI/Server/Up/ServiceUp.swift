@@ -24,11 +24,11 @@ enum ServiceUp {
                     + "keelson down --service \(other.rawValue) --purge")
         }
         let (command, isStarted): ([String], Bool) = try ServiceLauncher(unit).start(request)
-        print(
+        Standard.say(
             "\(unit.name) is \(isStarted ? "" : "already ")running as a systemd service, and starts at boot"
         )
-        print("settings:   \(unit.settingsFile)")
-        print("log:        journalctl -u \(unit.name)")
+        Standard.say("settings:   \(unit.settingsFile)")
+        Standard.say("log:        journalctl -u \(unit.name)")
         guard unit != .store else { return }
         var flags: [String] = try arguments(in: command, of: unit)
         let directory: String = try dataDirectory(in: command, of: unit).path
@@ -64,7 +64,8 @@ enum ServiceUp {
         let host: Substring = (HostFiles.text("/proc/sys/kernel/hostname") ?? "server").prefix {
             !"\n.".contains($0)
         }
-        UserKubeconfig.announce(directory, as: "keelson-" + host.lowercased(), maySelect: true)
+        Standard.say(
+            UserKubeconfig.add(directory, as: "keelson-" + host.lowercased(), maySelect: true))
     }
 
     /// With those of the configuration file.
@@ -87,9 +88,10 @@ enum ServiceUp {
                 let ready: CoreV1.NodeCondition? = node.status.conditions.first {
                     $0.type == "Ready"
                 }
-                if ready?.status == "True" { return print("node \(node.name) is ready") }
+                if ready?.status == "True" { return Standard.say("node \(node.name) is ready") }
                 guard needsReady else {
-                    return print("node \(node.name) has registered, and waits for a pod network")
+                    return Standard.say(
+                        "node \(node.name) has registered, and waits for a pod network")
                 }
                 reason = ready?.message ?? reason
             } catch {

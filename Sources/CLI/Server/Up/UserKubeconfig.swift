@@ -49,16 +49,18 @@ struct UserKubeconfig {
             directory: directory.path, machine: AddedContext.machine(Kubeconfig.read))
     }
 
-    /// Adds the context and says so. The cluster runs all the same, so a failure is a warning.
+    /// Adds the context. The cluster runs all the same, so a failure is a warning.
     /// - Parameter maySelect: whether it becomes the current context if there is none.
-    static func announce(_ directory: DataDirectory, as name: String, maySelect: Bool) {
+    /// - Returns: the lines that tell the user of it.
+    static func add(_ directory: DataDirectory, as name: String, maySelect: Bool) -> [String] {
         do {
-            guard let line = try UserKubeconfig(for: directory)?.add(as: name, maySelect: maySelect)
-            else { return }
-            print("context:    \(line)")
+            let line: String? = try UserKubeconfig(for: directory)?.add(
+                as: name, maySelect: maySelect)
+            return line.map { ["context:    " + $0] } ?? []
         } catch {
             StandardStream.error.offer(
                 "warning: no context was added to your kubeconfig: \(error)\n")
+            return []
         }
     }
 

@@ -44,7 +44,9 @@ package enum StartCheck {
     private static func checkContents(of store: RemoteClient, _ settings: ServerSettings)
         async throws -> Bool
     {
-        guard let records: [String: JSON] = try? await store.records(RecordKey.network) else {
+        guard await responds(store),
+            let records: [String: JSON] = try? await store.records(RecordKey.network)
+        else {
             return false
         }
         try await UpgradeController.checkFormat(of: store)
@@ -62,6 +64,15 @@ package enum StartCheck {
             _ = try settings.api.network.resolve(stored: stored)
         }
         return true
+    }
+
+    /// The other reads wait for a store that is away. A busy one gets a few attempts.
+    private static func responds(_ store: RemoteClient) async -> Bool {
+        let request = RangeRequest(KeyRange(key: Array(RecordKey.network.utf8), end: []))
+        for _ in 0..<3 {
+            if (try? await store.range(request, isSerializable: true)) != nil { return true }
+        }
+        return false
     }
 
     package static func run(_ settings: AgentSettings) throws {

@@ -21,7 +21,7 @@ package struct LinuxHost: HostEnvironment {
     /// Call it before there is any other thread: threads inherit the signal mask.
     package init(commit: String = "") { self.commit = commit }
 
-    package var isUnitDisabled: Bool { PackagedUnit(of: getpid())?.isDisabled() == true }
+    package var isUnitDisabled: Bool { PackagedUnit(of: getpid())?.isDisabled == true }
 
     package func nextSignal() async throws -> String { try await signals.next() }
 

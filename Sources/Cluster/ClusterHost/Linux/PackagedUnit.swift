@@ -24,16 +24,15 @@ package enum PackagedUnit: String, CaseIterable, Sendable {
     private var file: String { "keelson-\(rawValue).service" }
 
     /// Whether it can be enabled and is not. A unit without `[Install]` is started by another one.
-    func isDisabled(root: String = "") -> Bool {
-        let directories: [String] = Self.directories.map { root + $0 }
-        let isWanted: Bool = directories.contains { directory in
+    var isDisabled: Bool {
+        let isWanted: Bool = Self.directories.contains { directory in
             HostFiles.names(in: directory).contains { name in
                 [".wants", ".requires"].contains(where: name.hasSuffix)
                     && HostFiles.names(in: directory + "/" + name).contains(file)
             }
         }
         guard !isWanted else { return false }
-        let text: String? = directories.compactMap { HostFiles.text($0 + "/" + file) }.first
+        let text: String? = Self.directories.compactMap { HostFiles.text($0 + "/" + file) }.first
         return text?.split(separator: "\n").contains("[Install]") == true
     }
 }
