@@ -51,3 +51,14 @@ views: unit-deps ## Regenerates the typed views from the schemas
 SCREENSHOT ?= docs/dashboard.png
 screenshot: tools $(if $(KEELSON),,keelson) ## Retakes the dashboard's picture; as root (SCREENSHOT=DIRECTORY/ takes all pages)
 	$(DASHBOARD) screenshots '$(SCREENSHOT)'
+
+MODULE_MAPS = $(wildcard Sources/*/C*/module.modulemap Sources/*/C*/include/module.modulemap $(TESTED)/C*.build/module.modulemap $\
+	$(SCRATCH)/checkouts/*/Sources/*/include/module.modulemap)
+library-docs: unit-deps ## Writes the operator library's DocC archive to .build/KeelsonOperator.doccarchive
+	@$(call build_only,KeelsonOperator)
+	@rm -rf .build/symbols && mkdir -p .build/symbols
+	@swift-symbolgraph-extract -module-name KeelsonOperator -experimental-allowed-reexported-modules=Operators \
+	    -I $(TESTED)/Modules -target $$(uname -m)-unknown-linux-gnu -output-dir .build/symbols \
+	    $(addprefix -Xcc -fmodule-map-file=,$(abspath $(MODULE_MAPS)))
+	@docc convert Sources/Controllers/KeelsonOperator/KeelsonOperator.docc --additional-symbol-graph-dir .build/symbols \
+	    --output-path .build/KeelsonOperator.doccarchive

@@ -1,4 +1,4 @@
-"""Speaks the older WebSocket protocols of exec and logs to the pod `web`, through kubectl proxy."""
+"""Speaks the WebSocket protocols of exec, logs and watches about the pod `web`, through kubectl proxy."""
 
 import base64
 import json
@@ -40,3 +40,11 @@ try:
     raise AssertionError("a log that does not exist was served")
 except websocket.WebSocketBadStatusException as refusal:
     assert refusal.status_code == 400, refusal
+
+# Java's fabric8 watches this way. Each event is one text message.
+watch = websocket.create_connection(POD.removesuffix("/web/") + "?watch=true&timeoutSeconds=1&fieldSelector=metadata.name%3Dweb")
+kind, data = watch.recv_data()
+event = json.loads(data)
+assert (kind, event["type"], event["object"]["metadata"]["name"]) == (websocket.ABNF.OPCODE_TEXT, "ADDED", "web"), data
+while watch.recv_data()[0] != websocket.ABNF.OPCODE_CLOSE:
+    pass

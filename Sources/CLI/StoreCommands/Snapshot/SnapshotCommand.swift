@@ -12,6 +12,8 @@ package struct SnapshotCommand: ParsableCommand {
     /// How the command is called.
     package static let configuration = CommandConfiguration(
         commandName: "snapshot", abstract: "Save, inspect and restore the files of a store.",
+        discussion:
+            "A snapshot holds the store's keys, and no volumes, images or models. To back up a cluster with those, run: keelson backup now",
         subcommands: [
             SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotVerifyCommand.self,
             SnapshotListCommand.self, SnapshotPruneCommand.self, SnapshotDiffCommand.self,
