@@ -35,6 +35,14 @@ must k down --purge
 must says 'drill passed' k backup verify --recovery-file "$T/cluster.recovery" --test-restore
 must fails_with 'is not a recovery file' k backup verify --recovery-file /etc/passwd
 
+step "a rehearsal has the data, and writes nothing to the location"
+find "$BACKUPS" -type f -printf '%p %s %T@\n' | sort > "$T/before"
+must fails_with 'needs an empty --data-dir' k recover "$T/cluster.recovery" --rehearse
+must says '^Running: 1 pod' k recover "$T/cluster.recovery" --rehearse --data-dir "$T/rehearsal"
+must says '^tuesday$' k exec --kubeconfig "$T/rehearsal/kubeconfig" -n shop app-0 -- cat /run/data/rows
+must k down --purge --data-dir "$T/rehearsal"
+must diff "$T/before" <(find "$BACKUPS" -type f -printf '%p %s %T@\n' | sort)
+
 step "a new cluster names the earlier backups, and its command brings them back"
 rm -rf --one-file-system "$DATA"
 must says 'this is a new, empty cluster' k up --runtime process

@@ -27,6 +27,7 @@ struct RecoverCommand: ParsableCommand {
 
             keelson backup recovery-file cluster.recovery
             keelson recover cluster.recovery
+            keelson recover cluster.recovery --rehearse --data-dir rehearsal
             keelson recover cluster.recovery --to before-upgrade -- --api-listen 10.0.0.7:6443
             """)
 
@@ -56,6 +57,8 @@ struct RecoverCommand: ParsableCommand {
     ) var alone: Bool = false
     @Flag(help: "Replace a store that this machine has. It is kept beside the new one.")
     var replace: Bool = false
+    @Flag(help: "Start a copy with its own credentials, which writes nothing to the location and reaches no other machine.")
+    var rehearse: Bool = false
     @Option(
         name: .customLong("data-dir"),
         help: ArgumentHelp("Start as keelson up does, with this data directory.", valueName: "dir"))
@@ -81,6 +84,9 @@ struct RecoverCommand: ParsableCommand {
     private func recover() throws {
         let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let recovery: RecoveryFile = try read()
+        guard !rehearse || dataDirectory != nil && !replace && !alone else {
+            throw LifecycleError("--rehearse needs an empty --data-dir, and neither --replace nor --alone")
+        }
         // An age would mean a later moment in a command that the report prints.
         let age: Duration? = to.flatMap { try? ShortDuration.parse($0, flag: "to") }
         let moment: String? =
@@ -91,7 +97,7 @@ struct RecoverCommand: ParsableCommand {
         let place = RecoveredDirectory(directory.path)
         let hasStore: Bool = HostFiles.status(directory.path + "/member/identity") != nil
         if hasStore, !replace {
-            guard place.isRecovered, to == nil, from == nil, fromCluster == nil, flags.isEmpty
+            guard place.isRecovered, !rehearse, to == nil, from == nil, fromCluster == nil, flags.isEmpty
             else {
                 throw LifecycleError(
                     "\(directory.path) has a store already, so nothing was changed. To replace it, add --replace"
@@ -105,7 +111,7 @@ struct RecoverCommand: ParsableCommand {
             do {
                 try place.prepare(
                     recovery, location: from ?? recovery.location, to: moment, cluster: fromCluster,
-                    flags: flags,
+                    flags: flags, isRehearsal: rehearse,
                     defaultBackups: usesUnit ? "/var/lib/keelson/backups" : directory.backups)
             } catch {
                 try place.abandon()

@@ -51,7 +51,7 @@ struct RecoveredDirectory {
     func prepare(
         _ recovery: RecoveryFile, location given: String, to moment: String?,
         cluster chosen: String?,
-        flags: [String], defaultBackups: String
+        flags: [String], isRehearsal: Bool, defaultBackups: String
     ) throws {
         try HostFiles.removeTree(formerPath)
         if HostFiles.isFolder(path) { try HostFiles.rename(path, to: formerPath) }
@@ -82,7 +82,8 @@ struct RecoveredDirectory {
                     "the recovery file has the flag --\(RecoveryFlags.name(of: flag)), which this release does not carry over"
                 )
             }
-            return !Self.isAddressOfAnotherMachine(flag)
+            let isOfProduction: Bool = ["manifests", "api-listen", "audit-log-path"].contains(RecoveryFlags.name(of: flag))
+            return !(isRehearsal && isOfProduction) && !Self.isAddressOfAnotherMachine(flag)
         }
         for (index, file) in recovery.files.enumerated() {
             guard RecoveryFlags.isCarriedFile(file.flag), let content = Base64.decode(file.content)
@@ -93,7 +94,7 @@ struct RecoveredDirectory {
             lasting.append("--\(file.flag)=\(file.prefix)\(path)/\(file.flag)-\(index)")
         }
         // The default directory of this machine may be another one, and a moved location replaces the policy's.
-        if location != recovery.location
+        if !isRehearsal, location != recovery.location
             || (!isBucketLocation(location) && location != defaultBackups)
         {
             lasting.append("--backup-dir=" + location)
@@ -105,7 +106,7 @@ struct RecoveredDirectory {
             } + own
 
         var once: [String] =
-            ["--restore-from=" + location]
+            ["--restore-from=" + location] + (isRehearsal ? ["--rehearsal"] : [])
             + [moment.map { "--to=" + $0 }, cluster.map { "--from-cluster=" + $0 }].compactMap(
                 \.self)
         if let key = recovery.encryptionKey {
