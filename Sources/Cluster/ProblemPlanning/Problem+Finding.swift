@@ -59,6 +59,15 @@ extension Problem {
         }
     }
 
+    /// Notes the hosts of the Ingresses that a finding is about or affects. Those of a deleted one stay as they were.
+    package mutating func recordHosts(of finding: Finding, among ingresses: [NetworkingV1.Ingress]) {
+        let affected = Set([finding.object] + finding.affects)
+        let hosts: [String] = ingresses.filter { affected.contains(ObjectID($0)) }.flatMap {
+            $0.spec.rules.map(\.host).filter { !$0.isEmpty }
+        }
+        if !hosts.isEmpty { status.hosts = Array(Set(hosts).sorted().prefix(Self.linesMax)) }
+    }
+
     /// Takes the facts of a finding, each cut to a bound. Details that it lacks stay as they were.
     package mutating func record(_ finding: Finding) {
         func cut(_ text: String, _ count: Int) -> String {

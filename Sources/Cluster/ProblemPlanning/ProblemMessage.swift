@@ -62,7 +62,7 @@ package struct ProblemMessage: Sendable {
             "labels": labels, "startsAt": problem.start.json,
             "endsAt": max(end, problem.start).json,
             "annotations": [
-                "summary": .string(problem.status.message), "description": .string(description),
+                "summary": .string(hosts(of: problem) + problem.status.message), "description": .string(description),
             ],
         ]
     }
@@ -76,6 +76,11 @@ package struct ProblemMessage: Sendable {
         lines += status.changes.map { "Changed before: " + $0 }
         if !status.undo.isEmpty { lines.append("Undo: " + status.undo) }
         return lines + (settings.includeLogs ? status.log.map { "Log: " + $0 } : [])
+    }
+
+    /// What a reader knows first comes first.
+    private static func hosts(of problem: Problem) -> String {
+        problem.status.hosts.isEmpty ? "" : problem.status.hosts.joined(separator: ", ") + ": "
     }
 
     private static func duration(of problem: Problem) -> String {
@@ -94,7 +99,7 @@ package struct ProblemMessage: Sendable {
         }
         for (index, problem) in ordered.enumerated() {
             let lines: [String] =
-                [problem.period + duration(of: problem) + ": " + problem.status.message]
+                [hosts(of: problem) + problem.period + duration(of: problem) + ": " + problem.status.message]
                 + (problem.isOpen ? details(of: problem, settings).map { "  " + $0 } : [])
             guard text.utf8.count + lines[0].utf8.count < textBytesMax else {
                 return text + "And \(problems.count - index) more: keelson status --since 1h\n"

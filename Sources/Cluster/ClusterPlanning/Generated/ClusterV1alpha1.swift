@@ -258,6 +258,8 @@ package enum ClusterV1alpha1 {
         package var manifestSet: String { get { json[string: "manifestSet"] } set { json[string: "manifestSet"] = newValue } }
         /// What the receiver has been told.
         package var notification: String { get { json[string: "notification"] } set { json[string: "notification"] = newValue } }
+        /// The hosts of the Ingresses that it affects.
+        package var hosts: [String] { get { json[strings: "hosts"] } set { json[strings: "hosts"] = newValue } }
     }
 
     package struct ReleaseFile: JSONView {

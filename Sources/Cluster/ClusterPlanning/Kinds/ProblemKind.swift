@@ -68,6 +68,7 @@ private enum ProblemSchema {
             Field(
                 14, "notification", .oneOf("Pending", "Opened", "Ended"),
                 "What the receiver has been told."),
+            Field(15, "hosts", .list(.text), "The hosts of the Ingresses that it affects."),
         ])
 
     private static let object = ObjectSchema(
