@@ -33,7 +33,7 @@ step "the user who ran sudo gets a context"
 must inside useradd --create-home jane
 must says 'already running' inside env SUDO_UID="$(inside id -u jane)" keelson up --service
 must inside setpriv --reuid jane --regid jane --clear-groups env HOME=/home/jane keelson get nodes
-must inside rm /root/.kube/config
+must inside sh -c 'rm ~/.kube/config'
 must inside keelson get nodes --server https://localhost:6443
 
 step "a pod reaches and verifies the API at its Endpoints"

@@ -157,10 +157,13 @@ struct ValidatingAdmission: Sendable {
             problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
     }
 
-    /// A container without a command does not start on the process runtime, and its pod says so.
-    private func warnOfIgnoredImages(in pod: JSON, _ call: ResourceCall) {
+    /// Of images that the request adds. A container without a command does not start on the process runtime,
+    /// and its pod says so.
+    private func warnOfIgnoredImages(in pod: JSON, old: JSON?, _ call: ResourceCall) {
+        let before = CoreV1.PodSpec(old?.value(at: call.kind.traits.podSpecPath ?? "spec") ?? .null)
+        let known: [String] = (before.initContainers + before.containers).map(\.image)
         for container in Pod(pod).spec.initContainers + Pod(pod).spec.containers
-        where !HostAccess.isHostImage(container.image)
+        where !HostAccess.isHostImage(container.image) && !known.contains(container.image)
             && (container.command + container.args).first?.hasPrefix("-") == false
         {
             call.warnings.add([
@@ -172,10 +175,8 @@ struct ValidatingAdmission: Sendable {
     }
 
     private func warn(about pod: JSON, _ request: AdmissionRequest, _ call: ResourceCall) {
-        if hasNode, settledNetwork.network.mode != .pod,
-            request.object["spec"] != request.oldObject["spec"]
-        {
-            warnOfIgnoredImages(in: pod, call)
+        if hasNode, settledNetwork.network.mode != .pod {
+            warnOfIgnoredImages(in: pod, old: request.oldObject, call)
         }
         if let complaint = PodSecurity("warn", namespace: request.namespaceObject).complaint(
             about: pod, added)
