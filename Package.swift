@@ -270,7 +270,7 @@ let cluster: [Module] = [
 ]
 
 let controllers: [Module] = [
-    module(.controllers, "Planning", .pure, "Environment Kinds RegularExpressions", release: "-Osize"),
+    module(.controllers, "Planning", .pure, "Environment Kinds", release: "-Osize"),
     module(.controllers, "Reconciliation", .library, "APIClient Planning", release: "-Osize"),
     module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
     module(.controllers, "ControllerHost", .library, "APIClient NIOCore NIOHTTP1 NIOPosix"),

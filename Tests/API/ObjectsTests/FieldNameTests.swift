@@ -8,9 +8,9 @@ import Testing
 /// Admission reads plain JSON, since it must tell an absent field from an empty or ill-typed one.
 /// The compiler cannot check the spelling of those fields, so this does.
 @Suite struct FieldNameTests {
-    /// Types of conditions, keys of Secrets, and fields of an AdmissionReview, which is not a served kind.
+    /// Types of conditions, keys of Secrets, an attribute of cookies, and fields of an AdmissionReview, which is not a served kind.
     private let others: Set = [
-        "Available", "Dangling", "Ready", "auth", "fieldManager", "oldObject", "params", "password",
+        "Available", "Dangling", "Ready", "Secure", "auth", "fieldManager", "oldObject", "params", "password",
         "patch",
     ]
 

@@ -37,7 +37,7 @@ must says confirmed k upgrade --confirm
 if [ -e cluster.recovery ]; then
     step "the contract, the Helm release and the backup's record are read"
     must diff contract.txt <(field modeldeployment/m ..contract)
-    must says '^1[[:space:]].*superseded .*shop-1.0.0' helm history manifests
+    must says '^1[[:space:]].*superseded.*shop-1.0.0' helm history manifests
     must says '^red: complete' k backup list red
     must says 'manifestset manifests +commit' k backup list red
 

@@ -211,7 +211,7 @@ func watchVerdict(
     }
 
     // RELIABILITY B48: a watch at a future revision is told of older ones.
-    @Test func `W5 a header ahead of events that are still to come`() {
+    @Test func `a header ahead of events that are still to come`() {
         expect(.bookmarkable, watchVerdict([events(logged(2), header: 6), events(logged(3))]))
     }
 

@@ -106,7 +106,7 @@ package struct FluxTranslation: Sendable {
     /// A path from the root of a repository.
     func localPath(_ text: String, of owner: FluxObject) throws(SyncFailure) -> String {
         let parts: [String] = BytePath(text).components.filter { $0 != "." }
-        guard !parts.contains("..") else {
+        guard !BytePath(text).hasDotDot else {
             throw owner.refusal("names \(text), outside its source")
         }
         return parts.joined(separator: "/")

@@ -79,6 +79,7 @@ let unsafeFiles: [String] = [
     "Sources/Base/Transport/Tunnel/IdleTunnel.swift",
     "Sources/Base/Transport/UnixSocket.swift",
     "Sources/Base/Transport/WebSocket/WebSocketConnection.swift",
+    "Sources/CLI/BackupCommands/Backup/LocationAccess.swift",
     "Sources/CLI/BackupCommands/Restore/Session+Restore.swift",
     "Sources/CLI/ClusterCommands/Sync/SyncRunCommand.swift",
     "Sources/CLI/CommandSupport/Reading/PathPattern.swift",
