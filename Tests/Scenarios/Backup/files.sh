@@ -38,7 +38,7 @@ must fails_with 'is not a recovery file' k backup verify --recovery-file /etc/pa
 step "a rehearsal has the data, and writes nothing to the location"
 find "$BACKUPS" -type f -printf '%p %s %T@\n' | sort > "$T/before"
 must fails_with 'needs an empty --data-dir' k recover "$T/cluster.recovery" --rehearse
-must says '^Running: 1 pod' k recover "$T/cluster.recovery" --rehearse --data-dir "$T/rehearsal"
+must says '^Running: 1 pod' k recover "$T/cluster.recovery" --rehearse --data-dir "$T/rehearsal" -- --rehearsal-egress
 must says '^tuesday$' k exec --kubeconfig "$T/rehearsal/kubeconfig" -n shop app-0 -- cat /run/data/rows
 must k down --purge --data-dir "$T/rehearsal"
 must diff "$T/before" <(find "$BACKUPS" -type f -printf '%p %s %T@\n' | sort)

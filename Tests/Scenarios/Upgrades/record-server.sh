@@ -51,7 +51,7 @@ must k delete ingress lost
 eventually says 'NotFound +Outage +Ended' k get problems
 k get problems --no-headers -o custom-columns=:.metadata.name | grep absent > problem.txt
 must k backup recovery-file cluster.recovery
-must k backup now last
+must k backup now last --keep-for 36500d
 field secret/login .data.password > password.txt
 k get controllerrevisions,deployments,replicasets -o name > names.txt
 must k down --purge --data-dir "$PWD/server"

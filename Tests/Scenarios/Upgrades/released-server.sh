@@ -6,6 +6,12 @@ mkdir /run/fixture && cd /run/fixture || exit
 must tar -xf "$ROOT/Tests/CLI/EndToEndTests/Released/$2/server.tar.xz"
 DATA=$PWD/server
 export KUBECONFIG=$DATA/kubeconfig
+if [ -e problem.txt ]; then
+    # The controllers delete a Problem a week after its end.
+    must k up --data-dir "$DATA" --api-listen 127.0.0.1:6443 --node-name s1 --roles store,api --backup-dir "$PWD/backups"
+    must says '^NotFound$' field "problem/$(cat problem.txt)" .status.reason
+    must k down --data-dir "$DATA"
+fi
 must k up --data-dir "$DATA" --api-listen 127.0.0.1:6443 --node-name s1 --roles store,api,controllers --backup-dir "$PWD/backups" --manifests "$PWD/manifests"
 must says 127.0.0.1:5000 field clustersettings/default .spec.registryMirrors
 
@@ -38,11 +44,8 @@ if [ -e cluster.recovery ]; then
     step "the contract, the Helm release and the backup's record are read"
     must diff contract.txt <(field modeldeployment/m ..contract)
     must says '^1[[:space:]].*superseded.*shop-1.0.0' helm history manifests
-    must says '^red: complete' k backup list red
+    must says '^Backup red: complete' k backup list red
     must says 'manifestset manifests +commit' k backup list red
-
-    # A Problem is deleted a week after its end, so it is read from a backup.
-    must says 'reason: NotFound' k get problem "$(cat problem.txt)" -n default -o yaml --at last
 
     step "the recovery file brings the cluster back"
     must k down --data-dir "$DATA"

@@ -7,6 +7,7 @@ internal import CommandSupport
 internal import FoundationEssentials
 internal import Glibc
 internal import HostSystem
+internal import MachineChecks
 internal import Messages
 internal import ObjectStorage
 internal import Primitives
@@ -161,7 +162,8 @@ struct RecoverCommand: ParsableCommand {
         return RecoveryFile(
             version: RecoveryFile.currentVersion,
             location: isBucketLocation(file) ? file : URL(filePath: file).standardizedFileURL.path,
-            encryptionKey: keys.isEmpty ? nil : keys.text)
+            encryptionKey: keys.isEmpty ? nil : keys.text,
+            flags: ["--node-name=" + NodeName.ofHost(ProcessInfo.processInfo.hostName)])
     }
 
     private func startProcess(_ directory: DataDirectory, _ place: RecoveredDirectory) throws {
