@@ -195,7 +195,8 @@ package struct ProblemController: Sendable {
         }
         var problem: Problem = given
         problem.record(detailed ?? confined)
-        problem.recordHosts(of: confined, among: last.reader.snapshot.all(NetworkingV1.Ingress.self))
+        problem.recordHosts(
+            of: confined, among: last.reader.snapshot.all(NetworkingV1.Ingress.self))
         // Without the details, nothing has been masked.
         if detailed == nil { problem.status.log = given.status.log }
         problem.status[optional: \.manifestSet] = object(of: problem, last)?.annotation(

@@ -60,7 +60,8 @@ extension Problem {
     }
 
     /// Notes the hosts of the Ingresses that a finding is about or affects. Those of a deleted one stay as they were.
-    package mutating func recordHosts(of finding: Finding, among ingresses: [NetworkingV1.Ingress]) {
+    package mutating func recordHosts(of finding: Finding, among ingresses: [NetworkingV1.Ingress])
+    {
         let affected = Set([finding.object] + finding.affects)
         let hosts: [String] = ingresses.filter { affected.contains(ObjectID($0)) }.flatMap {
             $0.spec.rules.map(\.host).filter { !$0.isEmpty }

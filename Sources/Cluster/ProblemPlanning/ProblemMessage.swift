@@ -62,7 +62,8 @@ package struct ProblemMessage: Sendable {
             "labels": labels, "startsAt": problem.start.json,
             "endsAt": max(end, problem.start).json,
             "annotations": [
-                "summary": .string(hosts(of: problem) + problem.status.message), "description": .string(description),
+                "summary": .string(hosts(of: problem) + problem.status.message),
+                "description": .string(description),
             ],
         ]
     }
@@ -99,7 +100,10 @@ package struct ProblemMessage: Sendable {
         }
         for (index, problem) in ordered.enumerated() {
             let lines: [String] =
-                [hosts(of: problem) + problem.period + duration(of: problem) + ": " + problem.status.message]
+                [
+                    hosts(of: problem) + problem.period + duration(of: problem) + ": "
+                        + problem.status.message
+                ]
                 + (problem.isOpen ? details(of: problem, settings).map { "  " + $0 } : [])
             guard text.utf8.count + lines[0].utf8.count < textBytesMax else {
                 return text + "And \(problems.count - index) more: keelson status --since 1h\n"

@@ -10,7 +10,8 @@ import Testing
 @Suite struct FieldNameTests {
     /// Types of conditions, keys of Secrets, an attribute of cookies, and fields of an AdmissionReview, which is not a served kind.
     private let others: Set = [
-        "Available", "Dangling", "Ready", "Secure", "auth", "fieldManager", "oldObject", "params", "password",
+        "Available", "Dangling", "Ready", "Secure", "auth", "fieldManager", "oldObject", "params",
+        "password",
         "patch",
     ]
 

@@ -38,7 +38,9 @@ struct FileRestore {
     func run() throws {
         let claim: ObjectName = try claimName()
         let parts: [String] = BytePath(command.files.path ?? "").components.filter { $0 != "." }
-        guard !BytePath(command.files.path ?? "").hasDotDot else { throw CommandFailure("--path may not contain \"..\"") }
+        guard !BytePath(command.files.path ?? "").hasDotDot else {
+            throw CommandFailure("--path may not contain \"..\"")
+        }
         let path: String = parts.joined(separator: "/")
         let target: String? = try command.files.toDirectory.map {
             try self.target(parts.last ?? claim.name, in: $0)

@@ -58,7 +58,10 @@ struct RecoverCommand: ParsableCommand {
     ) var alone: Bool = false
     @Flag(help: "Replace a store that this machine has. It is kept beside the new one.")
     var replace: Bool = false
-    @Flag(help: "Start a copy with its own credentials, which writes nothing to the location and reaches no other machine.")
+    @Flag(
+        help:
+            "Start a copy with its own credentials, which writes nothing to the location and reaches no other machine."
+    )
     var rehearse: Bool = false
     @Option(
         name: .customLong("data-dir"),
@@ -86,7 +89,8 @@ struct RecoverCommand: ParsableCommand {
         let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let recovery: RecoveryFile = try read()
         guard !rehearse || dataDirectory != nil && !replace && !alone else {
-            throw LifecycleError("--rehearse needs an empty --data-dir, and neither --replace nor --alone")
+            throw LifecycleError(
+                "--rehearse needs an empty --data-dir, and neither --replace nor --alone")
         }
         // An age would mean a later moment in a command that the report prints.
         let age: Duration? = to.flatMap { try? ShortDuration.parse($0, flag: "to") }
@@ -98,7 +102,8 @@ struct RecoverCommand: ParsableCommand {
         let place = RecoveredDirectory(directory.path)
         let hasStore: Bool = HostFiles.status(directory.path + "/member/identity") != nil
         if hasStore, !replace {
-            guard place.isRecovered, !rehearse, to == nil, from == nil, fromCluster == nil, flags.isEmpty
+            guard place.isRecovered, !rehearse, to == nil, from == nil, fromCluster == nil,
+                flags.isEmpty
             else {
                 throw LifecycleError(
                     "\(directory.path) has a store already, so nothing was changed. To replace it, add --replace"

@@ -82,7 +82,8 @@ struct RecoveredDirectory {
                     "the recovery file has the flag --\(RecoveryFlags.name(of: flag)), which this release does not carry over"
                 )
             }
-            let isOfProduction: Bool = ["manifests", "api-listen", "audit-log-path"].contains(RecoveryFlags.name(of: flag))
+            let isOfProduction: Bool = ["manifests", "api-listen", "audit-log-path"].contains(
+                RecoveryFlags.name(of: flag))
             return !(isRehearsal && isOfProduction) && !Self.isAddressOfAnotherMachine(flag)
         }
         for (index, file) in recovery.files.enumerated() {
@@ -94,8 +95,9 @@ struct RecoveredDirectory {
             lasting.append("--\(file.flag)=\(file.prefix)\(path)/\(file.flag)-\(index)")
         }
         // The default directory of this machine may be another one, and a moved location replaces the policy's.
-        if !isRehearsal, location != recovery.location
-            || (!isBucketLocation(location) && location != defaultBackups)
+        if !isRehearsal,
+            location != recovery.location
+                || (!isBucketLocation(location) && location != defaultBackups)
         {
             lasting.append("--backup-dir=" + location)
         }
