@@ -35,8 +35,14 @@ struct UpCommand: ParsableCommand {
             return print(ServerHelp.up)
         }
         do {
+            var environment: [String: String] = ProcessInfo.processInfo.environment
+            // The archive has set this itself, and the unit must choose anew at each start.
+            let automatic: String? = Distribution.directory.map {
+                Distribution.certificateFile ?? $0 + "/ca-certificates.crt"
+            }
+            if environment["SSL_CERT_FILE"] == automatic { environment["SSL_CERT_FILE"] = nil }
             let request: ServiceRequest? = try ServiceRequest(
-                arguments, environment: ProcessInfo.processInfo.environment,
+                arguments, environment: environment,
                 directory: FileManager.default.currentDirectoryPath)
             if let request { try ServiceUp.run(request) } else { try start() }
         } catch let error where !(error is ExitCode) {

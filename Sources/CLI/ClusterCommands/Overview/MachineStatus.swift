@@ -40,8 +40,11 @@ enum MachineStatus {
         let reported: [String] = findings.filter { $0.object == ObjectID(Node(own)) }.map(\.reason)
         let found: [MachineProblem] =
             DoctorCommand.kernelProblems(isNode: true).problems + FirewallInspection.problems()
+        // Another CRI runtime needs none of containerd's programs.
+        let usesContainerd: Bool = Node(own).status.nodeInfo.containerRuntimeVersion.hasPrefix(
+            "containerd")
         let messages: [String] =
-            [DoctorCommand.obstacle()].compactMap { $0 }
+            [usesContainerd ? DoctorCommand.obstacle() : nil].compactMap { $0 }
             + found.filter { !reported.contains($0.kind.rawValue) }.map(\.message)
         return messages.map { "node/\(own.objectName): \($0)" }
     }
