@@ -1,4 +1,4 @@
-# Records the cluster that it runs in (docs/reference/RECORDING.md). Put the image where your nodes can pull it, apply this file, and run:
+# Records the cluster that it runs in (docs/guides/RECORDING.md). Put the image where your nodes can pull it, apply this file, and run:
 #
 #     kubectl create secret generic recorder -n keelson-recorder --from-literal LOCATION=s3://BUCKET/PREFIX \
 #         --from-literal AWS_ACCESS_KEY_ID=... --from-literal AWS_SECRET_ACCESS_KEY=...

@@ -3,7 +3,7 @@ internal import Objects
 package import ResourceModel
 
 /// What keeps a copy of a cluster on one machine, and away from the original and what that uses
-/// (docs/reference/BACKUPS.md).
+/// (docs/guides/BACKUPS.md).
 package struct Rehearsal: Sendable {
     /// They describe the original's machines, addresses and storage.
     private static let dropped: Set<String> = [

@@ -6,7 +6,7 @@ package import ResourceModel
 internal import StoreModel
 internal import Synchronization
 
-/// The routes under `/keelson/v1/history` (docs/reference/HISTORY.md).
+/// The routes under `/keelson/v1/history` (docs/guides/HISTORY.md).
 package final class HistoryService: APIRoutes {
     package typealias Restore = @Sendable (RestoreCall) async throws(APIFailure) -> JSON
 

@@ -17,7 +17,7 @@ internal import StoreModel
 package import Synchronization
 
 /// `keelson backup run`: writes another cluster's changes to a backup location
-/// (docs/reference/RECORDING.md).
+/// (docs/guides/RECORDING.md).
 package final class Recorder: Sendable {
     package enum Source: Sendable {
         case api(RecordedAPI)

@@ -6,7 +6,7 @@ internal import NIOCore
 /// A gateway's rate limiter and its memory of stored responses, for all its routes, kept in step
 /// with those of the other gateways.
 final class APIKeyUsageTracker {
-    /// Part of the error of a limit, which docs/reference/LLM-GATEWAY.md states.
+    /// Part of the error of a limit, which docs/guides/LLM-GATEWAY.md states.
     static let newsDelay: TimeAmount = .milliseconds(100)
 
     private let peers: Peers

@@ -6,7 +6,7 @@ import Testing
 
 private let directory = ProcessInfo.processInfo.environment["CEL_CONFORMANCE"] ?? ""
 
-/// Runs the `simple` test files of the CEL specification. docs/reference/CUSTOM-RESOURCES.md has
+/// Runs the `simple` test files of the CEL specification. docs/guides/CUSTOM-RESOURCES.md has
 /// the count.
 @Suite(.heavy) struct FullConformanceTests {
     /// Tests in which Kubernetes' CEL differs from the specification.

@@ -17,7 +17,7 @@ cd "$T" || fail "no directory"
 step "the guide"
 mkdir bin; ln -s "$KEELSON" bin/keelson
 # A reader takes a while for each block.
-sed -n '/^```sh$/,/^```$/{s/^```sh$//; s/^```$/sleep 2/; p}' "$ROOT/docs/guides/RECORDING.md" > guide.sh
+sed -n '/^## Reference$/q; /^```sh$/,/^```$/{s/^```sh$//; s/^```$/sleep 2/; p}' "$ROOT/docs/guides/RECORDING.md" > guide.sh
 PATH=$T/bin:$PATH bash -e guide.sh > guide.log 2>&1 || fail "the guide"
 must grep -E 'modified +configmap/settings +kubectl-patch +data.colour' guide.log
 must grep -E '^ +colour: red' guide.log

@@ -11,7 +11,7 @@ import urllib.request
 sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../Harness")
 from harness import until
 
-# What the kubernetes-mixin takes from a kubelet, less what docs/reference/MONITORING.md lists as missing.
+# What the kubernetes-mixin takes from a kubelet, less what docs/guides/MONITORING.md lists as missing.
 MIXIN = """container_cpu_cfs_periods_total container_cpu_cfs_throttled_periods_total container_cpu_usage_seconds_total
 container_memory_cache container_memory_rss container_memory_swap container_memory_usage_bytes
 container_memory_working_set_bytes container_network_receive_bytes_total container_network_receive_packets_dropped_total

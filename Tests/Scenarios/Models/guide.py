@@ -11,7 +11,7 @@ def the_guide():
     """Runs each `sh` block. The `text` block after it has lines of its output, in which … stands for anything."""
     os.makedirs(SCRATCH + "/bin")
     os.symlink(KEELSON, SCRATCH + "/bin/keelson")
-    blocks = re.findall(r"```sh\n(.*?)```\n(?:\n```text\n(.*?)```)?", open(ROOT + "/docs/guides/MODELS.md").read(), re.S)
+    blocks = re.findall(r"```sh\n(.*?)```\n(?:\n```text\n(.*?)```)?", open(ROOT + "/docs/guides/MODELS.md").read().split("\n## Reference\n")[0], re.S)
     assert len(blocks) >= 4
     for commands, expected in blocks:
         done = subprocess.run(["bash", "-ec", commands], cwd=SCRATCH, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,

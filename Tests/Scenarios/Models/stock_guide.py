@@ -22,7 +22,7 @@ def follow(block):
 
 
 with open(ROOT + "/docs/guides/STOCK-MODELS.md") as guide:
-    install, serve = re.findall(r"```sh\n(.*?)```", guide.read(), re.S)
+    install, serve = re.findall(r"```sh\n(.*?)```", guide.read().split("\n## Reference\n")[0], re.S)
 for directory, name, target in (("bin", "keelson", KEELSON), (".build", "dist", SCRATCH + "/dist")):
     os.makedirs(f"{SCRATCH}/{directory}")
     os.symlink(target, f"{SCRATCH}/{directory}/{name}")

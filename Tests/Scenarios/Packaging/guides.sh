@@ -8,7 +8,8 @@ export SHELL=/bin/bash
 # Writes each block of the guide to a file in blocks/: those that are fenced as sh or console, or are indented and begin with a command.
 split_guide() {
     mkdir blocks followed
-    awk '/^```/ { fenced = !fenced; console = /console/; open = fenced && /^```(sh|console)/; line = NR; next }
+    awk '/^## Reference$/ { exit }
+        /^```/ { fenced = !fenced; console = /console/; open = fenced && /^```(sh|console)/; line = NR; next }
         !fenced && !/^    / { open = 0 }
         !fenced && !open && /^    (keelson|kubectl|sudo|export|\$|[A-Z_]+=[^ ]*) / { open = 1; console = $1 == "$"; line = NR }
         open && (!console || sub(/^ *\$ /, "")) { print > ("blocks/" line) }' "$ROOT/docs/guides/$guide.md"

@@ -1,4 +1,4 @@
-/// What an annotation for another Ingress controller means (docs/reference/INGRESS.md), unless
+/// What an annotation for another Ingress controller means (docs/guides/INGRESS.md), unless
 /// `IngressSettings` implements it.
 enum IngressAnnotation: Sendable {
     case allowedSources

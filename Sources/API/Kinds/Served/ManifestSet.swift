@@ -3,7 +3,7 @@ internal import Primitives
 package import ResourceModel
 
 extension KindDefinition {
-    /// A source of manifests that the cluster follows (docs/reference/SYNC.md).
+    /// A source of manifests that the cluster follows (docs/guides/SYNC.md).
     package static let manifestSet = KindDefinition(
         group: "keelson.dev", version: "v1alpha1", kind: "ManifestSet", resource: "manifestsets",
         isNamespaced: false, hasStatus: true, lazySchema: ManifestSetSchema.root,

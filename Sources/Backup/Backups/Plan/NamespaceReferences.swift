@@ -2,7 +2,7 @@ internal import Primitives
 internal import ResourceModel
 
 /// Rewrites the places in which an object names its own namespace, for a copy in another
-/// (docs/reference/BACKUPS.md lists them).
+/// (docs/guides/BACKUPS.md lists them).
 struct NamespaceReferences {
     /// Lists of namespaces, and the label by which a selector names one.
     private static let otherFields: Set<String> = ["matchNames", "kubernetes.io/metadata.name"]

@@ -6,7 +6,7 @@ package import ResourceModel
 internal import StoreModel
 
 /// What of a backup fits a cluster that is reached only through its API, and may be another
-/// (docs/reference/RECORDING.md).
+/// (docs/guides/RECORDING.md).
 package struct Portability {
     package typealias Lookup = (ObjectName) throws -> JSON?
 

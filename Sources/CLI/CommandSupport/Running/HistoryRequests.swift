@@ -4,7 +4,7 @@ package import Messages
 package import ObjectHistory
 internal import ResourceModel
 
-/// Requests to the history API (docs/reference/HISTORY.md).
+/// Requests to the history API (docs/guides/HISTORY.md).
 package enum HistoryRequests {
     package static let root: String = RecorderLink.historyRoute
 

@@ -58,7 +58,7 @@ package struct TenantDraft: Sendable {
             }
     }
 
-    /// How a NetworkPolicy names what comes through an Ingress (docs/reference/NETWORKING.md).
+    /// How a NetworkPolicy names what comes through an Ingress (docs/guides/NETWORKING.md).
     private static let ingress = NetworkingV1.NetworkPolicyPeer.with {
         $0.namespaceSelector = .with {
             $0.matchLabels = ["kubernetes.io/metadata.name": "kube-system"]

@@ -1,4 +1,4 @@
-/// The bounds of a source, which docs/reference/SYNC.md states.
+/// The bounds of a source, which docs/guides/SYNC.md states.
 enum SourceLimits {
     static let repositoryBytes: Int = 256 << 20
     static let files: Int = 50_000
