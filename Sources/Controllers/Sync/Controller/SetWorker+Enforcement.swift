@@ -176,16 +176,17 @@ extension SetWorker {
         if let live = check.live, enforced.commit.takeRotatedValues(of: object, from: live) {
             enforced.hasRotatedValues = true
         }
-        if let live = check.live, Resource(live).isTerminating {
-            throw SyncFailure(
-                .writeFailed,
-                "\(id) is being deleted, and cannot be created again before it is gone")
-        }
-        if check.live == nil, object.expires,
+        let isTerminating: Bool = check.live.map { Resource($0).isTerminating } ?? false
+        // A Job that its TTL is deleting has run, like one that is gone.
+        if check.live == nil || isTerminating, object.expires,
             isDrift || !enforced.commit.isUnproven(id) || enforced.unchanged.contains(id)
                 || set.status.isRolledBack
         {
             check.differences = []
+        } else if isTerminating {
+            throw SyncFailure(
+                .writeFailed,
+                "\(id) is being deleted, and cannot be created again before it is gone")
         }
         if check.isPolled {
             enforced.polled.insert(id)
