@@ -25,10 +25,16 @@ package enum TestAPIServer {
         let (ready, isReady) = AsyncStream<LocalTransport>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await server.run(disk: PosixDisk()) { isReady.yield($1) } }
-            group.addTask { _ = try await signals.next() }
-            if !choice.controllers.isEmpty {
-                group.addTask {
-                    for await transport in ready { await control(transport, choice, log) }
+            // The controllers end first. A request to a server whose event loop has ended is never answered.
+            group.addTask {
+                try await withThrowingTaskGroup(of: Void.self) { clients in
+                    clients.addTask {
+                        for await transport in ready where !choice.controllers.isEmpty {
+                            await control(transport, choice, log)
+                        }
+                    }
+                    defer { clients.cancelAll() }
+                    _ = try await signals.next()
                 }
             }
             defer { group.cancelAll() }
