@@ -43,7 +43,7 @@ struct ClusterScenarioTests {
 struct FullClusterScenarioTests {
     @Test(arguments: [
         "API/external-store", "Node/pressure", "Backup/backup-policy", "Backup/volume-failures",
-        "Backup/backup-damage", "Backup/records", "Backup/files",
+        "Backup/backup-damage", "Backup/records", "Backup/files", "API/envtest-exit",
         "Backup/rehearsal", "Backup/mounted-backups", "Backup/undo", "Cluster/lost-servers",
         "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/components", "Cluster/rotation", "Network/routing",

@@ -87,7 +87,8 @@ package struct PrivilegedFeature: Sendable {
             ]),
         PrivilegedFeature(
             name: "gateway", power: "the gateway connects to replicas as the node",
-            safeguard: "[NetworkPolicies hold for its client](../guides/NETWORKING.md#through-the-gateway)",
+            safeguard:
+                "[NetworkPolicies hold for its client](../guides/NETWORKING.md#through-the-gateway)",
             covers: [.route("route"), .route("namespace")]),
         PrivilegedFeature(
             name: "rollout-webhook", power: "the gateway calls a rollout's webhook",
