@@ -210,11 +210,11 @@ func watchVerdict(
             .bookmarkable, watchVerdict([events(logged(2) + logged(3)), delivery(2, .progress)]))
     }
 
-    // RELIABILITY B48: a watch at a future revision is told of older ones.
-    @Test func `a header ahead of events that are still to come`() {
+    @Test func `W5 a header ahead of events that are still to come`() {
         expect(.bookmarkable, watchVerdict([events(logged(2), header: 6), events(logged(3))]))
     }
 
+    // RELIABILITY B48: a watch at a future revision is told of older ones.
     @Test func `W5 and W6 news from before a future start`() {
         expect(.bookmarkable, watchVerdict([delivery(3, .progress)], from: 6))
         expect(.resumable, watchVerdict([events(logged(4))], from: 6))
