@@ -62,7 +62,7 @@ package struct ProblemMessage: Sendable {
             "labels": labels, "startsAt": problem.start.json,
             "endsAt": max(end, problem.start).json,
             "annotations": [
-                "summary": .string(hosts(of: problem) + problem.status.message),
+                "summary": .string(problem.status.message),
                 "description": .string(description),
             ],
         ]
@@ -72,16 +72,12 @@ package struct ProblemMessage: Sendable {
         -> [String]
     {
         let status: ClusterV1alpha1.ProblemStatus = problem.status
-        var lines: [String] =
-            status.affects.isEmpty ? [] : ["Affects: " + status.affects.joined(separator: ", ")]
+        var lines: [String] = [("Hosts", status.hosts), ("Affects", status.affects)].filter {
+            !$1.isEmpty
+        }.map { "\($0): " + $1.joined(separator: ", ") }
         lines += status.changes.map { "Changed before: " + $0 }
         if !status.undo.isEmpty { lines.append("Undo: " + status.undo) }
         return lines + (settings.includeLogs ? status.log.map { "Log: " + $0 } : [])
-    }
-
-    /// What a reader knows first comes first.
-    private static func hosts(of problem: Problem) -> String {
-        problem.status.hosts.isEmpty ? "" : problem.status.hosts.joined(separator: ", ") + ": "
     }
 
     private static func duration(of problem: Problem) -> String {
@@ -101,7 +97,7 @@ package struct ProblemMessage: Sendable {
         for (index, problem) in ordered.enumerated() {
             let lines: [String] =
                 [
-                    hosts(of: problem) + problem.period + duration(of: problem) + ": "
+                    problem.period + duration(of: problem) + ": "
                         + problem.status.message
                 ]
                 + (problem.isOpen ? details(of: problem, settings).map { "  " + $0 } : [])

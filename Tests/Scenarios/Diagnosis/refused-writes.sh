@@ -26,5 +26,6 @@ must says 'New problems of namespace/default are silenced until' k problem silen
 must k create ingress planned --rule 'planned.example/*=later:80'
 eventually says 'service-later.*Open +20[0-9-]+T' k get problems
 must says 'no longer silenced' k problem silence namespace/default --off
-eventually says 'planned.example: Outage since .*Service `later` does not exist' messages
+eventually says 'Outage since .*Service `later` does not exist' messages
+must says 'Hosts: planned.example' messages
 passed
