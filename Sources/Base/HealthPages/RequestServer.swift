@@ -29,7 +29,9 @@ package enum RequestServer {
     package static func start(
         host: String, port: Int, bodyBytesMax: Int,
         prepare: @escaping @Sendable (ChannelPipeline.SynchronousOperations) throws -> Void,
-        admits: @escaping @Sendable (HTTPRequestHead) -> Bool, handle respond: @escaping Handler
+        admits: @escaping @Sendable (HTTPRequestHead) -> Bool,
+        contentType: @escaping @Sendable (HTTPRequestHead) -> String = { _ in "application/json" },
+        handle respond: @escaping Handler
     ) async throws -> any Channel {
         try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -42,7 +44,7 @@ package enum RequestServer {
                     try pipeline.addHandlers(
                         HeadCheck(admits),
                         NIOHTTPServerRequestAggregator(maxContentLength: bodyBytesMax),
-                        RequestHandler(respond))
+                        RequestHandler(respond, contentType))
                 }
             }
             .bind(host: host, port: port).get()
@@ -70,20 +72,28 @@ private final class RequestHandler: ChannelInboundHandler {
     typealias InboundIn = NIOHTTPServerRequestFull
 
     private let respond: RequestServer.Handler
+    private let contentType: (HTTPRequestHead) -> String
 
-    init(_ respond: @escaping RequestServer.Handler) { self.respond = respond }
+    init(
+        _ respond: @escaping RequestServer.Handler,
+        _ contentType: @escaping (HTTPRequestHead) -> String
+    ) {
+        self.respond = respond
+        self.contentType = contentType
+    }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let request: NIOHTTPServerRequestFull = unwrapInboundIn(data)
         let (head, bytes, channel): (HTTPRequestHead, [UInt8], any Channel) = (
             request.head, Array(buffer: request.body ?? ByteBuffer()), context.channel
         )
+        let type: String = contentType(head)
         context.eventLoop.makeFutureWithTask { [respond] in
             await respond(head, bytes)
         }.whenSuccess { status, body in
             let start: HTTPResponseHead = HTTPResponseHead(
                 version: .http1_1, status: HTTPResponseStatus(statusCode: status),
-                headers: ["content-type": "application/json", "content-length": String(body.count)])
+                headers: ["content-type": type, "content-length": String(body.count)])
             channel.pipeline.syncOperations.write(
                 NIOAny(HTTPServerResponsePart.head(start)), promise: nil)
             Self.send(body[...], on: channel)

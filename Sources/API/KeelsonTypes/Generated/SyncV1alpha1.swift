@@ -125,6 +125,10 @@ package enum SyncV1alpha1 {
         package var allowedHosts: [String] { get { json[strings: "allowedHosts"] } set { json[strings: "allowedHosts"] = newValue } }
         /// Changes to the manifests, in the fields of a Flux Kustomization.
         package var overlay: JSON? { get { json["overlay"] } set { json["overlay"] = newValue } }
+        /// Sets that must be Ready with a commit before this one applies it.
+        package var dependsOn: [String] { get { json[strings: "dependsOn"] } set { json[strings: "dependsOn"] = newValue } }
+        /// Further namespaces whose claims are the set's data.
+        package var dataNamespaces: [String] { get { json[strings: "dataNamespaces"] } set { json[strings: "dataNamespaces"] = newValue } }
     }
 
     package struct ManifestSetStatus: JSONView {

@@ -47,6 +47,13 @@ extension Findings {
                 "spec.allowedHosts", .string(host),
                 "must be a host such as charts.example.org, example.org:5000 or *.example.org")
         }
+        for name in spec.dependsOn { requiredForm("spec.dependsOn", .string(name), .dns1123Label) }
+        if spec.dependsOn.contains(set.name) {
+            forbidden("spec.dependsOn", "must not name the set itself")
+        }
+        for name in spec.dataNamespaces {
+            requiredForm("spec.dataNamespaces", .string(name), .dns1123Label)
+        }
         if hasGit || hasChart || !spec.serviceAccount.json.isNull {
             requiredForm(
                 "spec.serviceAccount.namespace", .string(spec.serviceAccount.namespace),

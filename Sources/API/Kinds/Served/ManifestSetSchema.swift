@@ -47,6 +47,12 @@ enum ManifestSetSchema {
             Field(
                 17, "overlay", .any(preservesUnknown: true),
                 "Changes to the manifests, in the fields of a Flux Kustomization."),
+            Field(
+                18, "dependsOn", .list(.text),
+                "Sets that must be Ready with a commit before this one applies it."),
+            Field(
+                19, "dataNamespaces", .list(.text),
+                "Further namespaces whose claims are the set's data."),
         ])
 
     private static let gitSource = ObjectSchema(
