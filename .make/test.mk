@@ -139,6 +139,7 @@ test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running 
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Network/public-site.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Node/logs.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' previous '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
 
 test-upgrade-recorder: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades an installed recorder during a backup; as root (PREVIOUS=)

@@ -40,6 +40,7 @@ struct FluxTests {
             kustomization("b", "path: b, dependsOn: [{name: a}]"), kustomization("a", "path: ./a/"))
         #expect(sets.map(\.name) == ["top-c", "top-b", "top-a"])
         #expect(sets.map { $0.annotation("argocd.argoproj.io/sync-wave") } == ["2", "1", "0"])
+        #expect(sets.map(\.spec.dependsOn) == [["top-a", "top-b"], ["top-a"], []])
         #expect(sets.map(\.spec.path) == ["c", "b", "a"])
         #expect(throws: SyncFailure.self) {
             try translated(kustomization("a", "path: a, dependsOn: [{name: a}]"))
@@ -50,6 +51,18 @@ struct FluxTests {
         let apps = kustomization("apps", "path: ./live", source: "ExternalArtifact, name: apps")
         #expect(try translated(apps, generator(to: "live")).map(\.spec.path) == ["apps/live"])
         #expect(throws: SyncFailure.self) { try translated(apps, generator(to: "other")) }
+    }
+
+    @Test(
+        arguments: [
+            ("{spec: {host: 'a.${DOMAIN}'}}", true), ("{data: {size: '${SIZE:=3}'}}", true),
+            ("{command: ['echo ${HOME}']}", false), ("{data: {script: \"a\\n${B}\"}}", false),
+            ("{data: {a: '${1} $B'}}", false),
+        ])
+    func `a variable that nothing replaces gets a warning, except in a script`(
+        text: String, warns: Bool
+    ) throws {
+        #expect(Substitution.warnings(forUnreplacedIn: try output([text])).count == (warns ? 1 : 0))
     }
 
     @Test(

@@ -57,4 +57,28 @@ struct RemoteSourceTests {
     func `a submodule's URL may be relative`(base: String, expected: String) {
         #expect(RemoteBase.resolve("../c.git", against: base) == expected)
     }
+
+    @Test(
+        arguments: [
+            ("https://b/x.json#/a", "https://b/x.json"), ("y.json#/a", "https://a/v1/y.json"),
+            ("../../y.json", "https://a/y.json"), ("/z/y.json", "https://a/z/y.json"), ("#/a", nil),
+            ("urn:a", nil), ("http://json-schema.org/draft-07/schema#", nil),
+        ] as [(String, String?)])
+    func `a reference of a schema is resolved against its document`(text: String, url: String?) {
+        #expect(SchemaReference(text, base: "https://a/v1/x.json")?.url == url)
+    }
+
+    @Test func `a truncated archive yields its whole files`() {
+        var entry = [UInt8](repeating: 0, count: 1_024)
+        for (offset, text) in [
+            (0, "b"), (124, "00000000003"), (156, "0"), (345, "a"), (512, "abc"),
+        ] {
+            entry.replaceSubrange(offset..<offset + text.count, with: text.utf8)
+        }
+        for length in 0...2_048 {
+            let files = ManifestText.files(inTar: Array((entry + entry).prefix(length)))
+            #expect(files.count == (length + 509) / 1_024)
+            #expect(files.allSatisfy { $0.path == "a/b" && $0.content.elementsEqual("abc".utf8) })
+        }
+    }
 }

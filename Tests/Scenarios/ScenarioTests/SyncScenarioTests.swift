@@ -27,6 +27,14 @@ struct FullSyncScenarioTests {
         try Scenario.run("Sync/data")
     }
 
+    @Test(.enabled(if: areInstalled("postgresql"), "PostgreSQL is not installed"))
+    func `the reference application follows git`() throws { try Scenario.run("Sync/shop") }
+
+    @Test(.enabled(if: areInstalled("helm"), "helm is not installed"))
+    func `a silent aggregated API gets no request`() throws {
+        try Scenario.run("Sync/run", "aggregated")
+    }
+
     @Test func `a model goes through its own rollout`() throws { try Scenario.run("Sync/models") }
 
     @Test func `a set survives the loss of the leader`() throws { try Scenario.run("Sync/servers") }

@@ -3,14 +3,18 @@ SHOP=$SCENARIOS/Shop
 # shop PATH [CURL-FLAG...]: a request through the Ingress at $SHOP_ADDRESS.
 shop() { $CURL --max-time 300 --header 'Host: shop.test' "${@:2}" "http://$SHOP_ADDRESS$1"; }
 
-# open_shop: imports the images into the node of $DATA, and waits until the application serves.
-open_shop() {
+# import_shop: imports the images into the node of $DATA.
+import_shop() {
     local image
     mkdir "$T/shop-images"
     must /usr/bin/python3 -B "$SHOP/shop_images.py" "$T/shop-images"
     must test "$(du -sm "$T/shop-images" | cut -f 1)" -gt 100
     for image in "$T"/shop-images/*.tar; do eventually k image import --data-dir "$DATA" "$image"; done
     rm -r "$T/shop-images"
+}
+# open_shop: also applies the manifests, and waits until the application serves.
+open_shop() {
+    import_shop
     must k create namespace shop
     must "$ROOT/.build/tools/kubectl/bin/kubectl" apply -k "$SHOP/manifests"
     must k apply -n shop -f "$ROOT/manifests/quickstart/2-model.yaml"

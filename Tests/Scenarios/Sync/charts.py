@@ -4,6 +4,7 @@ import base64
 import http.server
 import json
 import pathlib
+import re
 import threading
 
 from cases import run_cases, says
@@ -165,6 +166,62 @@ def what_helm_installs_is_installed(site):
     site.shows("poddisruptionbudget/brokers")
 
 
+def values_are_checked_against_a_schema_on_an_allowed_host(site):
+    stored("served/schemas", {"size.json": '{"properties": {"size": {"$ref": "words.json#/$defs/size"}}}', "words.json": '{"$defs": {"size": {"enum": ["small", "large"]}}}'})
+    part = chart(settings("{{ .Values.size }}"), name="part", files={"values.schema.json": json.dumps({"$ref": f"http://{HOST}/schemas/size.json"})})
+    helm("package", stored("part", part), "-d", SERVED / "schemas")
+    helm("repo", "index", SERVED / "schemas")
+    files = chart(dependencies=[{"name": "part", "version": "1.0.0", "repository": f"http://{HOST}/schemas"}])
+    site.commit(files={**files, "values.yaml": "part: {size: large}"})
+    site.add("--allow-host", HOST)
+    says("must be one of", site.push(files={**files, "values.yaml": "part: {size: huge}"}, code=1))
+    assert text(site) == "large"
+
+
+def a_secret_that_is_a_hook_goes_back_with_its_commit(site):
+    def objects(word, image):
+        return thing("Secret", "login", {"annotations": hook("pre-install,pre-upgrade")}, stringData={"word": word}), workload("web", image)
+    site.commit(*objects("good", "app:1"))
+    site.add()
+    says("rolled back", site.fail(*objects("bad", "broken")))
+    until("the old value", lambda: base64.b64decode(site.get("Secret", "login")["data"]["word"]) == b"good")
+    site.push(*objects("good", "app:1"))
+    site.k("delete", "secret/login")
+    cluster.trigger(site.name)
+    site.shows("the hook secret/login .*was deleted")
+
+
+def helms_records_are_found_and_kept_true(site):
+    files = chart(settings("{{ .Values.size }} {{ .Release.IsUpgrade }}"), job("seed", annotations=hook("pre-install", delete_policy="hook-succeeded")),
+                  job("migrate", annotations=hook("pre-upgrade")))
+
+    def commit(values):
+        site.commit(files={"kept.yaml": values, **{"chart/" + name: content for name, content in files.items()}})
+    helm("install", site.name, stored(site.name, files), "-n", site.name, "--create-namespace", "--set=size=large")
+    record = site.get("Secret", f"sh.helm.release.v1.{site.name}.v1")
+    name, labels = record["metadata"]["name"], record["metadata"]["labels"]
+    cluster.create({**record, "metadata": {"name": name[:-1] + "2", "labels": {**labels, "version": "2", "status": "pending-upgrade"}}}, site.name)
+    commit("size: large")
+    remedy = re.search(r"is pending-upgrade.*: keelson (.*)", site.add("--path=chart", "--values=kept.yaml", code=1))[1]
+    site.k("sync", "remove", site.name)
+    cluster.k(*remedy.split())
+    # As Flux keeps it.
+    cluster.create({**record, "metadata": {"name": name, "labels": labels}}, "default")
+    site.k("delete", "secret", name)
+    says(f"helm get values {site.name} -n default", site.add("--path=chart", code=1))
+    names = site.created("Job")
+    site.add("--path=chart", "--values=kept.yaml")
+    assert text(site) == "large true"
+    for values in "size: small", "{size: small, unused: 1}":
+        commit(values)
+        site.k("sync", "trigger", site.name)
+    site.expects(names, ["migrate"] * 3)
+    helm("rollback", site.name, "1", "-n", site.name)
+    site.shows("Corrected")
+    site.k("sync", "trigger", site.name)
+    until("the record", lambda: json.loads(helm("get", "values", site.name, "-n", site.name, "-o", "json")) == {"size": "small", "unused": 1}, pause=0.3)
+
+
 def a_chart_comes_from_a_repository_or_a_registry(site):
     site.commit(files={"values.yaml": "size: large"})
     site.add("--chart=cache", "--chart-repo=http://" + HOST, "--chart-version=1.0.0", "--values=values.yaml")
@@ -216,4 +273,5 @@ def the_helmchart_of_k3s_works_in_the_directory(site):
 run_cases(cluster, [
     the_helmchart_of_k3s_works_in_the_directory, values_lookup_and_capabilities_are_helms, hooks_run_as_in_helm, a_release_is_adopted_and_its_crds_are_shared,
     a_changed_value_arrives_through_hashes_and_certificates, an_adoption_does_not_drop_the_values_of_the_release, what_helm_installs_is_installed,
+    values_are_checked_against_a_schema_on_an_allowed_host, a_secret_that_is_a_hook_goes_back_with_its_commit, helms_records_are_found_and_kept_true,
     a_chart_comes_from_a_repository_or_a_registry, dependencies_and_the_charts_of_kustomize_are_fetched])

@@ -1,14 +1,16 @@
-"""Takes public charts through an install, an unrelated commit, an upgrade and an adoption, beside Helm in a second cluster.
+"""Takes public charts through an install, an unrelated commit, an upgrade, new passwords and an adoption, beside Helm in a second cluster.
 
 The audit logs give the order of the hooks. A value that differs between two installs by Helm is generated, and is not compared."""
 
 import argparse
+import base64
 import concurrent.futures
 import json
 import os
 import pathlib
 import re
 import shutil
+import subprocess
 import sys
 import time
 import traceback
@@ -37,6 +39,27 @@ def leaves(value, place=""):
         return {} if VOLATILE.search(place) else {place: value}
     items = value.items() if isinstance(value, dict) else enumerate(value)
     return {name: leaf for key, item in items for name, leaf in leaves(item, f"{place}/{key}").items()}
+
+
+def new_passwords(values, found):
+    """Values that change each password and key that a chart takes as text. `found` gets them."""
+    changed = {}
+    for key, value in values.items():
+        if isinstance(value, dict) and (inner := new_passwords(value, found)):
+            changed[key] = inner
+        elif isinstance(value, str) and re.search(r"(?i)(password|passwd|secretkey|cookie|sharedsecret)$|^secret$", key) and not key.startswith("existing"):
+            found.append(f"changed{len(found):09}")
+            changed[key] = found[-1]
+    return changed
+
+
+def hashed_words(value, words):
+    """Those of the words whose bcrypt hash is in a value, which may be in base64."""
+    text = str(value)
+    if re.fullmatch(r"([A-Za-z0-9+/]{4})+={0,2}|([A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2,3}={1,2}", text):
+        text = base64.b64decode(text + "==").decode(errors="replace")
+    return {word for digest in re.findall(r"\$2[aby]\$\d\d\$[./\w]{53}", text) for word in words
+            if subprocess.run(["htpasswd", "-vb", write(f"hash-{hash(digest)}", f"user:{digest}\n"), "user", word], capture_output=True).returncode == 0}
 
 
 class Chart:
@@ -112,6 +135,30 @@ class Chart:
         self.count = getattr(self, "count", 0) + len(order[0])
         return now
 
+    def change_passwords(self, before):
+        """What was generated may now be given. A further upgrade by Helm in both clusters tells which values still are."""
+        words, later = [], self.work / "later.yaml"
+        changes = new_passwords(json.loads(helm(theirs, "get", "values", self.name, "-n", self.name, "--all", "-o", "json")), words)
+        if not words:
+            ours.k("sync", "remove", self.name)
+            return "no passwords"
+        later.write_text(json.dumps({**json.loads(later.read_text()), **changes}))
+        self.sync()
+        self.install(theirs)
+        found, expected = self.objects(ours), self.objects(theirs)
+        order = self.hooks(ours), self.hooks(theirs)
+        ours.k("sync", "remove", self.name)
+        self.install(ours)
+        control = self.objects(ours)
+        assert found.keys() == expected.keys() and order[0] == order[1], ("passwords", found.keys() ^ expected.keys(), order)
+        hashes = {key: hashed for key, value in expected.items() if (hashed := hashed_words(value, words))}
+        wrong = [key for key, value in expected.items() if control.get(key) == value != found[key]]
+        wrong += [key for key, hashed in hashes.items() if hashed_words(found[key], words) != hashed]
+        # Where Helm restarts pods through an annotation, so must the set.
+        wrong += [key for key, value in expected.items() if key[2].startswith("/spec/template/metadata/") and before[1].get(key) != value and before[0].get(key) == found[key]]
+        assert not wrong, ("passwords", [(key, found[key], expected[key]) for key in wrong[:6]])
+        return f"{len(words)} passwords, {len(hashes)} hashed"
+
     def remove(self, cluster):
         helm(cluster, "uninstall", self.name, "-n", self.name, "--no-hooks")
         cluster.k("delete", "namespace", self.name)
@@ -140,11 +187,10 @@ class Chart:
         (self.work / "later.yaml").write_text(json.dumps({"podAnnotations": {"later": "yes"}} if "podAnnotations:" in re.findall(r"(?m)^\S+", (self.work / "chart/values.yaml").read_text()) else {}))
         self.sync()
         self.install(theirs)
-        self.compare("upgrade", before)
-        ours.k("sync", "remove", self.name)
+        passwords = self.change_passwords(self.compare("upgrade", before))
         for cluster in ours, theirs:
             self.remove(cluster)
-        return f"{len({key[:2] for key in before[0]})} objects, {len(self.generated)} generated values, {self.count} hooks"
+        return f"{len({key[:2] for key in before[0]})} objects, {len(self.generated)} generated values, {self.count} hooks, {passwords}"
 
 
 def passes(place):

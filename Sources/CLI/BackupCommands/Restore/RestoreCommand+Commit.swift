@@ -43,12 +43,19 @@ extension RestoreCommand {
                 || seconds ?? .min >= set.status.trialStartSeconds - Self.clockSkewSeconds
             {
                 objects[id.namespace, default: []].append("persistentvolumeclaims/" + id.name)
+                if output == nil { Standard.say(PlainText.line("data   " + rollback.describe(id))) }
             } else {
                 Standard.complain(
                     PlainText.line(
-                        "Warning: \(id) keeps its present data, because it was not backed up before the commit"
+                        "Warning: \(rollback.describe(id)) keeps its present data, because it was not backed up before the commit"
                     ))
             }
+        }
+        for id in rollback.newerClaims {
+            Standard.complain(
+                PlainText.line(
+                    "Warning: \(rollback.describe(id)) keeps its present data, because it is newer than the commit"
+                ))
         }
         for (namespace, names) in objects.sorted(by: { $0.key < $1.key }) {
             var command: RestoreCommand = self

@@ -126,8 +126,9 @@ package struct DriftCommand: ClusterCommand {
             for window in [DriftAuthors.recentSeconds, live == nil ? 3_600 : 86_400]
             where result.contains(where: { $0.user == nil }) {
                 result = await DriftAuthors.adding(
-                    to: result, of: id, resource: resource, live: live, withinSeconds: window,
-                    client)
+                    to: result, of: id, resource: resource,
+                    version: live.flatMap { Int64(Resource($0).resourceVersion) },
+                    since: WallTime(seconds: HostClock.unixSeconds - window), client)
             }
             return result
         }

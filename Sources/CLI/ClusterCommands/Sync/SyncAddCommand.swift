@@ -69,6 +69,15 @@ struct SyncAddCommand: ClusterCommand {
             valueName: "[kind:]path")) var ignore: [String] = []
     @Option(help: "KeepData, All or Never (default: KeepData).") var prune: String?
     @Option(help: "UnlessJobRan, Always or Never (default: UnlessJobRan).") var rollback: String?
+    @Option(
+        help: ArgumentHelp(
+            "Further namespace whose claims are the set's data; repeatable.", valueName: "namespace"
+        ))
+    var dataNamespace: [String] = []
+    @Option(
+        help: ArgumentHelp(
+            "Set that must be Ready with a commit before this one applies it; repeatable.",
+            valueName: "set")) var dependsOn: [String] = []
     @Option(help: "Time between looks at the repository (default: 1m).") var interval: String?
     @Option(help: "How long a commit may take to become Ready (default: 5m).") var timeout: String?
     @Option(help: "How long its pods must stay ready (default: 10s).") var minReady: String?
@@ -141,6 +150,8 @@ struct SyncAddCommand: ClusterCommand {
         for case (let field, let text?) in texts { spec[keyPath: field] = text }
         if !values.isEmpty { spec.helm.valuesFiles = values }
         if !allowHost.isEmpty { spec.allowedHosts = allowHost }
+        if !dataNamespace.isEmpty { spec.dataNamespaces = dataNamespace }
+        if !dependsOn.isEmpty { spec.dependsOn = dependsOn }
         for text in ignore {
             let parts: [String] = text.split(separator: ":", maxSplits: 1).map(String.init)
             spec.ignore.append(

@@ -6,6 +6,7 @@ package import HostSystem
 package import Logging
 package import NodeAgent
 package import Runtimes
+package import Sync
 
 /// The processes, signals and containers of a machine, from which a server, an agent and their
 /// children are assembled. `LinuxHost` is one environment, and the cluster simulator the other. That
@@ -37,6 +38,7 @@ package protocol HostEnvironment: Sendable {
         _ policy: ResolvedBackupPolicy, location: String, cluster: String, in directory: String
     ) async throws -> String
 
+    var sync: SyncEnvironment { get }
     func installation(_ directory: UpgradeDirectory) -> any Installation
 
     /// - Returns: whether a node whose data directory is gone had left any.
@@ -61,6 +63,8 @@ package struct NodeRuntime: Sendable {
 
 extension HostEnvironment {
     package var isUnitDisabled: Bool { false }
+
+    package var sync: SyncEnvironment { SyncEnvironment() }
 
     package func standInForDataPlane(_ api: any APITransport) async {}
 }

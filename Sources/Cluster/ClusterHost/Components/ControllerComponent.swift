@@ -112,7 +112,7 @@ final class ControllerComponent: ComponentWork {
         let scratch: String = BytePath(context.nodeDirectory).directory + "/sync"
         await SyncController(
             api, rules: ModelFindings.rules, scratch: scratch, log: context.log,
-            mayWrite: mayWrite
+            environment: context.environment.sync, mayWrite: mayWrite
         ).run()
     }
 

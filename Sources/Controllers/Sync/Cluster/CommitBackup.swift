@@ -37,7 +37,7 @@ package struct CommitBackup: Sendable {
             guard isForObjects || warnings.count < claims.count else { return (nil, warnings) }
             return (try await snapshot(), warnings)
         } catch let failure as APIFailure
-            where failure.code == 404 || failure.message.contains("takes no backups")
+            where failure.code == 404 || ServerRefusal.noBackups.matches(failure)
         {
             return (
                 nil,
@@ -60,8 +60,11 @@ package struct CommitBackup: Sendable {
                 KeelsonV1.SnapshotRequest(
                     name: name, keepSeconds: Self.keepSeconds, purpose: "beforeCommit"
                 ).json)
-        } catch let failure as APIFailure where failure.message.contains("exists already") {
-            // An earlier attempt has ended after its request.
+        } catch let failure as APIFailure where failure.code == 424 {
+            // An earlier attempt may have ended after its request.
+            let list: JSON? = try? await route(APIRequest("GET", Self.backups))
+            guard KeelsonV1.SnapshotList(list ?? .null).items.contains(where: { $0.name == name })
+            else { throw failure }
         }
         var names: [String] = []
         for other in set.status.history.map(\.backup) where !other.isEmpty && !names.contains(other)
@@ -93,7 +96,8 @@ package struct CommitBackup: Sendable {
         }
         var request: String? = KeelsonV1.ClaimResponse(try await post(path + "/backup", [:]))
             .request
-        var seen: ContinuousClock.Instant = .now
+        // The polls since the claim last showed a backup under way.
+        var idlePolls: Int = 0
         while true {
             try await Task.sleep(for: .milliseconds(250))
             let row = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path)))
@@ -102,8 +106,9 @@ package struct CommitBackup: Sendable {
                 throw SyncFailure(.backupFailed, "\(id): \(error)")
             }
             // A later backup saves the same files.
-            if row.action == "backup" { (request, seen) = (row.request, .now) }
-            guard row.isNodeReady != false, .now < seen + .seconds(30) else {
+            idlePolls += 1
+            if row.action == "backup" { (request, idlePolls) = (row.request, 0) }
+            guard row.isNodeReady != false, idlePolls < 120 else {
                 throw SyncFailure(
                     .backupFailed,
                     "\(id): "

@@ -54,8 +54,8 @@ struct CommitValidator: Sendable {
         return plan
     }
 
-    static func advice(on message: String) -> String {
-        message.contains("system:serviceaccount:")
+    static func advice(on error: any Error) -> String {
+        (error as? APIFailure).map(ServerRefusal.accountForbidden.matches) == true
             ? ". Grant it to the set's service account, or use keelson sync add --cluster-admin"
             : ""
     }
@@ -72,7 +72,7 @@ struct CommitValidator: Sendable {
         let (object, error): (DeclaredObject, any Error) = errors[0]
         let remedy: String =
             !immutable.contains(object.id)
-            ? Self.advice(on: error.text)
+            ? Self.advice(on: error)
             : object.id.isIrreplaceable
                 ? ". A set never replaces what holds data"
                 : ". To replace the object, give it the annotation \(Directives.replaceAnnotation): \"true\""
@@ -172,7 +172,7 @@ struct CommitValidator: Sendable {
                     "POST", object.kind.path(in: "default") + ObjectClient.writeQuery(true),
                     contentType: "application/json", body: copy.json.encoded))
         } catch {
-            if [400, 413, 422].contains(error.code), !error.message.contains("denied") {
+            if [400, 413, 422].contains(error.code), !ServerRefusal.denied.matches(error) {
                 throw error
             }
         }

@@ -3,45 +3,6 @@ internal import Objects
 internal import ResourceModel
 package import SyncPlanning
 
-/// A claim in the namespaces of a commit.
-struct NearbyClaim: Sendable {
-    let claim: PersistentVolumeClaim
-    let owners: [MemberID]
-
-    var id: MemberID { MemberID("PersistentVolumeClaim", claim.namespace, claim.name) }
-    var hasData: Bool {
-        claim.status.phase == "Bound" && !claim.isTerminating
-            && claim.controller?.kind?.kind != "Pod"
-    }
-
-    /// The set's data.
-    static func data(of commit: RenderedCommit, _ risk: RollbackRisk, _ client: ObjectClient)
-        async throws -> [NearbyClaim]
-    {
-        try await all(of: commit, client).filter {
-            $0.hasData && risk.isData($0.id, owners: $0.owners)
-        }
-    }
-
-    /// A custom resource outside namespaces may own claims in any.
-    static func all(of commit: RenderedCommit, _ client: ObjectClient) async throws -> [NearbyClaim]
-    {
-        var chains = OwnerChains(client)
-        var found: [NearbyClaim] = []
-        for namespace in commit.podNamespaces {
-            for json in try await client.list(
-                target: MemberKind.claim.path(in: namespace) + "?limit=500"
-            ).objects {
-                found.append(
-                    NearbyClaim(
-                        claim: PersistentVolumeClaim(json),
-                        owners: try await chains.owners(of: json).map(\.id)))
-            }
-        }
-        return found
-    }
-}
-
 /// What `keelson restore` takes back of a commit that has failed: its programs and their data together.
 package struct DataRollback: Sendable {
     package let set: ManifestSet
@@ -49,6 +10,10 @@ package struct DataRollback: Sendable {
     package private(set) var objects: [String: [String]] = [:]
     /// The set's data from before the commit, with the claims of other applications in its namespaces.
     package private(set) var claims: [MemberID] = []
+    /// The claims in those namespaces that were created since the commit.
+    package private(set) var newerClaims: [MemberID] = []
+    /// The set that has declared each claim.
+    private var owners: [MemberID: String] = [:]
     /// The workloads and hooks that the commit has added. They must not run on the restored data.
     private var added: [DeclaredObject] = []
 
@@ -77,7 +42,8 @@ package struct DataRollback: Sendable {
             try await load(set.status.current), try await load(set.status.lastReady)
         )
         let risk = RollbackRisk(
-            from: current, to: target, sinceSeconds: set.status.trialStartSeconds)
+            from: current, to: target, sinceSeconds: set.status.trialStartSeconds,
+            dataNamespaces: set.spec.dataNamespaces)
         for object in risk.changed.sorted().compactMap({ current.objects[$0] })
         where object.kind.isNamespaced && !object.id.holdsData {
             if !object.id.isJob,
@@ -90,19 +56,27 @@ package struct DataRollback: Sendable {
             }
         }
         added += current.hooks.filter(\.runsProgram).map(\.object)
-        for near in try await NearbyClaim.all(of: current, client) {
+        for near in try await NearbyClaim.all(in: risk.claimNamespaces, client) {
             if let owner = risk.threat(to: near.claim, owners: near.owners) {
                 throw SyncFailure(
                     .failed,
                     "nothing was changed: taking back \(owner) could delete the claim \(near.id.name). Push a fix"
                 )
             }
-            if near.hasData, near.claim.creation.seconds < risk.sinceSeconds,
-                risk.isData(near.id, owners: near.owners)
-            {
+            guard near.hasData, risk.isData(near.id, owners: near.owners) else { continue }
+            owners[near.id] = Inventory.owner(of: near.claim.json)
+            if near.claim.creation.seconds < risk.sinceSeconds {
                 claims.append(near.id)
+            } else {
+                newerClaims.append(near.id)
             }
         }
+    }
+
+    /// With its set, if that is another one.
+    package func describe(_ claim: MemberID) -> String {
+        claim.description
+            + (owners[claim].flatMap { $0 == set.name ? nil : " (of manifestset/\($0))" } ?? "")
     }
 
     package var additions: [MemberID] { added.map(\.id) }
@@ -125,16 +99,17 @@ package struct DataRollback: Sendable {
                     ])
             }
         }
-        let deadline: ContinuousClock.Instant = .now + .seconds(600)
+        var remaining: Duration = .seconds(600)
         for object in added {
             while let live = try await client.find(object.kind.path(of: object.id)),
                 object.id.groupKind != "StatefulSet.apps" || StatefulSet(live).status.replicas > 0
                     || !MemberHealth.isAnswered(live)
             {
-                guard .now < deadline else {
+                guard remaining > .zero else {
                     throw SyncFailure(.failed, "no data was changed: \(object.id) does not stop")
                 }
                 try await Task.sleep(for: .milliseconds(250))
+                remaining -= .milliseconds(250)
             }
         }
     }

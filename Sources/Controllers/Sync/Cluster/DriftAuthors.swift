@@ -1,8 +1,7 @@
 package import APIClient
-internal import HostSystem
 internal import Messages
-internal import Objects
-package import ResourceModel
+package import Objects
+internal import ResourceModel
 package import SyncPlanning
 
 /// Looks up in Keelson's history who made the differences of an object.
@@ -11,15 +10,15 @@ package enum DriftAuthors {
     package static let recentSeconds: Int64 = 60
     private static let timeout: Duration = .seconds(10)
 
-    /// - Parameter live: the state that was compared; nil for a missing object.
+    /// - Parameter version: the resource version that was compared; nil for a missing object.
     package static func adding(
-        to differences: [Difference], of id: MemberID, resource: String, live: JSON?,
-        withinSeconds window: Int64, _ client: ObjectClient
+        to differences: [Difference], of id: MemberID, resource: String, version: Int64?,
+        since start: WallTime, _ client: ObjectClient
     ) async -> [Difference] {
         let query: [(String, String)] = [
             ("resource", resource), ("namespace", id.namespace), ("name", id.name),
             ("limit", "200"),
-            ("after", Timestamp.text(seconds: HostClock.unixSeconds - window)),
+            ("after", start.text),
         ]
         let target: String =
             "/keelson/v1/history/changes?"
@@ -35,9 +34,8 @@ package enum DriftAuthors {
             defer { group.cancelAll() }
             return await group.next() ?? .null
         }
-        let compared: Int64 = live.flatMap { Int64(Resource($0).resourceVersion) } ?? .max
         let writes: [KeelsonV1.Change] = KeelsonV1.ChangeList(page).items.filter {
-            $0.revision <= compared
+            $0.revision <= version ?? .max
         }
         return differences.map { $0.attributed(to: writes) }
     }

@@ -1,5 +1,4 @@
 internal import APIClient
-internal import HostSystem
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -35,10 +34,29 @@ struct HelmStorage: Sendable {
                 (Base64.decode(text) ?? [])[...], bytesMax: SourceLimits.renderedBytes))) ?? [:]
     }
 
+    /// Lets Helm's own commands find the charts of a commit.
+    /// - Returns: a warning for each record that the server refuses, which costs nothing else.
+    static func record(
+        _ commit: RenderedCommit, failure: String?, _ checker: ObjectChecker, at now: WallTime
+    ) async throws -> [String] {
+        var warnings: [String] = []
+        for release in commit.releases {
+            do {
+                try await HelmStorage(release, checker).record(commit, failure: failure, at: now)
+            } catch let refusal as APIFailure where [403, 404, 413, 422].contains(refusal.code) {
+                warnings.append("helm list does not show \(release.name): \(refusal.message)")
+            } catch {
+                throw SyncFailure(
+                    .writeFailed, "cannot record the Helm release \(release.name): " + error.text)
+            }
+        }
+        return warnings
+    }
+
     /// Adds a revision, unless the newest one is this one.
     /// - Parameter failure: why an upgrade has ended before all was written. A failed install is not
     ///   recorded, so that the next commit is an install again.
-    func record(_ commit: RenderedCommit, failure: String? = nil) async throws {
+    private func record(_ commit: RenderedCommit, failure: String?, at now: WallTime) async throws {
         guard !release.record.isEmpty else { return }
         var hash = Digest()
         hash.update(Bytes(release.record.utf8))
@@ -50,7 +68,8 @@ struct HelmStorage: Sendable {
             hash.update(Bytes("failed".utf8))
         }
         if revisions.first?.annotation(Self.digestAnnotation) != hash.text {
-            var secret: CoreV1.Secret = revision(commit, after: revisions.first, failure: failure)
+            var secret: CoreV1.Secret = revision(
+                commit, after: revisions.first, failure: failure, at: now)
             secret.metadata.annotations[Self.digestAnnotation] = hash.text
             _ = try await client.call(
                 APIRequest(
@@ -80,15 +99,59 @@ struct HelmStorage: Sendable {
         }
     }
 
-    /// The top-level keys of the values that were given to the deployed revision.
-    func givenValues() async throws -> [String] {
-        guard
-            let deployed = try await revisions().first(where: {
-                $0.metadata.labels["status"] == "deployed"
-            })
-        else { return [] }
-        return (Self.content(of: deployed)["config"].objectValue?.members ?? []).map(\.name)
-            .sorted()
+    /// Where the release is recorded, and the top-level keys of the values that were given to its deployed revision.
+    /// - Throws: while a command of Helm works on it, or was interrupted.
+    func history() async throws -> (namespace: String, valueKeys: [String]) {
+        var revisions: [CoreV1.Secret]
+        do {
+            revisions = try await self.revisions()
+            if revisions.isEmpty { revisions = try await foreignRevisions() }
+        } catch let failure as APIFailure where failure.code == 403 {
+            // Helm's render then warns that the account may not read them.
+            revisions = []
+        }
+        guard let newest = revisions.first else { return (release.namespace, []) }
+        if let status = newest.metadata.labels["status"], status.hasPrefix("pending-") {
+            throw SyncFailure.invalid(
+                "the Helm release \(release.name) is \(status). If no helm command is running, remove the unfinished revision: "
+                    + "keelson delete secret \(newest.name) -n \(newest.namespace)")
+        }
+        let deployed: JSON? = revisions.first { $0.metadata.labels["status"] == "deployed" }.map(
+            Self.content)
+        return (
+            newest.namespace, (deployed["config"].objectValue?.members ?? []).map(\.name).sorted()
+        )
+    }
+
+    /// Flux keeps the records beside its HelmRelease. Anyone can write a record, so it counts only if an object of the release exists.
+    private func foreignRevisions() async throws -> [CoreV1.Secret] {
+        let all: [CoreV1.Secret] = try await revisions(at: "/api/v1/secrets").filter {
+            Self.content(of: $0)[string: "namespace"] == release.namespace
+        }
+        guard let deployed = all.first(where: { $0.metadata.labels["status"] == "deployed" }) else {
+            return []
+        }
+        let kinds: [String: MemberKind] = try await client.preferredKinds()
+        for id in Self.objects(of: deployed).prefix(20) {
+            guard let kind = kinds[id.groupKind],
+                let live = try await client.find(
+                    kind.path(of: MemberID(id.groupKind, release.namespace, id.name))
+                ).map({ Resource($0) }),
+                live.annotation(ChartRelease.nameAnnotation) == release.name,
+                live.annotation(ChartRelease.namespaceAnnotation) == release.namespace,
+                live.annotation("helm.sh/resource-policy") == nil
+            else { continue }
+            return all.filter { $0.namespace == deployed.namespace }
+        }
+        return []
+    }
+
+    private static func objects(of revision: CoreV1.Secret) -> [MemberID] {
+        var collected = DocumentCollector()
+        collected.allowsRepeatedKeys = true
+        // What does not parse names no object.
+        try? collected.add(Bytes(content(of: revision)[string: "manifest"].utf8), name: "")
+        return collected.documents.map { MemberID($0.json) }
     }
 
     /// Names the objects that Helm has installed, and that the chart no longer has.
@@ -96,10 +159,7 @@ struct HelmStorage: Sendable {
         guard let newest = try await revisions().first,
             newest.annotation(Self.digestAnnotation) == nil
         else { return [] }
-        var collected = DocumentCollector()
-        collected.allowsRepeatedKeys = true
-        try? collected.add(Bytes(Self.content(of: newest)[string: "manifest"].utf8), name: "")
-        return collected.documents.map { MemberID($0.json) }.filter { id in
+        return Self.objects(of: newest).filter { id in
             !["", id.namespace, release.namespace].contains {
                 commit.declares(MemberID(id.groupKind, $0, id.name))
             }
@@ -109,7 +169,7 @@ struct HelmStorage: Sendable {
     }
 
     private func revision(
-        _ commit: RenderedCommit, after previous: CoreV1.Secret?, failure: String?
+        _ commit: RenderedCommit, after previous: CoreV1.Secret?, failure: String?, at now: WallTime
     ) -> CoreV1.Secret {
         var record: JSON = Self.unpacked(release.record)
         let number: Int = (previous.map(Self.number) ?? 0) + 1
@@ -117,7 +177,7 @@ struct HelmStorage: Sendable {
         record["info"]["description"] = .string(
             failure.map { "Upgrade failed: \($0.prefix(300))" }
                 ?? (number == 1 ? "Install complete" : "Upgrade complete"))
-        record["info"]["last_deployed"] = .string(WallTime(seconds: HostClock.unixSeconds).text)
+        record["info"]["last_deployed"] = .string(now.text)
         // Helm's server-side apply would find all fields taken by the set.
         record["apply_method"] = "csa"
         if record["manifest"] == nil {
@@ -136,9 +196,9 @@ struct HelmStorage: Sendable {
     }
 
     /// The newest first.
-    private func revisions() async throws -> [CoreV1.Secret] {
+    private func revisions(at path: String? = nil) async throws -> [CoreV1.Secret] {
         try await client.list(
-            target: secrets + "?labelSelector="
+            target: (path ?? secrets) + "?labelSelector="
                 + ObjectClient.escaped("name=\(release.name),owner=helm")
         )
         .objects.map { CoreV1.Secret($0) }.sorted { Self.number($0) > Self.number($1) }

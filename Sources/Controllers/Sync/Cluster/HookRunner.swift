@@ -41,6 +41,27 @@ struct HookRunner: Sendable {
         }
     }
 
+    /// - Returns: a warning for each hook that is missing, or that cannot be taken back.
+    static func review(_ review: HookReview, _ checker: ObjectChecker) async -> [String] {
+        var warnings: [String] = []
+        for object in review.objects {
+            let path: String = object.kind.path(of: object.id)
+            do {
+                let live: Resource? = try await checker.controller.find(path).map { Resource($0) }
+                if review.takesBack(live, token: live?.annotation(runAnnotation)) {
+                    _ = try await checker.account.apply(object.document.json, at: path)
+                } else if live == nil {
+                    warnings.append(
+                        "the hook \(object.id) was deleted. It is created again when its hook next runs"
+                    )
+                }
+            } catch {
+                warnings.append("cannot check or take back the hook \(object.id): \(error.text)")
+            }
+        }
+        return warnings
+    }
+
     private func run(_ hook: Hook) async throws {
         let path: String = hook.object.kind.path(of: hook.id)
         var live: JSON? = try await checker.controller.find(path)
@@ -82,12 +103,13 @@ struct HookRunner: Sendable {
     private func remove(_ old: JSON, of hook: Hook) async throws {
         let path: String = hook.object.kind.path(of: hook.id)
         // The migration of an earlier commit gets the time that any commit has.
-        let deadline: ContinuousClock.Instant = .now + checker.set.spec.readyTimeout
-        while hook.runsProgram, .now < deadline,
+        var remaining: Duration = checker.set.spec.readyTimeout
+        while hook.runsProgram, remaining > .zero,
             let present = try await checker.controller.find(path),
             try await isRunning(hook, present)
         {
             try await Task.sleep(for: .seconds(1))
+            remaining -= .seconds(1)
         }
         try await checker.account.delete(
             at: path, uid: Resource(old).uid,

@@ -22,17 +22,6 @@ struct ObjectChecker: Sendable {
         var operations: JSON?
     }
 
-    struct Mode: OptionSet {
-        let rawValue: Int
-
-        /// A commit is being written, and no drift corrected.
-        static let commit = Mode(rawValue: 1)
-        /// The commit changes the object, so what only an earlier tool has set goes.
-        static let takesOver = Mode(rawValue: 2)
-        /// A claim keeps its size.
-        static let keepsData = Mode(rawValue: 4)
-    }
-
     let set: ManifestSet
     let controllerTransport: any APITransport
     let accountTransport: any APITransport
@@ -57,7 +46,7 @@ struct ObjectChecker: Sendable {
     }
 
     /// Writes nothing.
-    func check(_ object: DeclaredObject, _ mode: Mode) async throws -> Check {
+    func check(_ object: DeclaredObject, _ mode: ComparisonMode) async throws -> Check {
         for _ in 0..<5 {
             do {
                 return try await checkOnce(object, mode)
@@ -85,7 +74,7 @@ struct ObjectChecker: Sendable {
             encoded: check.manifest?.encoded ?? object.document.bytes, at: path)
     }
 
-    /// Takes an object out of the set, so that no prune deletes it.
+    /// Removes the marks of the set from an object.
     func release(at path: String) async throws {
         let patch: JSON = [
             "metadata": [
@@ -103,7 +92,7 @@ struct ObjectChecker: Sendable {
         }
     }
 
-    private func checkOnce(_ object: DeclaredObject, _ mode: Mode) async throws -> Check {
+    private func checkOnce(_ object: DeclaredObject, _ mode: ComparisonMode) async throws -> Check {
         let path: String = object.kind.path(of: object.id)
         guard let live = try await account.find(path) else { return Check() }
         try await refuseForeign(live, object.id)
@@ -137,7 +126,7 @@ struct ObjectChecker: Sendable {
             target = try await account.apply(manifest.json, at: path, isDryRun: true)
         } catch {
             // A policy or a webhook that is down also refuses a write that would change nothing.
-            if ["denied", "failed calling webhook"].contains(where: { error.message.contains($0) }),
+            if [ServerRefusal.denied, .webhookUnreachable].contains(where: { $0.matches(error) }),
                 comparison.isEqualLocally
             {
                 check.differences = []

@@ -17,6 +17,10 @@ extension MemberKind {
 }
 
 extension ObjectClient {
+    /// That of aggregated discovery.
+    static let discoveryType: String =
+        "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
+
     func find(_ path: String) async throws(APIFailure) -> JSON? {
         do {
             return try await call(APIRequest("GET", path))
@@ -79,7 +83,7 @@ extension ObjectClient {
                     "POST", object.kind.path(in: object.id.namespace) + Self.writeQuery(true),
                     contentType: "application/json", body: object.document.bytes))
         } catch {
-            guard error.code == 409 || error.message.contains("already allocated") else {
+            guard error.code == 409 || ServerRefusal.alreadyAllocated.matches(error) else {
                 throw error
             }
         }
@@ -94,8 +98,7 @@ extension ObjectClient {
         var kinds: [MemberKind] = []
         for root in ["/api", "/apis"] {
             var request = APIRequest("GET", root)
-            request.headers["accept"] =
-                "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
+            request.headers["accept"] = Self.discoveryType
             kinds += MemberKind.discovered(in: try await call(request))
         }
         return kinds

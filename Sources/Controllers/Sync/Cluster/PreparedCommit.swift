@@ -15,7 +15,7 @@ extension GeneratedValues {
                 throw SyncFailure(
                     error.code == 403 ? .invalid : .notValidated,
                     "cannot read the generated values of \(object.id): \(error.message)"
-                        + CommitValidator.advice(on: error.message))
+                        + CommitValidator.advice(on: error))
             }
             if found[object.id] == nil {
                 found[object.id] = before.objects[object.id]?.document.json

@@ -6,19 +6,15 @@ internal import SyncPlanning
 
 /// Finds and deletes the objects that a set has written and no longer declares.
 struct Pruner: Sendable {
-    private(set) var decision = PruneDecision(candidates: [], survivors: [])
-    /// Whether the set has any object that it no longer declares.
-    private(set) var hasCandidates: Bool = false
-    private let checker: ObjectChecker
-    private var kinds: [String: MemberKind]
-    /// What the cluster would delete along with a Namespace or a CRD.
-    private var contents: [MemberID: [PruneDecision.Item]] = [:]
+    let checker: ObjectChecker
 
     /// Reads as the controller, so that what the service account cannot see is protected too.
-    init(_ set: ManifestSet, _ commit: RenderedCommit, _ checker: ObjectChecker) async throws {
-        self.checker = checker
-        kinds = Dictionary(commit.objects.values.map { ($0.id.groupKind, $0.kind) }) { first, _ in
-            first
+    func plan(for set: ManifestSet, _ commit: RenderedCommit) async throws -> SetPrune {
+        var plan = SetPrune()
+        plan.areSiblingsCurrent =
+            checker.registry?.haveSiblingsRead(set.status.commit, of: set.name) ?? true
+        var kinds = Dictionary(commit.objects.values.map { ($0.id.groupKind, $0.kind) }) {
+            first, _ in first
         }
         let inventory = Inventory(recordedIn: set.json)
         if !inventory.kinds.isSubset(of: kinds.keys) {
@@ -27,7 +23,7 @@ struct Pruner: Sendable {
         var candidates: [PruneDecision.Item] = []
         for kind in inventory.kinds.sorted().compactMap({ kinds[$0] }) {
             candidates += try await checker.controller.items(
-                kind, at: MemberScope(set, inventory).target(kind)
+                kind, at: MemberScope(set, namespace: inventory.onlyNamespace).target(kind)
             ) {
                 object in
                 let id = MemberID(object)
@@ -36,44 +32,52 @@ struct Pruner: Sendable {
                     && (id.namespace.isEmpty || inventory.namespaces.contains(id.namespace))
             }
         }
-        guard !candidates.isEmpty else { return }
+        guard !candidates.isEmpty else { return plan }
         let policy = PrunePolicy(set)
         let ids = Set(candidates.map(\.id))
         let users: [MemberID: MemberID] = commit.users
+        let moving: [MemberID: String] = ids.reduce(into: [:]) {
+            $0[$1] = checker.registry?.reasonToKeep($1, in: set.name)
+        }
         func exemption(_ item: PruneDecision.Item) -> String? {
-            policy.exemption(item) ?? checker.registry?.reasonToKeep(item.id, in: set.name)
+            policy.exemption(item) ?? moving[item.id]
                 ?? users[item.id].map { "\($0) still uses it" }
         }
-        hasCandidates = true
         let dependents = try await Dependents(
             of: candidates.filter { exemption($0) == nil }.map(\.id), checker.controller)
-        contents = dependents.contents
         let declared: [PruneDecision.Item] = commit.objects.values.sorted { $0.id < $1.id }.map {
             .init(
                 $0.id, groupResource: $0.kind.groupResource,
                 json: ["metadata": $0.document.json["metadata"] ?? [:]])
         }
-        decision = PruneDecision(
+        plan.decision = PruneDecision(
             candidates: candidates,
             survivors: declared
                 + dependents.items.filter { !ids.contains($0.id) && policy.protects($0) },
             exemption: exemption)
+        (plan.kinds, plan.hasCandidates, plan.awaitsOtherSet) = (kinds, true, !moving.isEmpty)
+        plan.restorePoint = Self.manifests(of: plan.decision.deleted, with: dependents)
+        plan.endedReleases = Self.releases(of: plan.decision.deleted, without: commit)
+        return plan
     }
 
-    /// The manifests of all that will be deleted.
-    var restorePoint: [JSON] {
+    /// With what the cluster would delete along with a Namespace or a CRD.
+    private static func manifests(of deleted: [PruneDecision.Item], with dependents: Dependents)
+        -> [JSON]
+    {
         var seen: Set<MemberID> = []
-        let inner: [PruneDecision.Item] = decision.deleted.flatMap { contents[$0.id] ?? [] }.filter
-        { !PrunePolicy.isGenerated($0) }
-        return (decision.deleted + inner).filter { seen.insert($0.id).inserted }.map {
+        let inner: [PruneDecision.Item] = deleted.flatMap { dependents.contents[$0.id] ?? [] }
+            .filter { !PrunePolicy.isGenerated($0) }
+        return (deleted + inner).filter { seen.insert($0.id).inserted }.map {
             Inventory.restorable($0.json)
         }
     }
 
-    /// The Helm releases whose objects go, and that the commit no longer has.
-    func endedReleases(_ commit: RenderedCommit) -> [ChartRelease] {
+    private static func releases(of deleted: [PruneDecision.Item], without commit: RenderedCommit)
+        -> [ChartRelease]
+    {
         let named = Set(
-            decision.deleted.map { Resource($0.json) }.map {
+            deleted.map { Resource($0.json) }.map {
                 [
                     $0.annotation(ChartRelease.nameAnnotation) ?? "",
                     $0.annotation(ChartRelease.namespaceAnnotation) ?? "",
@@ -85,39 +89,36 @@ struct Pruner: Sendable {
             }
     }
 
-    var warnings: [String] {
-        decision.kept.map { id, reason in
-            switch reason {
-            case .policy(let text): "\(id) is not pruned: \(text)"
-            case .dependent(let other): "\(id) is not pruned: \(other) would be deleted with it"
-            }
-        }
-    }
-
     /// Deletes in the reverse of the order of writing.
-    func delete(isDryRun: Bool) async throws {
-        let stages = Dictionary(grouping: decision.deleted) { kinds[$0.id.groupKind]?.stage ?? 0 }
-        for (_, items) in stages.sorted(by: { $0.key > $1.key }) {
-            for outcome in await items.concurrentMap(
-                width: ObjectChecker.width, { try await delete($0, isDryRun) })
-            { try outcome.get() }
+    func delete(_ plan: SetPrune, isDryRun: Bool) async throws {
+        // A record that stays only makes a later install an upgrade.
+        for release in plan.endedReleases where !isDryRun {
+            try? await HelmStorage(release, checker).remove()
         }
-    }
-
-    private func delete(_ item: PruneDecision.Item, _ isDryRun: Bool) async throws {
-        guard let kind = kinds[item.id.groupKind] else { return }
-        try await checker.account.delete(
-            at: kind.path(of: item.id), uid: Resource(item.json).uid, isDryRun: isDryRun)
+        let stages = Dictionary(grouping: plan.decision.deleted) {
+            plan.kinds[$0.id.groupKind]?.stage ?? 0
+        }
+        for (_, items) in stages.sorted(by: { $0.key > $1.key }) {
+            let outcomes: [Result<Void, any Error>] = await items.concurrentMap(
+                width: ObjectChecker.width
+            ) { item in
+                guard let kind = plan.kinds[item.id.groupKind] else { return }
+                try await checker.account.delete(
+                    at: kind.path(of: item.id), uid: Resource(item.json).uid, isDryRun: isDryRun)
+            }
+            for outcome in outcomes { try outcome.get() }
+        }
     }
 }
 
 /// Where the members of a set are listed and watched.
-struct MemberScope: Equatable, Sendable {
+struct MemberScope: Sendable {
     private let namespace: String
     private let selector: String
 
-    init(_ set: ManifestSet, _ inventory: Inventory) {
-        namespace = inventory.namespaces.count == 1 ? inventory.namespaces.first ?? "" : ""
+    /// - Parameter namespace: empty for all.
+    init(_ set: ManifestSet, namespace: String) {
+        self.namespace = namespace
         selector = ObjectClient.escaped(
             Inventory.memberLabel + "=" + Inventory.id(of: MemberID(set.json)))
     }

@@ -44,9 +44,9 @@ package struct SetPreview: Sendable {
         // The commit is pruned once it is Ready.
         var later: ManifestSet = set
         later.status.history = []
-        let pruner = try await Pruner(later, commit, checker)
-        lines = prepared.plan.lines(for: commit) + pruner.decision.deleted.map { "- \($0.id)" }
-        warnings = prepared.commit.warnings + pruner.warnings
+        let prune: SetPrune = try await Pruner(checker: checker).plan(for: later, commit)
+        lines = prepared.plan.lines(for: commit) + prune.decision.deleted.map { "- \($0.id)" }
+        warnings = prepared.commit.warnings + prune.warnings
     }
 
     /// Refuses what an administrator of the set's namespace may not write.

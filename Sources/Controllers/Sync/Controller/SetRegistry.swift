@@ -1,6 +1,4 @@
-internal import HostSystem
 internal import Objects
-internal import Reconciliation
 internal import ResourceModel
 internal import SyncPlanning
 internal import Synchronization
@@ -10,15 +8,19 @@ final class SetRegistry: Sendable {
     private struct Entry {
         let source: String
         var namespaces: Set<String>
-        var look: Wakeups?
-        /// When its last complete look at the source began.
-        var lookedAt: ContinuousClock.Instant?
+        /// Makes it look at its source.
+        var trigger: (@Sendable () -> Void)?
+        /// The moments at which its latest look at the source began, and its last complete one.
+        var lookingSince: Int = 0
+        var lookedAt: Int = 0
         var commit: String = ""
         /// Nil if its newest commit could not be read.
         var wanted: Set<MemberID>?
     }
 
     private let entries = Mutex<[String: Entry]>([:])
+    /// Counts moments, of which only the order matters.
+    private let moments = Atomic<Int>(0)
 
     /// A set that is suspended or invalid does not look at its source.
     func update(_ set: ManifestSet) {
@@ -26,7 +28,7 @@ final class SetRegistry: Sendable {
         let namespaces: Set<String> = Inventory(recordedIn: set.json).namespaces.union([
             set.spec.defaultNamespace, "",
         ])
-        let isActive: Bool = !set.spec.suspend && set.specError == nil
+        let isActive: Bool = set.isActive
         entries.withLock {
             if !isActive || $0[set.name]?.source != source {
                 $0[set.name] = isActive ? Entry(source: source, namespaces: namespaces) : nil
@@ -37,31 +39,62 @@ final class SetRegistry: Sendable {
 
     func remove(_ name: String) { entries.withLock { $0[name] = nil } }
 
-    func attach(_ look: Wakeups, to name: String) { entries.withLock { $0[name]?.look = look } }
+    func attach(_ name: String, trigger: @escaping @Sendable () -> Void) {
+        entries.withLock { $0[name]?.trigger = trigger }
+    }
 
-    func report(
-        _ name: String, commit: String, wanted: Set<MemberID>?, since start: ContinuousClock.Instant
-    ) {
-        entries.withLock {
-            $0[name]?.commit = commit
-            $0[name]?.wanted = wanted
-            $0[name]?.lookedAt = start
+    /// Makes some sets look at their sources.
+    func trigger(_ names: [String]) {
+        for entry in entries.withLock({ entries in names.compactMap { entries[$0] } }) {
+            entry.trigger?()
         }
     }
 
-    /// Has the other sets of the same source look at it, unless they have this commit or have looked since.
-    /// - Returns: whether all have.
-    func areSiblingsCurrent(
-        of name: String, at commit: String, since start: ContinuousClock.Instant, asks: Bool
-    ) -> Bool {
+    func beginLook(_ name: String) { entries.withLock { $0[name]?.lookingSince = nextMoment() } }
+
+    func report(_ name: String, commit: String, wanted: Set<MemberID>?) {
         entries.withLock { entries in
-            let behind: [Entry] = Self.siblings(of: name, in: entries).values.filter {
-                $0.commit != commit && $0.lookedAt.map { $0 >= start } != true
-            }
-            for entry in behind where asks { entry.look?.send() }
-            return behind.isEmpty
+            guard var entry = entries[name] else { return }
+            (entry.commit, entry.wanted, entry.lookedAt) = (commit, wanted, entry.lookingSince)
+            entries[name] = entry
         }
     }
+
+    /// Whether all other sets of the same source have this commit.
+    func haveSiblingsRead(_ commit: String, of name: String) -> Bool {
+        siblings(of: name, behind: commit, since: .max).isEmpty
+    }
+
+    /// Has the other sets of the same source look at it, and waits for as long as a fetch may take.
+    func awaitSiblings(of name: String, at commit: String) async {
+        await awaitSiblings(
+            of: name, at: commit, since: nextMoment(),
+            timeout: SourceLimits.lookupTime + SourceLimits.fetchTime)
+    }
+
+    private func awaitSiblings(
+        of name: String, at commit: String, since start: Int, timeout: Duration
+    ) async {
+        for entry in siblings(of: name, behind: commit, since: start) { entry.trigger?() }
+        let pause: Duration = .milliseconds(100)
+        var remaining: Duration = timeout
+        while !siblings(of: name, behind: commit, since: start).isEmpty, remaining > .zero,
+            (try? await Task.sleep(for: pause)) != nil
+        {
+            remaining -= pause
+        }
+    }
+
+    /// Those that neither have the commit, nor have looked since a moment.
+    private func siblings(of name: String, behind commit: String, since start: Int) -> [Entry] {
+        entries.withLock {
+            Self.siblings(of: name, in: $0).values.filter {
+                $0.commit != commit && $0.lookedAt < start
+            }
+        }
+    }
+
+    private func nextMoment() -> Int { moments.add(1, ordering: .relaxed).newValue }
 
     /// Why a set must not prune an object.
     func reasonToKeep(_ id: MemberID, in name: String) -> String? {
@@ -85,14 +118,8 @@ final class SetRegistry: Sendable {
         guard let own = entries.withLock({ $0[name] }), own.wanted?.contains(id) == true else {
             return false
         }
-        let deadline: ContinuousClock.Instant = .now + SourceLimits.lookupTime
-        var asks: Bool = true
-        while !areSiblingsCurrent(
-            of: name, at: own.commit, since: own.lookedAt ?? .now, asks: asks), .now < deadline,
-            (try? await Task.sleep(for: .milliseconds(100))) != nil
-        {
-            asks = false
-        }
+        await awaitSiblings(
+            of: name, at: own.commit, since: own.lookedAt, timeout: SourceLimits.lookupTime)
         return entries.withLock { $0[owner]?.wanted?.contains(id) == false }
     }
 

@@ -9,15 +9,15 @@ internal import ResourceModel
 internal import SyncPlanning
 internal import Synchronization
 
-/// Runs a worker for each ManifestSet. It needs only the Kubernetes API.
+/// Runs a loop for each ManifestSet. It needs only the Kubernetes API.
 package struct SyncController: Sendable {
     package static let sets: String = "/apis/keelson.dev/v1alpha1/manifestsets"
 
-    /// What wakes the worker of one set.
+    /// What wakes the loop of one set.
     private struct Handle {
         var set: ManifestSet
         let restarts = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-        var triggers: Wakeups?
+        var inbox: SetInbox?
     }
 
     private final class Handles: Sendable {
@@ -26,25 +26,37 @@ package struct SyncController: Sendable {
 
     let transport: SetTransport
     let log: Logger
+    let clock: Clockwork = .ofMachine
     /// The rules for the kinds of subjects above this one.
     let rules: DiagnosisRules
     private let scratchRoot: String
     private let handles = Handles()
     let registry = SetRegistry()
-    let backups: CommitBackup.Route
+    let environment: SyncEnvironment
+    let backUp: SyncEnvironment.BackUp
 
     var client: ObjectClient { ObjectClient(transport, manager: Inventory.manager) }
     var scratch: String { "\(scratchRoot)/\(getpid())" }
+
+    func checker(for set: ManifestSet) -> ObjectChecker {
+        ObjectChecker(set, transport, registry: registry)
+    }
 
     /// - Parameter scratch: an absolute path, under which sources are rendered.
     /// - Parameter backups: nil if the API server has the routes for backups.
     package init(
         _ transport: any APITransport, rules: DiagnosisRules, scratch: String, log: Logger,
-        backups: CommitBackup.Route? = nil, mayWrite: @escaping @Sendable () -> Bool
+        backups: CommitBackup.Route? = nil, environment: SyncEnvironment = SyncEnvironment(),
+        mayWrite: @escaping @Sendable () -> Bool
     ) {
         self.transport = SetTransport(base: transport, mayWrite: mayWrite)
         let client = ObjectClient(self.transport, manager: Inventory.manager)
-        self.backups = backups ?? { try await client.call($0) }
+        let route: CommitBackup.Route = backups ?? { try await client.call($0) }
+        backUp =
+            environment.backUp ?? {
+                try await CommitBackup(send: route, set: $0).take($1, isForObjects: $2)
+            }
+        self.environment = environment
         self.rules = rules
         self.log = log
         scratchRoot = scratch
@@ -63,7 +75,7 @@ package struct SyncController: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 await Informer(
-                    client, ManifestSet.groupVersionKind, clockwork: .ofMachine, log: log
+                    client, ManifestSet.groupVersionKind, clockwork: clock, log: log
                 ).run { news in
                     for handle in learn(news) { added.continuation.yield(handle) }
                 }
@@ -104,27 +116,25 @@ package struct SyncController: Sendable {
                     registry.update(set)
                 }
                 if old?.set.generation != set.generation { handle.restarts.continuation.yield() }
-                if old?.set.trigger != set.trigger { handle.triggers?.send() }
+                if old?.set.trigger != set.trigger { handle.inbox?.post(.triggered(set.trigger)) }
                 return old == nil ? handle : nil
             }
         }
     }
 
-    /// After any failure a new worker resumes from the saved status, as it would after a crash.
+    /// After any failure a new planner resumes from the saved status, as it would after a crash.
     private func work(on known: ManifestSet) async {
         repeat {
-            let triggers = Wakeups()
-            handles.byUID.withLock { $0[known.uid]?.triggers = triggers }
+            let inbox = SetInbox()
+            handles.byUID.withLock { $0[known.uid]?.inbox = inbox }
             do {
                 guard
                     let set = try await client.find("\(Self.sets)/\(known.name)").map({
                         ManifestSet($0)
                     }), set.uid == known.uid, !set.isTerminating
                 else { return }
-                registry.attach(triggers, to: set.name)
-                return try await SetWorker(set, self, triggers: triggers).run {
-                    handles.byUID.withLock { $0[set.uid]?.set.trigger ?? "" }
-                }
+                registry.attach(set.name) { inbox.post(.siblingAsked) }
+                return try await follow(set, inbox: inbox)
             } catch {
                 if !Task.isCancelled {
                     log.warning(

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import HealthPages
 internal import NIOCore
+internal import NIOHTTP1
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -12,6 +13,8 @@ final class APIRelay: Sendable {
     private let account: any APITransport
     private let controller: any APITransport
     private let home: String
+    /// The namespace of the release, and the one that has Helm's records of it.
+    private let records: (release: String, actual: String)
     /// The kinds that the commit will add.
     private let pending: [MemberKind]
     /// Other users of the machine can reach the port.
@@ -19,7 +22,10 @@ final class APIRelay: Sendable {
     }.joined()
     private let refused = Mutex<Set<String>>([])
 
-    init(_ checker: ObjectChecker, pending: [MemberKind]) {
+    init(
+        _ checker: ObjectChecker, records: (release: String, actual: String), pending: [MemberKind]
+    ) {
+        self.records = records
         account = checker.accountTransport
         controller = checker.controllerTransport
         home = checker.set.spec.defaultNamespace
@@ -34,10 +40,12 @@ final class APIRelay: Sendable {
 
     /// - Parameter work: gets the port and a kubeconfig.
     func serve<Value>(_ work: (Int, JSON) async throws -> Value) async throws -> Value {
-        let channel: any Channel = try await RequestServer.start(host: "127.0.0.1", port: 0) {
-            method, target, _ in
-            await self.respond(method, target)
-        }
+        let channel: any Channel = try await RequestServer.start(
+            host: "127.0.0.1", port: 0, bodyBytesMax: 0, prepare: { _ in }, admits: { _ in true },
+            contentType: {
+                self.isAggregated($0) ? ObjectClient.discoveryType : "application/json"
+            },
+            handle: { head, _ in await self.respond(to: head) })
         defer { channel.close(promise: nil) }
         let port: Int = channel.localAddress?.port ?? 0
         return try await work(
@@ -54,21 +62,34 @@ final class APIRelay: Sendable {
             ])
     }
 
-    private func respond(_ method: String, _ given: String) async -> (status: Int, body: Bytes) {
-        let target = String(given.dropFirst(secret.count + 1))
+    /// With aggregated discovery, Helm asks no API group by itself, and so waits for none that is unreachable.
+    private func isAggregated(_ head: HTTPRequestHead) -> Bool {
+        ["/\(secret)/api", "/\(secret)/apis"].contains(String(head.uri.prefix { $0 != "?" }))
+            && head.headers["accept"].contains { $0.contains(ObjectClient.discoveryType) }
+    }
+
+    private func respond(to head: HTTPRequestHead) async -> (status: Int, body: Bytes) {
+        let target = String(head.uri.dropFirst(secret.count + 1))
         let path = String(target.prefix { $0 != "?" })
-        guard method == "GET", given.hasPrefix("/\(secret)/"), !BytePath(path).hasDotDot,
+        guard head.method == .GET, head.uri.hasPrefix("/\(secret)/"), !BytePath(path).hasDotDot,
             !target.contains("watch=")
         else {
             return Self.failure(405, "MethodNotAllowed", "Helm may only read here")
         }
-        // An account needs no access to Secrets for the records of releases in its set's namespace.
         let isRecords: Bool =
-            target.hasPrefix("/api/v1/namespaces/\(home)/secrets?labelSelector=name%3D")
+            target.hasPrefix("/api/v1/namespaces/\(records.release)/secrets?labelSelector=name%3D")
             && target.contains("%2Cowner%3Dhelm")
+        var request = APIRequest(
+            "GET",
+            isRecords
+                ? "/api/v1/namespaces/\(records.actual)/secrets" + target.dropFirst(path.count)
+                : target)
+        if isAggregated(head) { request.headers["accept"] = ObjectClient.discoveryType }
+        // An account needs no access to Secrets for the records of releases in its set's namespace.
+        let transport: any APITransport =
+            isRecords && records.release == home ? controller : account
         do throws(APIFailure) {
-            let answer: any APIAnswer = try await (isRecords ? controller : account).send(
-                APIRequest("GET", target))
+            let answer: any APIAnswer = try await transport.send(request)
             let body: Bytes = try await answer.body()
             if answer.status == 403 {
                 refused.withLock { _ = $0.insert(path) }
@@ -95,6 +116,7 @@ final class APIRelay: Sendable {
                 "kind": "APIResourceList", "apiVersion": "v1",
                 "groupVersion": .string("\(first.type.groupVersion)"),
             ]
+        guard document["items"] == nil else { return MemberKind.adding(own, to: document) }
         guard path == "/apis" else {
             document[items: "resources"] += own.map {
                 [

@@ -93,7 +93,7 @@ struct ChartDownloader: Sendable {
         do {
             try run(isPlain: chart.isPlainHTTP)
         } catch let failure as SyncFailure
-            where failure.description.contains("HTTP response to HTTPS client")
+            where failure.programErrors.contains(.plainHTTP)
             && host.wholeMatch(of: #/(localhost|127(\.\d+){3})(:\d+)?/#) != nil
         {
             try run(isPlain: true)

@@ -13,8 +13,10 @@ struct ChartRenderer: Sendable {
     struct Input: Sendable {
         let source: ChartSource
         /// Absolute, or beginning with `./` in the tree.
-        let path: String
+        var path: String
         let digest: String
+        /// Where Helm's records of the release are.
+        let recordsNamespace: String
         var skipsSchema: Bool = false
     }
 
@@ -36,22 +38,24 @@ struct ChartRenderer: Sendable {
         do {
             try await renderOnce(inputs, into: &attempt, repeated: &again)
             (output, repeated) = (attempt, again)
-        } catch let failure as SyncFailure {
-            // Helm has no network while it renders, and names the URL of a schema only in its message.
-            guard !inputs.contains(where: \.skipsSchema),
-                let url = failure.description.firstMatch(
-                    of: #/failing loading "(https?://[^"]+)"/#)?.1
-            else { throw failure }
-            try AllowedHosts(files.set.spec).check(
-                String(url), namedIn: "a chart's values.schema.json")
-            output.warnings.append(
-                "the values were not checked against values.schema.json, because it refers to \(RedactedURL(String(url)))"
-            )
-            try await renderOnce(
-                inputs.map {
-                    Input(source: $0.source, path: $0.path, digest: $0.digest, skipsSchema: true)
-                }, into: &output, repeated: &repeated)
+        } catch let failure as SyncFailure where failure.programErrors.contains(.remoteSchema) {
+            var checked: [Input] = inputs
+            for index in inputs.indices {
+                try await checkValues(of: inputs[index])
+                checked[index].skipsSchema = true
+            }
+            try await renderOnce(checked, into: &output, repeated: &repeated)
         }
+    }
+
+    /// Has Helm check the values against a copy of the chart's schemas, whose URLs have been downloaded.
+    private func checkValues(of input: Input) async throws {
+        var copy: Input = input
+        copy.path = try await sandbox.perform(within: SourceLimits.dependencyTime) {
+            var skeleton = ChartSkeleton(in: sandbox, hosts: AllowedHosts(files.set.spec))
+            return try skeleton.write(ofChartAt: input.path)
+        }
+        _ = try await template(copy)
     }
 
     private func renderOnce(
@@ -68,14 +72,12 @@ struct ChartRenderer: Sendable {
             do {
                 renders = try await dryRuns(input, beside: previews, &output)
             } catch let failure as SyncFailure
-                where previews[index] == nil && failure.description.contains("no matches for kind")
+                where previews[index] == nil && failure.programErrors.contains(.unknownKind)
             {
                 previews[index] = try await preview(input, isNeeded: true)
                 renders = try await dryRuns(input, beside: previews, &output)
             } catch let failure as SyncFailure
-                where ["unknown flag", "invalid argument \"server\""].contains(where: {
-                    failure.description.contains($0)
-                })
+                where failure.programErrors.contains(.unknownFlag)
             {
                 renders = [try await template(input), try await template(input)]
                 previews[index] = renders[0]
@@ -103,7 +105,7 @@ struct ChartRenderer: Sendable {
         var known: SourceOutput = output
         known.charts = previews.compactMap(\.self)
         let relay = APIRelay(
-            checker,
+            checker, records: (input.source.namespace, input.recordsNamespace),
             pending: Set(MemberKind.defined(among: known)).subtracting(served).sorted {
                 $0.groupResource < $1.groupResource
             })
@@ -143,6 +145,7 @@ struct ChartRenderer: Sendable {
             var record: JSON = records[0]
             let metadata: JSON = record["chart"]["metadata"] ?? [:]
             first.release.chart = metadata[string: "name"] + "-" + metadata[string: "version"]
+            first.release.values = ChartRelease.digest(ofValues: record["config"] ?? [:])
             // Release 0.4.0 installed charts without a record.
             first.isUpgrade =
                 record[int: "version"] > 1
@@ -169,7 +172,7 @@ struct ChartRenderer: Sendable {
         do {
             return try await template(input)
         } catch let failure as SyncFailure
-            where Sandbox.confinesPorts || !failure.description.contains("schema")
+            where Sandbox.confinesPorts || !failure.programErrors.contains(.schema)
         {
             // The chart may fail only without the cluster. If not, the dry run says why.
             var result: SourceOutput.Chart = try chart(input, [])

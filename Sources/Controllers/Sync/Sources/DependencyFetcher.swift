@@ -239,7 +239,7 @@ struct DependencyFetcher: Sendable {
         (try? Manifest.documents(in: tree.read(path)))?.first?.value ?? [:]
     }
 
-    private static func download(_ url: String) throws -> Bytes {
+    static func download(_ url: String) throws -> Bytes {
         var identity = HTTPIdentity()
         identity.authorities = try Standard.variable("SSL_CERT_FILE").map {
             try HostFiles.read($0, bytesMax: 16 << 20)

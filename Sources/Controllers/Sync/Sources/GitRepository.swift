@@ -64,10 +64,9 @@ struct GitRepository: Sendable {
                 + (head.count == 64 ? ["--object-format=sha256"] : []))
         do {
             try connect(["fetch", "--quiet", "--no-tags", "--depth=1", "--", url, reference])
-        } catch let failure as SyncFailure where failure.description.contains("support shallow") {
+        } catch let failure as SyncFailure where failure.programErrors.contains(.noShallowFetch) {
             try connect(["fetch", "--quiet", "--no-tags", "--", url, reference])
-        } catch let failure as SyncFailure where failure.description.contains("unadvertised object")
-        {
+        } catch let failure as SyncFailure where failure.programErrors.contains(.noFetchByCommit) {
             try connect(["fetch", "--quiet", "--", url, "+refs/heads/*:refs/remotes/all/*"])
             try HostFiles.write(
                 Bytes((reference + "\n").utf8), at: store + "/FETCH_HEAD", mode: 0o600)

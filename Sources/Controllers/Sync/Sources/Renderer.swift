@@ -151,12 +151,24 @@ struct Renderer: Sendable {
     }
 
     private func kustomize(_ path: String) throws -> Bytes {
-        let helm: [String] = inflatesCharts ? [Spawn.find("helm") ?? "helm"] : []
-        do {
-            return try sandbox.run(
+        func run(_ helm: [String]) throws -> Bytes {
+            try sandbox.run(
                 ["kubectl", "kustomize", "./" + path]
-                    + helm.flatMap { ["--enable-helm", "--helm-command=" + $0] },
+                    + helm.prefix(1).flatMap { ["--enable-helm", "--helm-command=" + $0] },
                 helpers: helm)
+        }
+        do {
+            guard inflatesCharts, let helm = Spawn.find("helm") else {
+                return try run(inflatesCharts ? ["helm"] : [])
+            }
+            // The second attempt repeats any other error.
+            if let output = try? run([helm]) { return output }
+            // Before kubectl 1.35, Kustomize insists on Helm 3, although Helm 4 renders with the same flags.
+            let wrapper: String = sandbox.newPath("helm")
+            let script: String =
+                "#!/bin/sh\n[ \"$1\" != version ] || exec echo v3.17.0\nexec \(helm.shellQuoted) \"$@\"\n"
+            try HostFiles.write(Bytes(script.utf8), at: wrapper, mode: 0o700)
+            return try run([wrapper, helm])
         } catch let failure as SyncFailure {
             throw SyncFailure(
                 failure.reason,

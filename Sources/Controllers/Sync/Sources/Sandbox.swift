@@ -137,14 +137,15 @@ final class Sandbox: Sendable {
                     1_500), as: UTF8.self)
             let line: String = errors.replacing(tree + "/", with: "").replacing(directory, with: "")
                 .split(whereSeparator: \.isWhitespace).joined(separator: " ")
-            let isOutOfMemory: Bool =
-                line.contains("out of memory") || line.contains("cannot allocate memory")
-            throw SyncFailure(
+            let known: Set<ProgramError> = ProgramError.all(in: line)
+            var failure = SyncFailure(
                 reason,
                 "\(name) failed: "
-                    + (isOutOfMemory
+                    + (known.contains(.outOfMemory)
                         ? "it needs more than \(SourceLimits.programMemoryBytes >> 20) MiB of memory"
                         : line.isEmpty ? "exit code \(code)" : line))
+            failure.programErrors = known
+            throw failure
         }
         return try HostFiles.read(output, bytesMax: SourceLimits.renderedBytes)
     }

@@ -23,8 +23,13 @@ struct SourceReader: Sendable {
 
     private var set: ManifestSet { checker.set }
 
-    /// - Parameter directory: a local one to read in place of the source.
-    init(_ checker: ObjectChecker, in sandbox: Sandbox, directory: String? = nil) async throws {
+    /// - Parameters:
+    ///   - directory: a local one to read in place of the source.
+    ///   - server: answers in place of the program git.
+    init(
+        _ checker: ObjectChecker, in sandbox: Sandbox, directory: String? = nil,
+        server: (any GitServer)? = nil
+    ) async throws {
         self.checker = checker
         self.sandbox = sandbox
         let spec: SyncV1alpha1.ManifestSetSpec = checker.set.spec
@@ -80,6 +85,12 @@ struct SourceReader: Sendable {
             let subject: String =
                 pulled.map { String(BytePath($0).name.dropLast(".tgz".count)) } ?? chart?.text ?? ""
             checkOut = { [head] in GitRepository.Checkout(commit: head, subject: subject) }
+        } else if let server {
+            head = try await server.head(of: spec.git.url)
+            checkOut = {
+                GitRepository.Checkout(
+                    commit: try await server.checkOut(spec.git.url, to: sandbox.tree))
+            }
         } else {
             let git = GitRepository(
                 url: spec.git.url, reference: GitRepository.reference(of: spec.git),
@@ -140,6 +151,7 @@ struct SourceReader: Sendable {
             ) { try files.render() }
         output.warnings += fetcher.warnings
         let served: [MemberKind] = try await kinds
+        if substitution == nil { output.warnings += Substitution.warnings(forUnreplacedIn: output) }
         try substitution?.apply(to: &output)
         try substitution?.apply(to: &repeated)
         let own: [ChartSource] = try charts(at: paths, &output, served: served)
@@ -162,10 +174,16 @@ struct SourceReader: Sendable {
             if reuses, let release = before.releases.first(where: { $0.inputs == digest }) {
                 output.unchangedReleases.append(release)
             } else {
-                try await refuseLossOfValues(source, before: before)
+                let history: (namespace: String, valueKeys: [String]) = try await HelmStorage(
+                    ChartRelease(name: source.release, namespace: source.namespace, inputs: ""),
+                    checker
+                ).history()
+                try refuseLoss(
+                    ofValues: history.valueKeys, in: history.namespace, source, before: before)
                 inputs.append(
                     ChartRenderer.Input(
-                        source: source, path: try await path(of: source), digest: digest))
+                        source: source, path: try await path(of: source), digest: digest,
+                        recordsNamespace: history.namespace))
             }
         }
         if !inputs.isEmpty {
@@ -194,18 +212,17 @@ struct SourceReader: Sendable {
     }
 
     /// `helm upgrade` without values keeps those of the release. A set follows its source alone, so it would drop them.
-    private func refuseLossOfValues(_ source: ChartSource, before: RenderedCommit) async throws {
-        guard source.file.isEmpty, source.isRecorded, set.spec.helm.valuesFiles.isEmpty,
+    private func refuseLoss(
+        ofValues keys: [String], in namespace: String, _ source: ChartSource, before: RenderedCommit
+    ) throws {
+        guard !keys.isEmpty, source.file.isEmpty, source.isRecorded,
+            set.spec.helm.valuesFiles.isEmpty,
             set.spec.helm.values?.objectValue?.members.isEmpty != false,
             !before.releases.contains(where: { $0.name == source.release })
         else { return }
-        let keys: [String] = try await HelmStorage(
-            ChartRelease(name: source.release, namespace: source.namespace, inputs: ""), checker
-        ).givenValues()
-        guard !keys.isEmpty else { return }
         throw SyncFailure.invalid(
             "the Helm release \(source.release) was installed with values for \(keys.prefix(10).joined(separator: ", ")), and the set has none. "
-                + "Commit the output of `helm get values \(source.release) -n \(source.namespace) -o yaml`, and name that file with --values. "
+                + "Commit the output of `helm get values \(source.release) -n \(namespace) -o yaml`, and name that file with --values. "
                 + "To drop those values, name an empty file")
     }
 

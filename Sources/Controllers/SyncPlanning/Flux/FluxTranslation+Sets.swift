@@ -10,9 +10,7 @@ extension FluxTranslation {
     {
         let (git, path): (SyncV1alpha1.GitSource, String) = try location(
             of: object, warnings: &warnings)
-        if git.json == set.spec.git.json, path == (try localPath(set.spec.path, of: object)) {
-            return nil
-        }
+        guard try !isParent(object) else { return nil }
         warnings += try object.check(
             read: Set(SyncV1alpha1.ManifestSetSpec.overlayFields).union([
                 "sourceRef", "path", "prune", "interval", "retryInterval", "timeout", "wait",
@@ -22,16 +20,13 @@ extension FluxTranslation {
             "apiVersion": .string("\(ManifestSet.groupVersionKind.groupVersion)"),
             "kind": "ManifestSet",
         ])
-        child.metadata.name = [
-            set.name, object.namespace == FluxObject.systemName ? "" : object.namespace,
-            object.name,
-        ].filter { !$0.isEmpty }.joined(separator: "-")
+        child.metadata.name = setName(of: object)
         child.metadata.annotations["argocd.argoproj.io/sync-wave"] = String(
             try depth(of: object, below: [], warnings: &warnings))
         var spec: JSON = .emptyObject
         for field in [
             "serviceAccount", "sopsSecretName", "allowedHosts", "interval", "minReady", "timeout",
-            "drift", "prune", "rollback", "manifestsDirectory",
+            "drift", "prune", "rollback", "manifestsDirectory", "dataNamespaces",
         ] {
             spec[field] = set.spec.json[field]
         }
@@ -50,8 +45,36 @@ extension FluxTranslation {
         }
         if object["prune"] != "true" { child.spec.prune = "Never" }
         if object["suspend"] == "true" { child.spec.suspend = true }
+        for reference in object.spec[items: "dependsOn"] {
+            // The parent waits for its sets, so they cannot wait for it.
+            guard let needed = dependency(reference, of: object), try !isParent(needed) else {
+                continue
+            }
+            child.spec.dependsOn.append(setName(of: needed))
+        }
         child.spec.overlay = FluxOverlay.json(of: object)
         return child
+    }
+
+    private func isParent(_ object: FluxObject) throws(SyncFailure) -> Bool {
+        var repeated: [String] = []
+        let (git, path): (SyncV1alpha1.GitSource, String) = try location(
+            of: object, warnings: &repeated)
+        let own: String = try localPath(set.spec.path, of: object)
+        return git.json == set.spec.git.json && path == own
+    }
+
+    private func setName(of object: FluxObject) -> String {
+        [set.name, object.namespace == FluxObject.systemName ? "" : object.namespace, object.name]
+            .filter { !$0.isEmpty }.joined(separator: "-")
+    }
+
+    /// Nil if the set does not have that Kustomization.
+    private func dependency(_ reference: JSON, of object: FluxObject) -> FluxObject? {
+        objects.first {
+            $0.kind == object.kind && $0.name == reference[string: "name"]
+                && $0.namespace == reference["namespace"].stringValue ?? object.namespace
+        }
     }
 
     /// How many Kustomizations must be Ready one after another before this one.
@@ -63,10 +86,7 @@ extension FluxTranslation {
         var result: Int = 0
         for reference in object.spec[items: "dependsOn"] {
             let name: String = reference[string: "name"]
-            let namespace: String = reference["namespace"].stringValue ?? object.namespace
-            if let needed = objects.first(where: {
-                $0.kind == object.kind && $0.name == name && $0.namespace == namespace
-            }) {
+            if let needed = dependency(reference, of: object) {
                 result = max(
                     result, 1 + (try depth(of: needed, below: below + [id], warnings: &warnings)))
             } else if below.isEmpty {

@@ -19,8 +19,7 @@ package struct Substitution: Sendable {
         for (index, document) in output.documents.enumerated()
         where ManifestText.contains("${", in: document.bytes[...]) {
             let object = Resource(document.json)
-            guard (object.annotation(Self.mark) ?? object.metadata.labels[Self.mark]) != "disabled"
-            else { continue }
+            guard !Self.isDisabled(object) else { continue }
             do throws(SyncFailure) {
                 output.documents[index] = SourceDocument(
                     try expand(object.json, isText: false, &unset), origin: document.origin)
@@ -29,6 +28,43 @@ package struct Substitution: Sendable {
             }
         }
         output.warnings += unset.sorted().map { "the variable \($0) is not set, and became empty" }
+    }
+
+    /// For a set without variables. Scripts are left out: texts of several lines, commands and arguments.
+    package static func warnings(forUnreplacedIn output: SourceOutput) -> [String] {
+        func variable(in json: JSON) -> Substring? {
+            if let text = json.stringValue {
+                return text.utf8.contains(0x0A) || !text.utf8.contains(UInt8(ascii: "$"))
+                    ? nil : text.firstMatch(of: #/\$\{[A-Za-z_]\w*(?::?[=-][^}]{0,40})?\}/#)?.0
+            }
+            let members: [JSON] = (json.objectValue?.members ?? []).filter {
+                !["command", "args"].contains($0.name)
+            }.map(\.value)
+            for value in json.arrayValue ?? members {
+                if let found = variable(in: value) { return found }
+            }
+            return nil
+        }
+        let found: [String] = output.documents.compactMap { document in
+            guard ManifestText.contains("${", in: document.bytes[...]) else { return nil }
+            let object = Resource(document.json)
+            // The default of a variable may be a secret.
+            guard !isDisabled(object), !MemberID(object.json).isDefinition,
+                let name = variable(in: object.json)?.dropFirst(2).prefix(while: {
+                    !":=-}".contains($0)
+                })
+            else { return nil }
+            return "\(document.origin): "
+                + (object.kind.kind == "Secret" ? "a variable" : "${\(name)}")
+        }
+        return found.prefix(1).map {
+            $0 + (found.count > 1 ? ", like variables in \(found.count - 1) more objects," : "")
+                + " is applied as it stands. To have variables replaced, set spec.overlay.postBuild"
+        }
+    }
+
+    private static func isDisabled(_ object: Resource) -> Bool {
+        (object.annotation(mark) ?? object.metadata.labels[mark]) == "disabled"
     }
 
     /// What YAML makes of a word.

@@ -1,5 +1,6 @@
 internal import Objects
-internal import ResourceModel
+internal import Primitives
+package import ResourceModel
 
 /// One chart of a commit, as Helm has rendered it.
 package struct ChartRelease: Sendable {
@@ -15,6 +16,8 @@ package struct ChartRelease: Sendable {
     package var file: String = ""
     /// As in `redis-20.1.0`.
     package var chart: String = ""
+    /// A digest of the values that it was given; empty if they are unknown.
+    package var values: String = ""
     /// Helm's own record, gzipped and in base64. It is empty for a release that `helm list` is not to show.
     package var record: String = ""
     package internal(set) var members: [MemberID] = []
@@ -23,6 +26,12 @@ package struct ChartRelease: Sendable {
         self.name = name
         self.namespace = namespace
         self.inputs = inputs
+    }
+
+    package static func digest(ofValues values: JSON) -> String {
+        var digest = Digest()
+        digest.update(values.encoded)
+        return String(digest.text.suffix(24))
     }
 
     /// Adds what Helm adds to each object of a release.

@@ -20,11 +20,7 @@ package enum DryRunRefusal: Equatable, Sendable {
 
     /// Whether the server refuses a change that it would accept in a new object.
     package static func concernsImmutableField(_ failure: APIFailure) -> Bool {
-        let phrases: [String] = [
-            "immutable", "updates to statefulset spec", "cannot change roleRef", "may not change",
-            "updates to parameters are forbidden", "may not be changed",
-        ]
-        return failure.code == 422 && phrases.contains { failure.message.contains($0) }
+        ServerRefusal.immutableField.matches(failure)
     }
 
     /// - Parameter changed: the objects that the commit adds or changes.
@@ -33,20 +29,22 @@ package enum DryRunRefusal: Equatable, Sendable {
         let message: String = failure.message
         if [409, 429, 503, 504].contains(failure.code) {
             self = .unavailable
-        } else if changed.contains(definition), failure.code != 403, !message.contains("denied") {
+        } else if changed.contains(definition), failure.code != 403,
+            !ServerRefusal.denied.matches(failure)
+        {
             self = .needsDefinition(definition)
         } else if failure.code == 404, failure.details?.kind == "namespaces" {
             self =
                 changed.contains(MemberID("Namespace", "", object.id.namespace))
                 ? .needsNamespace : .invalid
-        } else if message.contains("failed calling webhook") {
+        } else if ServerRefusal.webhookUnreachable.matches(failure) {
             // The commit may be the one that repairs the webhook.
             self =
                 changed.contains {
                     message.contains(".\($0.namespace).svc")
                         || $0.groupKind.contains("WebhookConfiguration.")
                 } ? .needsReference : .unavailable
-        } else if [403, 404].contains(failure.code), message.contains(" found"),
+        } else if ServerRefusal.missingReference.matches(failure),
             changed.contains(where: {
                 Self.lookedUp.contains($0.groupKind) && message.contains($0.name)
             })

@@ -6,6 +6,7 @@ package import ResourceModel
 /// and namespaces. A ManifestSet is the parent of its objects.
 package struct Inventory: Equatable, Sendable {
     package static let manager: String = "keelson-sync"
+    package static let tooling: String = "keelson/v1"
     package static let memberLabel: String = "applyset.kubernetes.io/part-of"
     /// Names a member's ManifestSet, which the label's hash does not.
     package static let setAnnotation: String = "keelson.dev/manifest-set"
@@ -27,6 +28,9 @@ package struct Inventory: Equatable, Sendable {
         kinds = list(Self.kindsAnnotation)
         namespaces = list(Self.namespacesAnnotation)
     }
+
+    /// The namespace of all members; empty if they have several.
+    package var onlyNamespace: String { namespaces.count == 1 ? namespaces.first ?? "" : "" }
 
     package func union(_ other: Inventory) -> Inventory {
         var both: Inventory = self

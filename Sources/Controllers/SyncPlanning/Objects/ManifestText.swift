@@ -57,6 +57,30 @@ package enum ManifestText {
         }
     }
 
+    /// The regular files of a ustar archive, up to the first entry that is damaged.
+    package static func files(inTar archive: Bytes) -> [(path: String, content: ArraySlice<UInt8>)]
+    {
+        var files: [(path: String, content: ArraySlice<UInt8>)] = []
+        var start: Int = 0
+        func field(_ offset: Int, _ length: Int) -> String {
+            String(
+                decoding: archive[(start + offset)...].prefix(length).prefix { $0 != 0 },
+                as: UTF8.self)
+        }
+        while start + 512 <= archive.count,
+            let size = Int(field(124, 12).filter { $0 != " " }, radix: 8),
+            (0...archive.count - start - 512).contains(size)
+        {
+            if ["", "0"].contains(field(156, 1)) {
+                let path: String = [field(345, 155), field(0, 100)].filter { !$0.isEmpty }.joined(
+                    separator: "/")
+                files.append((path, archive[(start + 512)...].prefix(size)))
+            }
+            start += 512 + (size + 511) / 512 * 512
+        }
+        return files
+    }
+
     /// Whether rendered text has the first line of a Git LFS pointer, as it is or in base64.
     package static func mentionsLFS(_ text: Bytes) -> Bool {
         [lfsHeader, Base64.encode(lfsHeader.utf8)].contains { contains($0, in: text[...]) }

@@ -59,6 +59,35 @@ package struct MemberKind: Hashable, Sendable {
         }
     }
 
+    /// A document of aggregated discovery with further kinds.
+    package static func adding(_ kinds: [MemberKind], to given: JSON) -> JSON {
+        var groups: [JSON] = given[items: "items"]
+        for kind in kinds {
+            let type: GroupVersionKind = kind.type
+            let group: Int = groups.firstIndex { Resource($0).name == type.group } ?? groups.count
+            if group == groups.count { groups.append(["metadata": ["name": .string(type.group)]]) }
+            var versions: [JSON] = groups[group][items: "versions"]
+            let index: Int =
+                versions.firstIndex { $0[string: "version"] == type.version } ?? versions.count
+            if index == versions.count {
+                versions.append(["version": .string(type.version), "freshness": "Current"])
+            }
+            let response: JSON = [
+                "group": .string(type.group), "version": .string(type.version),
+                "kind": .string(type.kind),
+            ]
+            versions[index][items: "resources"].append([
+                "resource": .string(kind.resource), "responseKind": response,
+                "singularResource": .string(type.kind.lowercased()),
+                "scope": kind.isNamespaced ? "Namespaced" : "Cluster", "verbs": ["get", "list"],
+            ])
+            groups[group][items: "versions"] = versions
+        }
+        var document: JSON = given
+        document[items: "items"] = groups
+        return document
+    }
+
     /// The kinds that the CRDs among the documents will add.
     package static func defined(among output: SourceOutput) -> [MemberKind] {
         (output.documents + output.charts.flatMap { $0.definitions + $0.documents })

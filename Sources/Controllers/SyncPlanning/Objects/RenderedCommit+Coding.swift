@@ -20,6 +20,7 @@ extension RenderedCommit {
         rest[strings: "findings"] = baseline.findings
         rest[strings: "reportingKinds"] = reportingKinds.sorted()
         rest[items: "hooks"] = hooks.map(Self.json)
+        rest[items: "lastingHooks"] = lastingHooks.map(Self.row)
         rest[items: "releases"] = releases.map(Self.json)
         let header = JSON.array(warnings.map(JSON.string) + listed + [rest])
         return objects.values.reduce(into: header.encoded) { bytes, object in
@@ -51,6 +52,8 @@ extension RenderedCommit {
         needsBackup = rest[bool: "needsBackup"]
         reportingKinds = Set(rest[strings: "reportingKinds"])
         hooks = rest[items: "hooks"].compactMap(Self.hook)
+        lastingHooks = rest[items: "lastingHooks"].map(Self.object)
+        if lastingHooks.isEmpty { noteLastingHooks(after: RenderedCommit()) }
         releases = rest[items: "releases"].map(Self.release)
         for line in lines.dropFirst() {
             let row = try JSON(parsing: Bytes(line))
@@ -80,13 +83,13 @@ extension RenderedCommit {
             generatedPaths: row[3].arrayValue?.compactMap(\.stringValue) ?? [])
     }
 
+    private static func row(_ object: DeclaredObject) -> JSON {
+        [.string(object.kind.resource), .string(object.document.origin), object.document.json]
+    }
+
     private static func json(_ hook: Hook) -> JSON {
-        let object: DeclaredObject = hook.object
         var json: JSON = [
-            "object": [
-                .string(object.kind.resource), .string(object.document.origin),
-                object.document.json,
-            ],
+            "object": row(hook.object),
             "phase": .string(hook.timing.phase.rawValue), "isSerial": .bool(hook.timing.isSerial),
         ]
         json[int: "order"] = hook.timing.order
@@ -109,6 +112,7 @@ extension RenderedCommit {
             "name": .string(release.name), "namespace": .string(release.namespace),
             "inputs": .string(release.inputs), "chart": .string(release.chart),
             "record": .string(release.record), "file": .string(release.file),
+            "values": .string(release.values),
         ]
         json[items: "members"] = release.members.map {
             .array([$0.groupKind, $0.namespace, $0.name].map(JSON.string))
@@ -122,6 +126,7 @@ extension RenderedCommit {
             inputs: json[string: "inputs"])
         release.chart = json[string: "chart"]
         release.record = json[string: "record"]
+        release.values = json[string: "values"]
         release.file = json[string: "file"]
         release.members = json[items: "members"].map {
             MemberID($0[0].stringValue ?? "", $0[1].stringValue ?? "", $0[2].stringValue ?? "")

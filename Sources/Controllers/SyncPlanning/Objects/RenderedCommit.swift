@@ -7,6 +7,8 @@ package struct RenderedCommit: Sendable {
     package internal(set) var objects: [MemberID: DeclaredObject] = [:]
     /// Those that run in this sync.
     package internal(set) var hooks: [Hook] = []
+    /// The Secrets and ConfigMaps that its hooks, or those of an earlier sync, leave in the cluster.
+    package internal(set) var lastingHooks: [DeclaredObject] = []
     package var releases: [ChartRelease] = []
     package var warnings: [String] = []
     /// The objects that existed outside the set until this commit, or an earlier one that never became Ready.
@@ -57,6 +59,28 @@ package struct RenderedCommit: Sendable {
         for job in earlier.objects.values
         where job.hasRun && objects[job.id]?.document.bytes == job.document.bytes {
             objects[job.id]?.hasRun = true
+        }
+    }
+
+    mutating func noteLastingHooks(after earlier: RenderedCommit) {
+        var found: [MemberID: DeclaredObject] = [:]
+        for object in earlier.lastingHooks where skipped.contains(object.id) {
+            found[object.id] = object
+        }
+        for hook in hooks where ["Secret", "ConfigMap"].contains(hook.id.groupKind) {
+            found[hook.id] = hook.isDeleted(.afterSuccess) ? nil : hook.object
+        }
+        lastingHooks = found.values.filter { objects[$0.id] == nil }.sorted { $0.id < $1.id }
+    }
+
+    /// Whether a release has other values than in another commit. Helm then upgrades it, even if no object changes.
+    func changesValues(of other: RenderedCommit) -> Bool {
+        releases.contains { release in
+            let earlier: [String] = other.releases.filter {
+                ($0.name, $0.namespace) == (release.name, release.namespace)
+            }.map(\.values)
+            return !release.values.isEmpty && !earlier.isEmpty && !earlier.contains("")
+                && !earlier.contains(release.values)
         }
     }
 

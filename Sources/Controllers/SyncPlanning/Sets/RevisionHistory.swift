@@ -85,6 +85,13 @@ extension SyncV1alpha1.ManifestSetStatus {
             .filter { $0.state != .invalid }
     }
 
+    /// The backup from before a commit on trial may have changed data; empty if none has.
+    var backupToReturnTo: String {
+        guard let revision = currentRevision else { return "" }
+        guard revision.backup.isEmpty, !revision.writer.isEmpty else { return revision.backup }
+        return revisionsOnTrial.first { !$0.backup.isEmpty }?.backup ?? ""
+    }
+
     /// When the cluster last left the Ready revision, since 1970.
     package var trialStartSeconds: Int64 {
         revisionsOnTrial.last.flatMap { Timestamp.seconds($0.time) } ?? 0

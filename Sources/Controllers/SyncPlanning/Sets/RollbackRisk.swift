@@ -6,20 +6,28 @@ package struct RollbackRisk: Sendable {
     package let target: RenderedCommit
     /// The objects that the rollback would change or delete.
     package let changed: Set<MemberID>
-    private let current: RenderedCommit
+    package let current: RenderedCommit
     package let sinceSeconds: Int64
-    /// Those of the commit's workloads and hooks.
+    /// Those of the commit's objects and hooks, and those that the set's spec adds.
     private let namespaces: Set<String>
 
     /// - Parameter sinceSeconds: when the first commit after the target was accepted.
-    package init(from current: RenderedCommit, to target: RenderedCommit, sinceSeconds: Int64) {
+    package init(
+        from current: RenderedCommit, to target: RenderedCommit, sinceSeconds: Int64,
+        dataNamespaces: [String] = []
+    ) {
         self.current = current
         self.target = target
         self.sinceSeconds = sinceSeconds
         changed = current.changes(since: target)
-        namespaces = Set(
-            (Array(current.objects.values) + current.hooks.map(\.object))
-                .filter { $0.kind.podSpecPath != nil }.map(\.id.namespace))
+        namespaces = Inventory(of: current.objects.keys + current.hooks.map(\.id)).namespaces.union(
+            dataNamespaces)
+    }
+
+    /// Where the set's data can be; one empty name for all namespaces. A custom resource outside namespaces may own claims in any.
+    package var claimNamespaces: [String] {
+        let own: [String] = current.podNamespaces
+        return own.isEmpty || own == [""] ? own : namespaces.count > 20 ? [""] : namespaces.sorted()
     }
 
     /// The objects that the rollback leaves as they are, because the commit has not created them.
@@ -68,7 +76,7 @@ package struct RollbackRisk: Sendable {
         return workload?.podSpec.map(programs) == programs(pod.spec)
     }
 
-    /// Whether a claim is among the set's data: it is in a namespace of the set's programs, or one of its objects
+    /// Whether a claim is among the set's data: it is in one of the set's namespaces, or one of its objects
     /// owns it. Any program may reach a database over the network, so it does not matter which pod mounts the claim.
     package func isData(_ claim: MemberID, owners: [MemberID]) -> Bool {
         namespaces.contains(claim.namespace) || owners.contains { current.objects[$0] != nil }

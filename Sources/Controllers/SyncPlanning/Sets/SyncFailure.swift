@@ -4,6 +4,7 @@ package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible 
         case sourceUnavailable = "SourceUnavailable"
         case directoriesDiffer = "DirectoriesDiffer"
         case notValidated = "NotValidated"
+        case dependencyNotReady = "DependencyNotReady"
         case invalidSpec = "InvalidSpec"
         case invalid = "Invalid"
         case rolledBack = "RolledBack"
@@ -18,7 +19,8 @@ package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible 
 
         /// Whether only the next look at the source can end it.
         package var concernsSource: Bool {
-            [.sourceUnavailable, .directoriesDiffer, .notValidated].contains(self)
+            [.sourceUnavailable, .directoriesDiffer, .notValidated, .dependencyNotReady].contains(
+                self)
         }
     }
 
@@ -28,6 +30,8 @@ package struct SyncFailure: Error, Equatable, Sendable, CustomStringConvertible 
     package var immutable: Set<MemberID> = []
     /// How long the source has asked to be left alone.
     package var retryAfterSeconds: Int?
+    /// Those of the program that has failed.
+    package var programErrors: Set<ProgramError> = []
 
     package init(_ reason: Reason, _ message: String) {
         self.reason = reason
