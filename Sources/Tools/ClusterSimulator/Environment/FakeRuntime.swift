@@ -23,6 +23,8 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
     var records: Records = Records()
     var willStart: (Run) -> Void = { _ in }
     var willStop: (Run, _ grace: Duration) -> Void = { _, _ in }
+    /// When and how a container ends by itself, beyond those two commands.
+    var exit: (Run) -> (after: Duration, code: Int32)? = { _ in nil }
     var failsChecks: Bool = false
     let images: (any ImageStore)? = nil
     private let kernel: SimulatedProcess = SimulatedProcess(on: nil)
@@ -86,6 +88,11 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
         records.containers[index].state = .running(process: .max, startedAt: now)
         if record.spec.command.first == "work" {
             Scheduler.shared.add((kernel, { self.end(id, 0, .completed) }), after: 8_000_000_000)
+        }
+        if let (time, code) = exit(run(record)) {
+            Scheduler.shared.add(
+                (kernel, { self.end(id, code, code == 0 ? .completed : .error) }),
+                after: time.nanoseconds)
         }
         if record.spec.command.first == "check" {
             let code: Int32 = failsChecks ? 1 : 0

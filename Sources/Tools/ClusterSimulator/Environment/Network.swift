@@ -4,6 +4,7 @@ internal import HTTPClient
 internal import HostSystem
 internal import NIOCore
 internal import Primitives
+internal import Sync
 internal import Transport
 
 /// Knows the machines and what listens on them.
@@ -16,6 +17,7 @@ final class Network: @unchecked Sendable {
 
     var machines: [Machine] = []
     var census: Census?
+    var sync = SyncEnvironment()
     /// Both by `key`.
     var streams: [String: (loop: SeededEventLoop, accept: VirtualEventLoop.Initializer)] = [:]
     var services: [String: Service] = [:]

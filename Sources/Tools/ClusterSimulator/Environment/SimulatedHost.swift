@@ -6,6 +6,7 @@ internal import HostSystem
 internal import Logging
 internal import NodeAgent
 internal import Server
+internal import Sync
 
 /// The environment of one simulated process.
 final class SimulatedHost: HostEnvironment {
@@ -37,6 +38,8 @@ final class SimulatedHost: HostEnvironment {
     }
 
     func standInForDataPlane(_ api: any APITransport) async { await network.census?.watch(api) }
+
+    var sync: SyncEnvironment { network.sync }
 
     func terminate() { process.post(signals.send) }
 

@@ -24,6 +24,7 @@ struct SimulateCluster: ParsableCommand {
     @Flag(help: "Show the machines' logs in a story.") var logs: Bool = false
     @Option(help: "Count the work after a restart and a mass flap of so many agents.") var census:
         UInt16?
+    @OptionGroup(title: "ManifestSets") var sets: SetOptions
     @Flag(help: .hidden) var child: Bool = false
 
     func validate() throws {
@@ -40,6 +41,7 @@ struct SimulateCluster: ParsableCommand {
     }
 
     func run() throws {
+        if sets.isChosen { return try sets.run(self) }
         if child { try trial(0).runHere() }
         let results: [Bool]
         if !expose.isEmpty {

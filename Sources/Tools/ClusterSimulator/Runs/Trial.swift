@@ -31,7 +31,9 @@ struct Trial: Sendable {
             + (bug.map { ["--bug", $0.rawValue] } ?? []) + (showsLogs ? ["--logs"] : [])
     }
 
-    func runInChild() throws -> Outcome {
+    func runInChild() throws -> Outcome { try Self.runInChild(arguments) }
+
+    static func runInChild(_ arguments: [String]) throws -> Outcome {
         guard let env = HostProgram("env"), let program = HostFiles.link("/proc/self/exe") else {
             throw RuntimeFailure.unsupported("the simulator needs env and /proc")
         }
