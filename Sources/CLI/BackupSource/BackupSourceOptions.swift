@@ -1,10 +1,10 @@
 internal import APIServer
 package import ArgumentParser
 package import BackupArchive
+internal import BackupHistory
 internal import ClusterAccess
 package import CommandSupport
 internal import HTTPClient
-internal import HistoryAPI
 internal import HostSystem
 internal import Logging
 internal import ModelKinds
@@ -12,7 +12,6 @@ internal import NIOCore
 internal import NIOPosix
 package import ObjectHistory
 internal import Objects
-internal import Recording
 package import StoreCommands
 
 /// The flags of the commands that read a backup in place of a cluster.

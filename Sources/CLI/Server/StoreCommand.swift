@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import BackupService
+internal import BackupScheduling
 internal import ClusterHost
 internal import EtcdServer
 internal import FoundationEssentials

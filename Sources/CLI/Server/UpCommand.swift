@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import BackupPolicies
+internal import BackupScheduling
 internal import ClusterHost
 internal import Containerd
 internal import EtcdClient

@@ -1,5 +1,5 @@
 package import APIClient
-internal import BackupPolicies
+internal import BackupScheduling
 package import Diagnosis
 internal import HostSystem
 internal import Messages

@@ -1,5 +1,5 @@
 internal import APIServer
-internal import HistoryAPI
+internal import BackupHistory
 internal import ObjectHistory
 internal import ResourceModel
 internal import ServiceModel

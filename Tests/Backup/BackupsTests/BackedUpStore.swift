@@ -8,7 +8,7 @@ import StoreModel
 import Synchronization
 import Testing
 
-@testable import BackupService
+@testable import BackupScheduling
 
 /// An embedded member with its backup service.
 final class BackedUpStore: Sendable {

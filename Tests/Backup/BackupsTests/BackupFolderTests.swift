@@ -3,7 +3,7 @@ import Environment
 import Primitives
 import Testing
 
-@testable import Backups
+@testable import BackupCatalog
 @testable import Storage
 
 /// Which backups of a folder stay.

@@ -1,4 +1,5 @@
-import Backups
+import BackupArchive
+import BackupPlan
 import Primitives
 import Storage
 import StoreModel

@@ -1,5 +1,5 @@
 import BackupArchive
-import BackupPolicies
+import BackupScheduling
 import EtcdServer
 import Kinds
 import Primitives

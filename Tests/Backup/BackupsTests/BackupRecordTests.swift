@@ -1,6 +1,4 @@
 import BackupArchive
-import BackupPolicies
-import Backups
 import Environment
 import Foundation
 import Messages
@@ -9,7 +7,8 @@ import Storage
 import StoreModel
 import Testing
 
-@testable import BackupService
+@testable import BackupCatalog
+@testable import BackupScheduling
 
 struct BackupRecordTests {
     private func inDirectory(_ body: (String) async throws -> Void) async throws {

@@ -12,7 +12,7 @@ import Synchronization
 import TestThreads
 import Testing
 
-@testable import BackupService
+@testable import BackupScheduling
 
 /// What a store should hold, kept without the store's code.
 private struct Model: Equatable {

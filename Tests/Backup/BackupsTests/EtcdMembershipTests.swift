@@ -2,7 +2,7 @@ import EtcdAPI
 import JSONModel
 import Testing
 
-@testable import EtcdSnapshots
+@testable import EtcdFormats
 
 @Suite struct EtcdMembershipTests {
     /// A change is a verb, an ID and a peer URL. A learner is written with a question mark.

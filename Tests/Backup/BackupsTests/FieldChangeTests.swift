@@ -1,4 +1,4 @@
-import Backups
+import BackupPlan
 import Primitives
 import ResourceModel
 import Testing

@@ -1,4 +1,6 @@
-import Backups
+import BackupArchive
+import BackupPlan
+import BackupRestore
 import Logging
 import Primitives
 import Storage

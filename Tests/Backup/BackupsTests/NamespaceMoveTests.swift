@@ -4,7 +4,8 @@ import StoreModel
 import Testing
 import Transport
 
-@testable import Backups
+@testable import BackupArchive
+@testable import BackupPlan
 
 @Suite struct NamespaceMoveTests {
     @Test func `copies share no UID, address or volume with their originals`() throws {

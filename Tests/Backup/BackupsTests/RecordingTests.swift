@@ -1,12 +1,12 @@
 import BackupArchive
-import Backups
 import EtcdServer
 import Primitives
 import ResourceModel
 import StoreModel
 import Testing
 
-@testable import Recording
+@testable import BackupPlan
+@testable import BackupRecorder
 
 @Suite struct RecordingTests {
     private func name(_ text: String) -> ObjectName {

@@ -1,5 +1,5 @@
 import BackupArchive
-import Backups
+import BackupCatalog
 import Messages
 import Primitives
 import ResourceModel

@@ -3,7 +3,8 @@ import ResourceModel
 import StoreModel
 import Testing
 
-@testable import Backups
+@testable import BackupPlan
+@testable import BackupRestore
 
 @Suite struct RestoreOutlineTests {
     private func list(_ objects: [String: String]) throws -> ObjectList {

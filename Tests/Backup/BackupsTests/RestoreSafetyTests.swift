@@ -1,4 +1,4 @@
-import Backups
+import BackupPlan
 import ResourceModel
 import Testing
 

@@ -1,12 +1,11 @@
 import BackupArchive
-import BackupPolicies
-import Backups
 import EtcdServer
 import Primitives
 import ResourceModel
 import Testing
 
-@testable import BackupService
+@testable import BackupCatalog
+@testable import BackupScheduling
 
 @Suite struct RetentionTests {
     /// Wednesday, 2026-03-04.

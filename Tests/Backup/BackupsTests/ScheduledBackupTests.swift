@@ -1,5 +1,4 @@
 import BackupArchive
-import Backups
 import Environment
 import EtcdServer
 import Primitives
@@ -7,7 +6,7 @@ import Storage
 import TestThreads
 import Testing
 
-@testable import BackupService
+@testable import BackupScheduling
 
 @Suite(.ownThreads) struct ScheduledBackupTests {
     let folder = TestFolder()

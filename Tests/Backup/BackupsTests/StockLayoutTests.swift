@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@testable import Backups
+@testable import BackupArchive
 
 @Suite struct StockLayoutTests {
     private let layout = StockLayout.all[0]

@@ -3,7 +3,8 @@ import ResourceModel
 import StoreModel
 import Testing
 
-@testable import Backups
+@testable import BackupArchive
+@testable import BackupPlan
 
 @Suite struct StockObjectsTests {
     private func field(_ number: UInt8, _ content: some Collection<UInt8>) -> Bytes {

@@ -5,7 +5,8 @@ import Primitives
 import ResourceModel
 import Testing
 
-@testable import Backups
+@testable import BackupArchive
+@testable import BackupPlan
 
 @Suite struct StorageVersionTests {
     private func field(_ number: UInt8, _ content: some Collection<UInt8>) -> Bytes {

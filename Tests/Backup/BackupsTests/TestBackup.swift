@@ -1,4 +1,5 @@
-import Backups
+import BackupArchive
+import BackupPlan
 import Environment
 import Foundation
 import MVCC

@@ -1,12 +1,13 @@
-import BackupPolicies
-import Backups
 import Messages
 import Objects
 import ResourceModel
 import Testing
 import VolumeProtocol
 
-@testable import VolumeBackups
+@testable import BackupCatalog
+@testable import BackupPlan
+@testable import BackupScheduling
+@testable import BackupVolumes
 
 struct ClaimHistoryTests {
     private let claim: ClaimIdentity

@@ -1,4 +1,3 @@
-import Backups
 import Messages
 import Objects
 import ResourceModel
@@ -6,7 +5,9 @@ import StoreModel
 import Testing
 import VolumeProtocol
 
-@testable import VolumeBackups
+@testable import BackupCatalog
+@testable import BackupPlan
+@testable import BackupVolumes
 
 struct LostDataTests {
     /// One backup each second: a restore `point`, or a `final` one. The first restore is undone.

@@ -1,4 +1,3 @@
-import BackupPolicies
 import Foundation
 import Messages
 import Primitives
@@ -6,7 +5,9 @@ import ResourceModel
 import Testing
 import VolumeProtocol
 
-@testable import VolumeBackups
+@testable import BackupPlan
+@testable import BackupScheduling
+@testable import BackupVolumes
 @testable import VolumeData
 
 /// Each late write is what a server leaves that stalls during a request, while the node goes on with another.

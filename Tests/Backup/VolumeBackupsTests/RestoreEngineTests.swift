@@ -1,8 +1,8 @@
-import Backups
+import BackupPlan
+import BackupRestore
 import Messages
 import Primitives
 import ResourceModel
-import Restoring
 import Testing
 
 @Suite struct RestoreEngineTests {

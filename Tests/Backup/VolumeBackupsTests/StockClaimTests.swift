@@ -1,8 +1,8 @@
-import Backups
+import BackupPlan
+import BackupVolumes
 import Objects
 import ResourceModel
 import Testing
-import VolumeBackups
 
 @Suite struct StockClaimTests {
     @Test func `a workload that was saved during a restore comes back scaled up`() {

@@ -3,7 +3,7 @@ import Foundation
 import Primitives
 import Testing
 
-@testable import VolumeBackups
+@testable import BackupVolumes
 
 @Suite struct UploadBackupsTests {
     @Test func `an unused file stays as long as a snapshot may name it`() throws {

@@ -1,9 +1,10 @@
-import BackupPolicies
 import ResourceModel
 import Testing
 import VolumeProtocol
 
-@testable import VolumeBackups
+@testable import BackupPlan
+@testable import BackupScheduling
+@testable import BackupVolumes
 
 @Suite struct VolumeBackupStateTests {
     private static let day: Int64 = 86_400

@@ -1,8 +1,8 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupPolicies
-internal import BackupService
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
 internal import EtcdServer
@@ -39,7 +39,7 @@ struct BackupListCommand: LocationCommand {
         guard encryptionKeyFile == nil || location.from != nil else {
             throw CommandFailure("--encryption-key-file needs --from")
         }
-        let catalog: BackupCatalog? = try location.catalog(
+        let catalog: Catalog? = try location.catalog(
             keyFile: encryptionKeyFile ?? BackupEnvironment.keyFile)
         if let name {
             if catalog == nil, name.contains("before-"),

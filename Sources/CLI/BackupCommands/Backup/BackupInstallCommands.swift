@@ -1,20 +1,18 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupPolicies
-internal import Backups
+internal import BackupRecorder
+internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis
 internal import EtcdServer
 internal import FoundationEssentials
 internal import HostSystem
-internal import InstalledRecorder
 internal import Manifests
 internal import Messages
 internal import ObjectStorage
 internal import Objects
 internal import Primitives
-internal import Recording
 internal import ResourceModel
 internal import VolumeProtocol
 

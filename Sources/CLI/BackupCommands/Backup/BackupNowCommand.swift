@@ -1,6 +1,5 @@
 internal import ArgumentParser
-internal import BackupArchive
-internal import BackupPolicies
+internal import BackupCatalog
 internal import ClusterAccess
 internal import CommandSupport
 internal import EtcdServer

@@ -1,7 +1,7 @@
 internal import APIClient
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupPolicies
+internal import BackupRecorder
 internal import CMalloc
 internal import ClusterAccess
 internal import CommandSupport
@@ -10,12 +10,10 @@ internal import EtcdServer
 internal import FoundationEssentials
 internal import HealthPages
 internal import HostSystem
-internal import InstalledRecorder
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Reconciliation
-internal import Recording
 internal import ResourceModel
 internal import StoreCommands
 

@@ -1,8 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupPolicies
-internal import BackupService
-internal import Backups
+internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
 internal import EtcdServer

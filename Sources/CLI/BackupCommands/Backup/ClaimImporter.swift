@@ -1,11 +1,9 @@
-internal import Backups
+internal import BackupPlan
+internal import BackupVolumes
 internal import ClusterAccess
 internal import CommandSupport
-internal import InstalledRecorder
 internal import Messages
 internal import ResourceModel
-internal import Restoring
-internal import VolumeBackups
 internal import VolumeProtocol
 
 /// Fills claims on Keelson from any location. Its nodes do that as for the cluster's own backups, and hold the pods until then.

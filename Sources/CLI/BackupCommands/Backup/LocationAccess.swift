@@ -1,5 +1,5 @@
 internal import BackupArchive
-internal import BackupPolicies
+internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
 internal import FoundationEssentials

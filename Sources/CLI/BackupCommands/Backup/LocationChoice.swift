@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupService
+internal import BackupCatalog
 internal import ClusterAccess
 internal import CommandSupport
 internal import Messages
@@ -20,9 +20,9 @@ struct LocationChoice: ParsableArguments {
     mutating func validate() { from = from ?? BackupEnvironment.location }
 
     /// Nil without `--from`.
-    func catalog(keyFile: String? = nil) throws -> BackupCatalog? {
+    func catalog(keyFile: String? = nil) throws -> Catalog? {
         try from.map {
-            try BackupCatalog(
+            try Catalog(
                 openBackupStore($0), cluster: fromCluster, keys: BackupKeys(file: keyFile))
         }
     }

@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import BackupRecorder
 internal import CommandSupport
 internal import EtcdServer
-internal import Recording
 internal import ResourceModel
 
 /// What a recorder records, when, and for how long.

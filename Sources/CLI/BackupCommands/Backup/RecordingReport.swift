@@ -1,14 +1,13 @@
 internal import BackupArchive
-internal import BackupService
-internal import Backups
+internal import BackupCatalog
+internal import BackupRecorder
+internal import BackupVolumes
 internal import CommandSupport
 internal import Encryption
 internal import HostSystem
 internal import Messages
-internal import Recording
 internal import ResourceModel
 internal import StoreCommands
-internal import VolumeBackups
 internal import VolumeProtocol
 
 /// `keelson backup status --from`.
@@ -25,7 +24,7 @@ enum RecordingReport {
     ) throws {
         let store: any BackupStore = try openBackupStore(location)
         guard
-            var newest = try BackupCatalog(store, cluster: cluster, keys: keys).list().items.first,
+            var newest = try Catalog(store, cluster: cluster, keys: keys).list().items.first,
             let snapshot = SnapshotName(newest.file)
         else {
             throw CommandFailure(

@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupPolicies
 internal import Certificates
 internal import CommandSupport
 internal import HostSystem

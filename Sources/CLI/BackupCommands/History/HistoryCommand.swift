@@ -1,7 +1,8 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupPlan
+internal import BackupRestore
 internal import BackupSource
-internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
@@ -11,7 +12,6 @@ internal import ObjectHistory
 internal import Primitives
 internal import Printing
 internal import ResourceModel
-internal import Restoring
 
 /// `keelson history`.
 package struct HistoryCommand: ClusterCommand {

@@ -1,11 +1,11 @@
-internal import Backups
+internal import BackupPlan
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import Messages
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
 internal import StoreModel
 
 /// A restore from the cluster's own history. The server writes an administrator's objects

@@ -1,7 +1,8 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupPlan
 internal import BackupSource
-internal import Backups
+internal import BackupVolumes
 internal import ClusterAccess
 internal import CommandSupport
 internal import FoundationEssentials
@@ -13,7 +14,6 @@ internal import Primitives
 internal import Printing
 internal import ResourceModel
 internal import StoreCommands
-internal import VolumeBackups
 internal import VolumeData
 internal import VolumeProtocol
 

@@ -1,19 +1,18 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupPlan
+internal import BackupRecorder
+internal import BackupVolumes
 internal import ClusterAccess
 internal import CommandSupport
 internal import FoundationEssentials
 internal import HostSystem
-internal import InstalledRecorder
 internal import Messages
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
 internal import StoreCommands
 internal import StoreModel
-internal import VolumeBackups
 
 /// The objects that an installed recorder has, and the volumes of a restore through an API.
 extension RestoreCommand {
@@ -51,7 +50,7 @@ extension RestoreCommand {
 
     /// Has the restore fill its claims; nil for a backup that can have no volumes.
     func addVolumes(
-        to restore: BackupRestore, of opened: OpenedBackup, at moment: Moment?,
+        to restore: SavedRestore, of opened: OpenedBackup, at moment: Moment?,
         named: KeelsonV1.Snapshot?, _ session: Session
     ) throws -> SavedClaims? {
         guard backup.from == nil || opened.timeline != nil else {

@@ -1,17 +1,17 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupService
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupRestore
+internal import BackupVolumes
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
-internal import InstalledRecorder
 internal import Messages
 internal import ModelKinds
 internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
 internal import StoreCommands
 
 /// What the flags select, and where it comes from.
@@ -34,7 +34,7 @@ extension RestoreCommand {
         guard let to, NamedBackup.isValid(to) else { return nil }
         return try
             (backup.from.map {
-                try BackupCatalog(openBackupStore($0), cluster: backup.fromCluster).named(to)
+                try Catalog(openBackupStore($0), cluster: backup.fromCluster).named(to)
             } ?? session.backups(named: to)).only(to)
     }
 
@@ -51,7 +51,7 @@ extension RestoreCommand {
         } else if let opened = try opened
             ?? moment.flatMap({ try recorded(at: $0, selection, session) })
         {
-            let restore: BackupRestore = try await BackupRestore(
+            let restore: SavedRestore = try await SavedRestore(
                 opened, selection, toNamespace: toNamespace, session)
             source = Source(destination: restore.destination, state: opened.state)
             if prune { source.pruning = try await restore.pruning() }
@@ -142,7 +142,7 @@ extension RestoreCommand {
                     "error: \(name) comes back empty, since the cluster's history does not have that moment. For its data, see keelson volume list -A"
                 ))
         }
-        let restore: BackupRestore = try await BackupRestore(
+        let restore: SavedRestore = try await SavedRestore(
             opened, selection, toNamespace: nil, session)
         return Source(
             destination: restore.destination, state: state, namespace: point.namespace,

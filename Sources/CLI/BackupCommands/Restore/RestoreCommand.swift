@@ -1,16 +1,17 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupRecorder
+internal import BackupRestore
 internal import BackupSource
-internal import Backups
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import Messages
 internal import ObjectHistory
 internal import Primitives
-internal import Recording
 internal import ResourceModel
-internal import Restoring
 internal import StoreCommands
 internal import Sync
 

@@ -1,17 +1,16 @@
 internal import BackupArchive
+internal import BackupCatalog
+internal import BackupPlan
 internal import BackupSource
-internal import Backups
 internal import CommandSupport
 internal import Encryption
 internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
 internal import StoreCommands
 internal import Sync
 internal import SyncPlanning
-internal import VolumeBackups
 internal import VolumeProtocol
 
 /// The backups that hold only what a restore or a ManifestSet was about to change. They are listed and named like the others.

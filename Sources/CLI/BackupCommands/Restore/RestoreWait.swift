@@ -1,4 +1,4 @@
-internal import Backups
+internal import BackupPlan
 internal import ClusterAccess
 internal import CommandSupport
 internal import Diagnosis

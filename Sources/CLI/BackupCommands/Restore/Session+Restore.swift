@@ -1,6 +1,8 @@
 internal import APIClient
 internal import BackupArchive
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
@@ -9,7 +11,6 @@ internal import NIOCore
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
 internal import Transport
 internal import VolumeProtocol
 

@@ -1,14 +1,15 @@
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupRecorder
+internal import BackupRestore
+internal import BackupVolumes
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
-internal import InstalledRecorder
 internal import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
-internal import VolumeBackups
 internal import VolumeProtocol
 
 /// Restores the data of claims from their own backups, for `volume restore` and for an undo.

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem

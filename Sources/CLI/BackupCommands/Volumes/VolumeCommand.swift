@@ -1,6 +1,8 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
@@ -8,7 +10,6 @@ internal import Messages
 internal import ObjectHistory
 internal import Printing
 internal import ResourceModel
-internal import Restoring
 internal import VolumeProtocol
 
 /// `keelson volume`: the contents of claims.

@@ -1,4 +1,4 @@
-package import Backups
+package import BackupPlan
 package import ClusterAccess
 internal import HostSystem
 package import Messages

@@ -1,4 +1,4 @@
-internal import BackupPolicies
+internal import BackupScheduling
 internal import FoundationEssentials
 internal import Glibc
 internal import HostSystem

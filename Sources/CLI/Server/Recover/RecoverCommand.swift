@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import BackupPolicies
+internal import BackupScheduling
 internal import Certificates
 internal import ClusterHost
 internal import CommandSupport

@@ -1,7 +1,6 @@
 internal import BackupArchive
-internal import BackupPolicies
-internal import BackupService
-internal import Backups
+internal import BackupCatalog
+internal import BackupScheduling
 internal import Certificates
 internal import ClusterHost
 internal import FoundationEssentials
@@ -202,7 +201,7 @@ struct RecoveredDirectory {
         guard !all.isEmpty else { throw LifecycleError("\(store.path(of: "")) has no backups") }
         if let moment {
             if NamedBackup.isValid(moment) {
-                _ = try BackupCatalog(store, cluster: cluster, keys: keys).named(moment).only(
+                _ = try Catalog(store, cluster: cluster, keys: keys).named(moment).only(
                     moment)
             }
             return ["Changes to objects after \(moment) were left out, as asked."]

@@ -1,4 +1,4 @@
-internal import BackupArchive
+internal import BackupCatalog
 internal import ClusterConnection
 internal import ClusterHost
 internal import CommandSupport

@@ -1,4 +1,4 @@
-internal import EtcdSnapshots
+internal import EtcdFormats
 internal import Glibc
 internal import HostSystem
 internal import Manifests

@@ -1,5 +1,5 @@
+internal import EtcdFormats
 internal import EtcdServer
-internal import EtcdSnapshots
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork

@@ -1,6 +1,6 @@
 package import ArgumentParser
 internal import EtcdClient
-internal import EtcdSnapshots
+internal import EtcdFormats
 internal import FoundationEssentials
 internal import HostNetwork
 internal import HostSystem

@@ -1,7 +1,8 @@
 package import ArgumentParser
 internal import BackupArchive
-internal import BackupService
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupVolumes
 package import Encryption
 internal import Environment
 internal import HostSystem
@@ -9,7 +10,6 @@ internal import Messages
 internal import NIOCore
 internal import Primitives
 internal import Storage
-internal import VolumeBackups
 
 struct KeyOptions: ParsableArguments, Sendable {
     @Option(help: ArgumentHelp("File with the encryption key.", valueName: "file"))
@@ -211,7 +211,7 @@ struct BackupOpener {
     ) throws -> LocalSnapshot {
         let store: any BackupStore = try openBackupStore(location)
         if case .named(let name) = target {
-            let named: KeelsonV1.Snapshot = try BackupCatalog(store, cluster: cluster, keys: keys)
+            let named: KeelsonV1.Snapshot = try Catalog(store, cluster: cluster, keys: keys)
                 .named(name).only(name)
             for gap in named.gaps { complain("Warning: the backup \(name) lacks the \(gap)") }
             if isOnePass, let record = named.record {

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import Environment
-internal import EtcdSnapshots
+internal import EtcdFormats
 internal import FoundationEssentials
 internal import Glibc
 internal import Primitives

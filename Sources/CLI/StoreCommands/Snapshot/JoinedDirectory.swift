@@ -1,4 +1,5 @@
-internal import Backups
+internal import BackupArchive
+internal import BackupPlan
 internal import ClusterRecords
 internal import EtcdServer
 internal import FoundationEssentials

@@ -1,6 +1,6 @@
 internal import BackupArchive
 internal import Environment
-internal import EtcdSnapshots
+internal import EtcdFormats
 internal import Primitives
 internal import Transport
 

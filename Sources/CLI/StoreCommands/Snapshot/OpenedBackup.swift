@@ -1,18 +1,18 @@
 internal import ArgumentParser
 package import BackupArchive
-internal import BackupService
-package import Backups
+package import BackupPlan
+package import BackupRecorder
+internal import BackupScheduling
 package import Encryption
 internal import Environment
 package import EtcdClient
-internal import EtcdSnapshots
+internal import EtcdFormats
 internal import Glibc
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
 package import ObjectHistory
 internal import Primitives
-package import Recording
 internal import ResourceModel
 internal import Storage
 
@@ -90,7 +90,7 @@ package struct OpenedBackup: Sendable {
         let chosen: Timeline = try Timeline.choose(
             from: all, cluster: cluster, target: target, location: text)
         try store.checkKeys(keys, for: chosen.snapshots[chosen.snapshots.count - 1].text)
-        let history: BackupHistory = try BackupHistory(
+        let history: ArchivedHistory = try ArchivedHistory(
             location: text, cluster: chosen.cluster, keys: keys,
             log: Logger(label: "history") { _ in WarningLogHandler() }
         ) { providers.plain($0, at: $1) ?? $0 }
@@ -177,7 +177,7 @@ package struct OpenedBackup: Sendable {
             objects.page(
                 .prefix(ObjectName(kind: "secrets", name: "").key), limit: 1, keysOnly: false
             ).first?.value ?? []
-        if !(objects is StockObjects), let obstacle = DecryptedObjects.obstacle(to: secret) {
+        if !(objects is StockObjects), let obstacle = EncryptedValue.obstacle(to: secret) {
             complain("Warning: not decoded: secrets: \(obstacle)")
         }
         return objects

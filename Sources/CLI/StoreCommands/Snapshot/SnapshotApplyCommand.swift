@@ -1,13 +1,13 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupCatalog
+internal import BackupPlan
+internal import BackupRestore
 internal import EtcdClient
 internal import ModelKinds
 internal import Primitives
 internal import ResourceModel
-internal import Restoring
 internal import StoreModel
-internal import VolumeBackups
 
 struct SnapshotApplyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

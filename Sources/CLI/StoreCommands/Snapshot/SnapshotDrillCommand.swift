@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupPlan
+internal import BackupVolumes
 internal import Environment
 internal import EtcdServer
 internal import FoundationEssentials
@@ -10,7 +11,6 @@ internal import Primitives
 internal import ReplicatedStore
 internal import ResourceModel
 internal import Storage
-internal import VolumeBackups
 internal import VolumeData
 
 package struct SnapshotDrillCommand: ParsableCommand {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupCatalog
 internal import Primitives
 internal import ResourceModel
 internal import Storage

@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import BackupArchive
 internal import Environment
 internal import EtcdServer
 internal import Primitives

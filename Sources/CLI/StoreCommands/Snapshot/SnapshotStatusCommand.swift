@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupPlan
 internal import Encryption
 internal import Storage
 

@@ -1,12 +1,12 @@
 package import ArgumentParser
 internal import BackupArchive
-internal import Backups
+internal import BackupCatalog
+internal import BackupRecorder
+internal import BackupVolumes
 internal import HostSystem
 internal import Messages
 internal import Primitives
-internal import Recording
 internal import Storage
-internal import VolumeBackups
 
 package struct SnapshotVerifyCommand: ParsableCommand {
     package static let configuration: CommandConfiguration = CommandConfiguration(

@@ -1,6 +1,8 @@
 internal import APIServer
-internal import BackupPolicies
-internal import Backups
+internal import BackupPlan
+internal import BackupRestore
+internal import BackupScheduling
+internal import BackupVolumes
 internal import ClusterPlanning
 internal import Controllers
 internal import Encryption
@@ -19,11 +21,9 @@ internal import NIOCore
 internal import Planning
 internal import ProblemPlanning
 internal import ResourceModel
-internal import Restoring
 internal import ServiceModel
 internal import Storage
 internal import StoreModel
-internal import VolumeBackups
 
 /// Runs a server's API on a store that is open, and its child processes and background jobs on that.
 struct APIHost: Sendable {

@@ -1,13 +1,12 @@
 internal import APIClient
-internal import BackupPolicies
-internal import Backups
+internal import BackupCatalog
+internal import BackupVolumes
 internal import Messages
 internal import ModelKinds
 internal import Objects
 internal import ResourceModel
 internal import StoreModel
 internal import SyncPlanning
-internal import VolumeBackups
 
 /// Asks each part of a cluster what a backup holds of it.
 struct BackupDescription: Sendable {

@@ -1,7 +1,6 @@
 internal import APIServer
 internal import BackupArchive
-internal import BackupPolicies
-internal import BackupService
+internal import BackupScheduling
 internal import Certificates
 internal import ClusterRecords
 internal import Encryption
@@ -67,7 +66,7 @@ package enum ClusterServer {
         host.hooks.administration = administration
         host.hooks.storeMetrics = { await node.metricsPage() }
         host.hooks.memberName = settings.store.name
-        host.hooks.archive = BackupHistory(backups, log: log) {
+        host.hooks.archive = ArchivedHistory(backups, log: log) {
             try settings.security.encryption.plain($0, at: $1)
         }
         host.spaceProblem = { node.spaceProblem }

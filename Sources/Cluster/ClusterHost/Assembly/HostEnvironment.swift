@@ -1,5 +1,5 @@
 package import APIClient
-package import BackupPolicies
+package import BackupScheduling
 package import ChildProcesses
 package import Containerd
 package import HostSystem

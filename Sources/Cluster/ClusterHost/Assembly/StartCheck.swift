@@ -1,5 +1,5 @@
 internal import APIServer
-internal import BackupService
+internal import BackupScheduling
 internal import Certificates
 internal import ClusterRecords
 internal import Encryption

@@ -1,5 +1,5 @@
+internal import EtcdFormats
 package import EtcdServer
-internal import EtcdSnapshots
 internal import Glibc
 package import Logging
 internal import Storage

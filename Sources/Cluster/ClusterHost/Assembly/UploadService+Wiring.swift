@@ -1,9 +1,9 @@
+internal import BackupVolumes
 internal import ClusterRecords
 internal import Logging
 internal import ModelStorage
 internal import ResourceModel
 internal import StoreModel
-package import VolumeBackups
 
 extension UploadBackups: UploadArchive {}
 

@@ -1,4 +1,4 @@
-package import BackupPolicies
+package import BackupScheduling
 package import ChildProcesses
 internal import Containerd
 internal import Dispatch

@@ -1,5 +1,4 @@
-internal import BackupArchive
-internal import BackupPolicies
+internal import BackupScheduling
 internal import FoundationEssentials
 internal import Glibc
 internal import HostNetwork

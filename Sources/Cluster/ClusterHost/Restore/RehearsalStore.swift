@@ -1,5 +1,5 @@
-internal import BackupPolicies
-internal import Backups
+internal import BackupPlan
+internal import BackupScheduling
 internal import ClusterRecords
 internal import HostSystem
 internal import ModelKinds

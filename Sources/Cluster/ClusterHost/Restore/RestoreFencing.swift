@@ -1,6 +1,6 @@
 internal import BackupArchive
-internal import BackupPolicies
-internal import Backups
+internal import BackupScheduling
+internal import BackupVolumes
 internal import ClusterPlanning
 internal import ClusterRecords
 internal import HostNetwork
@@ -14,7 +14,6 @@ internal import ResourceModel
 internal import StoreModel
 internal import Sync
 internal import SyncPlanning
-internal import VolumeBackups
 
 /// Separates a restored cluster from its original, which may still run: it gets a directory of its
 /// own for volume backups, and forgets the addresses of all machines until they connect to it.

@@ -1,6 +1,6 @@
 internal import APIClient
 internal import APIServer
-internal import BackupPolicies
+internal import BackupScheduling
 internal import ClusterPlanning
 internal import ClusterRecords
 internal import EtcdServer

@@ -1,6 +1,6 @@
 internal import APIClient
-internal import BackupPolicies
-internal import Backups
+internal import BackupCatalog
+internal import BackupScheduling
 internal import ClusterPlanning
 internal import ClusterRecords
 internal import HostSystem

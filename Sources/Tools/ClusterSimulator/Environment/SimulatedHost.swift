@@ -1,5 +1,5 @@
 internal import APIClient
-internal import BackupPolicies
+internal import BackupScheduling
 internal import ChildProcesses
 internal import ClusterHost
 internal import HostSystem

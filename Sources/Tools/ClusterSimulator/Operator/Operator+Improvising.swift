@@ -1,4 +1,4 @@
-internal import BackupPolicies
+internal import BackupScheduling
 internal import HostSystem
 internal import Primitives
 internal import ResourceModel

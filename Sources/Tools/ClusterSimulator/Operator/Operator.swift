@@ -1,4 +1,4 @@
-internal import BackupPolicies
+internal import BackupScheduling
 internal import HTTPClient
 internal import HostSystem
 internal import ResourceModel

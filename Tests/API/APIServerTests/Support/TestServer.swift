@@ -14,7 +14,7 @@ import StoreModel
 import Synchronization
 
 @testable import APIServer
-@testable import HistoryAPI
+@testable import BackupHistory
 @testable import Streaming
 @testable import Transport
 

@@ -14,7 +14,7 @@ let unsafeFiles: [String] = [
     "Sources/Backup/BackupArchive/KnownHosts.swift",
     "Sources/Backup/BackupArchive/OverlayBackend.swift",
     "Sources/Backup/BackupArchive/RcloneDaemon.swift",
-    "Sources/Backup/EtcdSnapshots/EtcdSnapshot.swift",
+    "Sources/Backup/EtcdFormats/EtcdSnapshot.swift",
     "Sources/Base/Certificates/PrivateFiles.swift",
     "Sources/Base/Certificates/SigningKey.swift",
     "Sources/Base/Certificates/SigningRequest.swift",

@@ -1,0 +1,331 @@
+internal import BackupArchive
+internal import BackupCatalog
+internal import BackupPlan
+internal import Environment
+internal import EtcdServer
+internal import Logging
+internal import Messages
+internal import Objects
+internal import Primitives
+internal import ResourceModel
+internal import Synchronization
+
+/// Takes snapshots on schedule and applies retention. Each member takes its own; in a shared
+/// location only the leader does, for the whole cluster.
+final class Snapshotter {
+    private static let pollMilliseconds: Int64 = 200
+    private static let silenceMilliseconds: Int64 = 7 * 86_400_000
+
+    private let service: BackupService
+    private let source: any ChangeSource
+    private var store: (any BackupStore)?
+    /// Nil until the location has been listed.
+    private var due: Int64?
+    /// The time of day at the last step.
+    private var lastLook: Int64 = 0
+    private var failures: Int = 0
+    /// Another member takes the snapshots.
+    private var isIdle: Bool = false
+    private var audit: LocationAudit = LocationAudit()
+    private var retry: ContinuousClock.Instant = .now
+    /// Since when the run that is due has been waiting for its volumes.
+    private var waitingSince: ContinuousClock.Instant?
+
+    init(_ service: BackupService, _ source: any ChangeSource) {
+        self.service = service
+        self.source = source
+    }
+
+    func run() {
+        repeat {
+            do {
+                try service.snapshotting.withLock { _ in try step() }
+            } catch {
+                failures += 1
+                // Opening it again picks up rotated credentials.
+                store = nil
+                retry = .now + .milliseconds(service.schedule.retryDelay(failures: failures))
+                service.failed(.snapshot, error)
+            }
+        } while service.sleep(milliseconds: isIdle ? 1_000 : Self.pollMilliseconds)
+    }
+
+    func step() throws {
+        let state: BackupSource.State = try source.state()
+        let isActive: Bool = state.isLeader || service.writers != .leader
+        isIdle = !isActive && state.hasLeader
+        service.report.withLock { report in
+            report.isActive = isActive
+            if !isActive { (report.problems, report.findings) = ([:], []) }
+        }
+        guard isActive else {
+            (due, failures, retry) = (nil, 0, .now)
+            noteWaiting(false)
+            return
+        }
+        // Without a leader, this member's data may be stale.
+        guard state.hasLeader, ContinuousClock.now >= retry else { return }
+        // After the clock was set back, the time that is due could be hours away.
+        let now: Int64 = BackupService.now
+        if exchange(&lastLook, with: now) > now { due = nil }
+        let wanted: Revision? = service.wantedRevision.withLock { $0 }
+        guard wanted != nil || now >= min(due ?? .min, audit.dueMilliseconds) else {
+            return
+        }
+
+        let store: any BackupStore =
+            try self.store ?? service.openStore { [service] in service.isStopping }
+        self.store = store
+        let cluster: String = try service.identity(source)
+        var own: [SnapshotName] = try store.scheduledSnapshots().filter { isOwn($0, cluster) }
+        if try service.forksIfBehind(own.map(\.revision).max() ?? .zero, source) { return }
+        // The archiver asks for the first snapshot. An earlier one would be followed by a gap.
+        if service.archives(state), own.isEmpty, wanted == nil,
+            service.report.withLock({ $0.archivedMilliseconds == nil })
+        {
+            return
+        }
+        note(own)
+        review(own, cluster, store)
+        if try isDue(own, wanted, store) {
+            // As in `backup now`, the volumes go first, because the record names the backups that exist by then.
+            let late: [String] = wanted == nil && !own.isEmpty ? pendingClaims() : []
+            let waited: Duration = .now - (waitingSince ?? .now)
+            if !late.isEmpty, waited < .milliseconds(service.schedule.volumeWait(at: now)) {
+                noteWaiting(true)
+                retry = .now + min(max(waited / 10, .milliseconds(500)), .seconds(30))
+                return
+            }
+            let name: SnapshotName = try take(cluster, store)
+            do {
+                try record(name, .scheduled, since: nil, late: late, in: store)
+            } catch {
+                // The snapshot restores all the same, and is listed as unknown.
+                service.log.warning(
+                    "failed to record what a backup holds",
+                    metadata: ["name": "\(name.text)", "reason": "\(error)"])
+            }
+            own = own.filter { $0 != name } + [name]
+            note(own)
+            prune(own, cluster, store)
+            review(own, cluster, store)
+        }
+        noteWaiting(false)
+        service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
+        failures = 0
+        service.succeeded(.snapshot)
+    }
+
+    /// The UIDs of the claims whose backup for the run that is due is under way.
+    private func pendingClaims() -> [String] {
+        guard let due, due <= BackupService.now else { return [] }
+        // The objects are saved even if the volumes cannot be listed.
+        let record: BackupRecord? = try? service.describe(at: BackupService.now / 1_000, since: due)
+        return (record?.claims ?? []).filter(\.isPending).map(\.uid)
+    }
+
+    private func noteWaiting(_ isWaiting: Bool) {
+        waitingSince = isWaiting ? waitingSince ?? .now : nil
+        service.report.withLock { $0.awaitsVolumes = isWaiting }
+    }
+
+    /// Answers `keelson backup now`, `list` and `prune`. Any member may, also one that takes no scheduled snapshots.
+    func respond(to request: KeelsonV1.SnapshotRequest?) throws -> KeelsonV1.SnapshotList {
+        let store: any BackupStore = try service.openStore { [service] in service.isStopping }
+        let cluster: String = try service.identity(source)
+        func open() throws -> Catalog {
+            try Catalog(
+                store, cluster: cluster, ancestors: service.cluster.withLock { $0.ancestors },
+                keys: service.keys)
+        }
+        guard let request else { return try open().list() }
+        if let name = request.show { return try open().named(name) }
+        guard !request.dryRun else {
+            let record: BackupRecord? = try service.describe(
+                at: BackupService.now / 1_000, since: request.since)
+            return KeelsonV1.SnapshotList(items: [KeelsonV1.Snapshot(record: record)])
+        }
+        return try service.snapshotting.withLock { _ in
+            let catalog: Catalog = try open()
+            guard request.prune.isAbsent else {
+                return try catalog.prune(request.prune, otherwise: service.settings)
+            }
+            guard let name = request.name, NamedBackup.isValid(name),
+                let seconds = request.keepSeconds, (1...1 << 32).contains(seconds)
+            else {
+                throw APIFailure.badRequest("a backup needs a valid name, and a time to keep it")
+            }
+            guard !catalog.has(name) else {
+                throw BackupError(description: "a backup named \(name) exists already")
+            }
+            try source.catchUp()
+            let snapshot: SnapshotName = try take(cluster, store)
+            try record(
+                snapshot, request.purpose.flatMap(BackupRecord.Purpose.init) ?? .named,
+                since: request.since, in: store)
+            try store.save(
+                NamedBackup(
+                    name, of: snapshot, expirySeconds: snapshot.milliseconds / 1_000 + seconds))
+            // Another member's retention may have come in between.
+            guard try store.size(of: snapshot.text) != nil else {
+                throw BackupError(
+                    description: "retention removed the snapshot before it had its name: try again")
+            }
+            return try open().named(name)
+        }
+    }
+
+    private func record(
+        _ snapshot: SnapshotName, _ purpose: BackupRecord.Purpose, since: Int64?,
+        late: [String] = [], in store: any BackupStore
+    ) throws {
+        guard var record = try service.describe(at: snapshot.milliseconds / 1_000, since: since)
+        else { return }
+        for index in record.claims.indices where late.contains(record.claims[index].uid) {
+            record.claims[index].missing = "its backup of this run did not finish in time"
+        }
+        record.version = BackupRecord.currentVersion
+        record.purpose = purpose.rawValue
+        record.time = ArchiveTime.text(snapshot.milliseconds)
+        record.revision = snapshot.revision.rawValue
+        record.cluster = snapshot.cluster
+        record.parent = service.cluster.withLock { $0.ancestors.first }
+        try store.save(record, of: snapshot, keys: service.keys)
+    }
+
+    private func review(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
+        let found: [String] = audit.findings(
+            own, of: cluster, in: store, keys: service.keys, now: BackupService.now)
+        let known: [String] = service.report.withLock { report in
+            defer { report.findings = found }
+            return report.findings
+        }
+        for finding in found where !known.contains(finding) {
+            service.log.warning(
+                "earlier backups cannot be restored", metadata: ["reason": "\(finding)"])
+        }
+    }
+
+    private func isOwn(_ name: SnapshotName, _ cluster: String) -> Bool {
+        name.cluster == cluster
+            && (service.writers == .leader || name.member == SnapshotName.plain(service.member)
+                || name.member == service.formerMember)
+    }
+
+    private func isDue(
+        _ own: [SnapshotName], _ wanted: Revision?, _ store: any BackupStore
+    ) throws -> Bool {
+        guard let newest = own.last, BackupService.now < due ?? .min,
+            newest.revision >= wanted ?? .zero
+        else { return true }
+        // A changed key takes effect with a new snapshot; so does an unreadable header.
+        let start: Bytes = try store.start(of: newest.text)
+        guard PackHeader.isPack(start) else { return !service.keys.isEmpty }
+        return (try? PackHeader(start, path: ""))?.isCurrent(service.keys) != true
+    }
+
+    private func note(_ own: [SnapshotName]) {
+        let now: Int64 = BackupService.now
+        due = service.schedule.next(after: own.map(\.milliseconds), now: now)
+        let newest: SnapshotName? = own.last { $0.milliseconds <= now }
+        service.report.withLock { report in
+            report.snapshotMilliseconds = newest?.milliseconds
+            report.snapshotRevision = newest?.revision ?? .zero
+        }
+    }
+
+    private func take(_ cluster: String, _ store: any BackupStore) throws -> SnapshotName {
+        let member: String = SnapshotName.plain(service.member)
+        if let directory = store as? DirectoryStore {
+            try directory.localDisk?.createDirectory(directory.path(of: ""))
+            try directory.removeLeftovers(in: "") {
+                $0.hasPrefix(member + "-") && $0.hasSuffix(".snapshot")
+            }
+        }
+        var name: SnapshotName = SnapshotName(
+            member: member, milliseconds: 0, cluster: cluster, revision: .zero)
+        var upload: SnapshotUpload?
+        defer { upload?.abort() }
+        try source.snapshot { [service] revision in
+            (name.revision, name.milliseconds) = (revision, BackupService.now)
+            upload = SnapshotUpload(
+                try store.create(name.text, replaces: true), keys: service.keys,
+                compresses: service.settings.compresses, checksSum: false)
+        } write: { [service] bytes in
+            guard !service.isStopping else { throw BackupSource.Failure.stopped }
+            try upload?.write(bytes)
+        }
+        try upload?.finish()
+        // Only a snapshot that reads back may displace older ones.
+        let bytes: Int
+        do {
+            guard let size = try store.check(name.text), size == upload?.storedBytes else {
+                throw ArchiveError.failed("\(store.path(of: name.text)) reads back differently")
+            }
+            bytes = size
+        } catch {
+            // The first error is the one to report.
+            if !service.isStopping { try? store.remove([name.text]) }
+            throw error
+        }
+        service.needsFlush.store(true, ordering: .relaxed)
+        service.log.info("made backup", metadata: ["name": "\(name.text)", "bytes": "\(bytes)"])
+        let (message, time): (String, Int64) =
+            ("saved \(store.path(of: name.text))", name.milliseconds)
+        service.report.withLock { report in
+            report.snapshotBytes = bytes
+            report.notice("BackupCompleted", message, isWarning: false, now: time)
+        }
+        return name
+    }
+
+    /// The backups of an ancestor age out with this cluster's, once it has been silent for so long that it no longer runs.
+    private func pruneAncestors(after own: [BackupFolder.Entry], _ store: any BackupStore) throws {
+        let ancestors: [String] = service.cluster.withLock { $0.ancestors }
+        guard !ancestors.isEmpty else { return }
+        let now: Int64 = BackupService.now
+        for timeline in try Timeline.all(in: store)
+        where ancestors.contains(timeline.cluster)
+            && now - timeline.newestMilliseconds > Self.silenceMilliseconds
+        {
+            try RetentionPlan(
+                own + timeline.snapshots.reversed().map(BackupFolder.Entry.init),
+                segments: timeline.segments,
+                service.settings.retention, names: try store.namedBackups(), nowSeconds: now / 1_000
+            ).perform(in: store)
+        }
+    }
+
+    private func prune(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
+        let settings: BackupSettings = service.settings
+        // The one just taken comes first, whatever the clock said for the others.
+        let entries: [BackupFolder.Entry] = own.reversed().map(BackupFolder.Entry.init)
+        do {
+            // In a shared directory, the snapshots of other members need their segments too.
+            let needed: Revision? =
+                service.writers == .leader || !settings.isContinuous
+                ? nil
+                : try store.scheduledSnapshots().filter {
+                    $0.cluster == cluster && !isOwn($0, cluster)
+                }.map(\.revision).min()
+            try RetentionPlan(
+                entries,
+                segments: try store.segments(of: cluster).filter { $0.last <= needed ?? $0.last },
+                settings.retention, names: try store.namedBackups(),
+                nowSeconds: BackupService.now / 1_000
+            ).perform(in: store, orphans: try store.orphanedRecords(of: cluster))
+            try pruneAncestors(after: entries, store)
+            service.succeeded(.retention)
+        } catch ArchiveError.deletionDenied(let path) {
+            service.succeeded(.retention)
+            service.report.withLock {
+                $0.notice(
+                    "RetentionDenied",
+                    "\(ArchiveError.deletionDenied(path: path)): its lifecycle rules have to remove old backups",
+                    isWarning: false, now: BackupService.now)
+            }
+        } catch {
+            service.failed(.retention, error)
+        }
+    }
+}
