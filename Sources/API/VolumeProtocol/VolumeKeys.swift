@@ -32,7 +32,6 @@ package enum VolumeKeys {
     package static let orphans: String = "_orphans"
     /// The outcome of an overwrite that its command has taken back.
     package static let cancelled: String = "the restore was cancelled, and the volume is unchanged"
-    /// How the outcome of a request begins if there is nothing to back up.
     package static let noDirectory: String = "the volume has no directory"
     package static let overwriteAdvice: String =
         "To back up the volume and replace its files, restore again with --overwrite-volumes"
@@ -44,6 +43,8 @@ package enum VolumeKeys {
     package static let lastBytes: String = "backup.keelson.dev/last-backup-bytes"
     package static let activity: String = "backup.keelson.dev/activity"
     package static let error: String = "backup.keelson.dev/error"
+    /// The `VolumeResult` that belongs to the error.
+    package static let failure: String = "backup.keelson.dev/failure"
     /// Changes with each request, which wakes the node.
     package static let request: String = "backup.keelson.dev/request"
     /// JSON: the `id` of the last request that ended, with its `message` or `error`.

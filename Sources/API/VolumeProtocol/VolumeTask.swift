@@ -16,8 +16,12 @@ package struct VolumeTask: Sendable, Equatable {
     package var request: String = ""
     /// When the node asks again, in seconds.
     package var checkSeconds: Int64 = 30
-    /// Whether a restore takes the directory of the deleted claim, if this node has kept it.
+    /// Whether a restore leaves a volume with data as it is.
     package var prefersKept: Bool = false
+    /// Whether a restore takes the directory of the deleted claim, which this node has kept.
+    package var takesKept: Bool = false
+    /// The one file or directory that a restore brings back, from the root of the volume.
+    package var path: String?
     /// Whether a volume without any backup starts empty.
     package var mayStartEmpty: Bool = false
     /// Whether a restore backs up the files once their pods have stopped.
@@ -36,12 +40,15 @@ package struct VolumeTask: Sendable, Equatable {
         mayStartEmpty = task.mayStartEmpty
         savesFirst = task.savesFirst
         kept = task.kept
+        // A server of an earlier release leaves it to the node.
+        takesKept = task.takesKept ?? task.prefersKept
+        path = task.path
     }
 
     package var message: KeelsonV1.VolumeTask {
         KeelsonV1.VolumeTask(
             action: action.rawValue, request: request, checkSeconds: checkSeconds,
             prefersKept: prefersKept, mayStartEmpty: mayStartEmpty, savesFirst: savesFirst,
-            kept: kept)
+            kept: kept, takesKept: takesKept, path: path)
     }
 }

@@ -20,7 +20,7 @@ package enum Dialer {
 /// What `HTTPConnection` does, on a simulated network.
 package protocol VirtualConnection {
     func perform(
-        _ request: HTTPRequest, isStopped: () -> Bool, onStatus: (Int) -> Void,
+        _ request: HTTPRequest, isStopped: () -> Bool, onHead: (HTTPHead) -> Void,
         onPiece: (Bytes) -> Bool
     ) throws(HTTPFailure)
     func wake()

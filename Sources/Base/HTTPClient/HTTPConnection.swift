@@ -75,8 +75,7 @@ package final class HTTPConnection: @unchecked Sendable {
         defer { isBusy.store(false, ordering: .releasing) }
         if let virtual {
             return try virtual.perform(
-                request, isStopped: isStopped, onStatus: { onHead(HTTPHead(status: $0, headers: [])) },
-                onPiece: onPiece)
+                request, isStopped: isStopped, onHead: onHead, onPiece: onPiece)
         }
         let exchange = Exchange(
             followsRedirects: request.redirectsMax > 0, onHead: onHead, onPiece: onPiece)

@@ -66,6 +66,10 @@ package struct HTTPHead: Sendable, Equatable {
     /// As they came.
     package var headers: [HTTPHeader]
 
+    package init(status: Int, headers: [HTTPHeader]) {
+        (self.status, self.headers) = (status, headers)
+    }
+
     /// The first value of a header, whose name is in small letters.
     package subscript(name: String) -> String? {
         headers.first { $0.name == name }?.value

@@ -584,7 +584,7 @@ package enum KeelsonV1 {
     package struct SnapshotRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil, purpose: String? = nil, since: Int64? = nil, dryRun: Bool? = nil, show: String? = nil, recoveryFile: Bool? = nil) {
+        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil, purpose: String? = nil, since: Int64? = nil, dryRun: Bool? = nil, show: String? = nil, recoveryFile: Bool? = nil, savesVolumes: Bool? = nil) {
             json = .emptyObject
             if let name { self.name = name }
             if let keepSeconds { self.keepSeconds = keepSeconds }
@@ -594,6 +594,7 @@ package enum KeelsonV1 {
             if let dryRun { self.dryRun = dryRun }
             if let show { self.show = show }
             if let recoveryFile { self.recoveryFile = recoveryFile }
+            if let savesVolumes { self.savesVolumes = savesVolumes }
         }
         package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
         package var keepSeconds: Int64? { get { json[int64OrNil: "keepSeconds"] } set { json[int64OrNil: "keepSeconds"] = newValue } }
@@ -603,6 +604,7 @@ package enum KeelsonV1 {
         package var dryRun: Bool { get { json[bool: "dryRun"] } set { json[bool: "dryRun"] = newValue } }
         package var show: String? { get { json[stringOrNil: "show"] } set { json[stringOrNil: "show"] = newValue } }
         package var recoveryFile: Bool { get { json[bool: "recoveryFile"] } set { json[bool: "recoveryFile"] = newValue } }
+        package var savesVolumes: Bool { get { json[bool: "savesVolumes"] } set { json[bool: "savesVolumes"] = newValue } }
     }
 
     /// Removes names, and then the backups that retention does not keep.
@@ -624,7 +626,7 @@ package enum KeelsonV1 {
     package struct SnapshotList: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil, now: Int64? = nil, recoveryFile: RecoveryFile? = nil, recoveryNote: String? = nil) {
+        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil, now: Int64? = nil, recoveryFile: RecoveryFile? = nil, recoveryNote: String? = nil, savesVolumes: Bool? = nil, pending: [String]? = nil) {
             json = .emptyObject
             if let location { self.location = location }
             if let retention { self.retention = retention }
@@ -633,6 +635,8 @@ package enum KeelsonV1 {
             if let now { self.now = now }
             if let recoveryFile { self.recoveryFile = recoveryFile }
             if let recoveryNote { self.recoveryNote = recoveryNote }
+            if let savesVolumes { self.savesVolumes = savesVolumes }
+            if let pending { self.pending = pending }
         }
         package var location: String? { get { json[stringOrNil: "location"] } set { json[stringOrNil: "location"] = newValue } }
         package var retention: String? { get { json[stringOrNil: "retention"] } set { json[stringOrNil: "retention"] = newValue } }
@@ -641,6 +645,8 @@ package enum KeelsonV1 {
         package var now: Int64? { get { json[int64OrNil: "now"] } set { json[int64OrNil: "now"] = newValue } }
         package var recoveryFile: RecoveryFile? { get { json[viewOrNil: "recoveryFile"] } set { json[viewOrNil: "recoveryFile"] = newValue } }
         package var recoveryNote: String? { get { json[stringOrNil: "recoveryNote"] } set { json[stringOrNil: "recoveryNote"] = newValue } }
+        package var savesVolumes: Bool { get { json[bool: "savesVolumes"] } set { json[bool: "savesVolumes"] = newValue } }
+        package var pending: [String] { get { json[strings: "pending"] } set { json[strings: "pending"] = newValue } }
     }
 
     /// One backup. A name keeps it until it expires.
@@ -676,7 +682,7 @@ package enum KeelsonV1 {
     package struct BackupRecord: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(version: Int? = nil, purpose: String? = nil, time: String? = nil, revision: Int64? = nil, cluster: String? = nil, clusterUID: String? = nil, parent: String? = nil, locationMark: String? = nil, claims: [RecordedClaim]? = nil, files: [RecordedFile]? = nil, sets: [RecordedSet]? = nil) {
+        package init(version: Int? = nil, purpose: String? = nil, time: String? = nil, revision: Int64? = nil, cluster: String? = nil, clusterUID: String? = nil, parent: String? = nil, locationMark: String? = nil, claims: [RecordedClaim]? = nil, files: [RecordedFile]? = nil, sets: [RecordedSet]? = nil, name: String? = nil, expirySeconds: Int64? = nil, hasCopy: Bool? = nil, since: Int64? = nil, drillTime: String? = nil) {
             json = .emptyObject
             if let version { self.version = version }
             if let purpose { self.purpose = purpose }
@@ -689,6 +695,11 @@ package enum KeelsonV1 {
             if let claims { self.claims = claims }
             if let files { self.files = files }
             if let sets { self.sets = sets }
+            if let name { self.name = name }
+            if let expirySeconds { self.expirySeconds = expirySeconds }
+            if let hasCopy { self.hasCopy = hasCopy }
+            if let since { self.since = since }
+            if let drillTime { self.drillTime = drillTime }
         }
         package var version: Int { get { json[int: "version"] } set { json[int: "version"] = newValue } }
         package var purpose: String { get { json[string: "purpose"] } set { json[string: "purpose"] = newValue } }
@@ -701,13 +712,18 @@ package enum KeelsonV1 {
         package var claims: [RecordedClaim] { get { json[views: "claims"] } set { json[views: "claims"] = newValue } }
         package var files: [RecordedFile] { get { json[views: "files"] } set { json[views: "files"] = newValue } }
         package var sets: [RecordedSet] { get { json[views: "sets"] } set { json[views: "sets"] = newValue } }
+        package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
+        package var expirySeconds: Int64? { get { json[int64OrNil: "expirySeconds"] } set { json[int64OrNil: "expirySeconds"] = newValue } }
+        package var hasCopy: Bool { get { json[bool: "hasCopy"] } set { json[bool: "hasCopy"] = newValue } }
+        package var since: Int64? { get { json[int64OrNil: "since"] } set { json[int64OrNil: "since"] = newValue } }
+        package var drillTime: String? { get { json[stringOrNil: "drillTime"] } set { json[stringOrNil: "drillTime"] = newValue } }
     }
 
     /// The volume backup of a claim, or why there is none.
     package struct RecordedClaim: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil) {
+        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil, hasFailed: Bool? = nil) {
             json = .emptyObject
             if let namespace { self.namespace = namespace }
             if let name { self.name = name }
@@ -717,6 +733,7 @@ package enum KeelsonV1 {
             if let missing { self.missing = missing }
             if let isExempt { self.isExempt = isExempt }
             if let isPending { self.isPending = isPending }
+            if let hasFailed { self.hasFailed = hasFailed }
         }
         package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
         package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
@@ -726,6 +743,7 @@ package enum KeelsonV1 {
         package var missing: String? { get { json[stringOrNil: "missing"] } set { json[stringOrNil: "missing"] = newValue } }
         package var isExempt: Bool { get { json[bool: "isExempt"] } set { json[bool: "isExempt"] = newValue } }
         package var isPending: Bool { get { json[bool: "isPending"] } set { json[bool: "isPending"] = newValue } }
+        package var hasFailed: Bool { get { json[bool: "hasFailed"] } set { json[bool: "hasFailed"] = newValue } }
     }
 
     /// An uploaded model or an imported image, as the digests of its pieces.
@@ -1068,7 +1086,7 @@ package enum KeelsonV1 {
     package struct ClaimStatus: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(namespace: String? = nil, name: String? = nil, node: String? = nil, firstBackup: String? = nil, lastBackup: String? = nil, activity: String? = nil, problem: String? = nil, exemption: String? = nil, method: String? = nil, lastDrill: String? = nil, isUnmounted: Bool? = nil, request: String? = nil, action: String? = nil, settled: String? = nil, bytes: Int64? = nil, outcome: VolumeOutcome? = nil, isNodeReady: Bool? = nil, isRestoring: Bool? = nil) {
+        package init(namespace: String? = nil, name: String? = nil, node: String? = nil, firstBackup: String? = nil, lastBackup: String? = nil, activity: String? = nil, problem: String? = nil, exemption: String? = nil, method: String? = nil, lastDrill: String? = nil, isUnmounted: Bool? = nil, request: String? = nil, action: String? = nil, settled: String? = nil, bytes: Int64? = nil, outcome: VolumeOutcome? = nil, isNodeReady: Bool? = nil, isRestoring: Bool? = nil, failure: String? = nil, lacksDirectory: Bool? = nil) {
             json = .emptyObject
             if let namespace { self.namespace = namespace }
             if let name { self.name = name }
@@ -1088,6 +1106,8 @@ package enum KeelsonV1 {
             if let outcome { self.outcome = outcome }
             if let isNodeReady { self.isNodeReady = isNodeReady }
             if let isRestoring { self.isRestoring = isRestoring }
+            if let failure { self.failure = failure }
+            if let lacksDirectory { self.lacksDirectory = lacksDirectory }
         }
         package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
         package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
@@ -1107,21 +1127,25 @@ package enum KeelsonV1 {
         package var outcome: VolumeOutcome { get { json[view: "outcome"] } set { json[view: "outcome"] = newValue } }
         package var isNodeReady: Bool? { get { json[boolOrNil: "isNodeReady"] } set { json[boolOrNil: "isNodeReady"] = newValue } }
         package var isRestoring: Bool { get { json[bool: "isRestoring"] } set { json[bool: "isRestoring"] = newValue } }
+        package var failure: String? { get { json[stringOrNil: "failure"] } set { json[stringOrNil: "failure"] = newValue } }
+        package var lacksDirectory: Bool { get { json[bool: "lacksDirectory"] } set { json[bool: "lacksDirectory"] = newValue } }
     }
 
     /// How the last request for a volume ended.
     package struct VolumeOutcome: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(message: String? = nil, error: String? = nil, id: String? = nil) {
+        package init(message: String? = nil, error: String? = nil, id: String? = nil, result: String? = nil) {
             json = .emptyObject
             if let message { self.message = message }
             if let error { self.error = error }
             if let id { self.id = id }
+            if let result { self.result = result }
         }
         package var message: String? { get { json[stringOrNil: "message"] } set { json[stringOrNil: "message"] = newValue } }
         package var error: String? { get { json[stringOrNil: "error"] } set { json[stringOrNil: "error"] = newValue } }
         package var id: String? { get { json[stringOrNil: "id"] } set { json[stringOrNil: "id"] = newValue } }
+        package var result: String? { get { json[stringOrNil: "result"] } set { json[stringOrNil: "result"] = newValue } }
     }
 
     /// What a user may know of the backup policy. Only a recorder has remarks.
@@ -1185,7 +1209,7 @@ package enum KeelsonV1 {
     package struct ClaimRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(isRestorePoint: Bool? = nil, overwrite: Bool? = nil, dryRun: Bool? = nil, seconds: Int64? = nil, node: String? = nil, kept: String? = nil, request: String? = nil, source: String? = nil, backup: String? = nil) {
+        package init(isRestorePoint: Bool? = nil, overwrite: Bool? = nil, dryRun: Bool? = nil, seconds: Int64? = nil, node: String? = nil, kept: String? = nil, request: String? = nil, source: String? = nil, backup: String? = nil, path: String? = nil) {
             json = .emptyObject
             if let isRestorePoint { self.isRestorePoint = isRestorePoint }
             if let overwrite { self.overwrite = overwrite }
@@ -1196,6 +1220,7 @@ package enum KeelsonV1 {
             if let request { self.request = request }
             if let source { self.source = source }
             if let backup { self.backup = backup }
+            if let path { self.path = path }
         }
         package var isRestorePoint: Bool { get { json[bool: "isRestorePoint"] } set { json[bool: "isRestorePoint"] = newValue } }
         package var overwrite: Bool { get { json[bool: "overwrite"] } set { json[bool: "overwrite"] = newValue } }
@@ -1206,6 +1231,7 @@ package enum KeelsonV1 {
         package var request: String? { get { json[stringOrNil: "request"] } set { json[stringOrNil: "request"] = newValue } }
         package var source: String? { get { json[stringOrNil: "source"] } set { json[stringOrNil: "source"] = newValue } }
         package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
+        package var path: String? { get { json[stringOrNil: "path"] } set { json[stringOrNil: "path"] = newValue } }
     }
 
     /// The response to a `ClaimRequest`.
@@ -1269,26 +1295,28 @@ package enum KeelsonV1 {
     package struct VolumeState: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(hasData: Bool? = nil, node: String? = nil, isEmpty: Bool? = nil, dataBytes: Int64? = nil, asksAgain: Bool? = nil) {
+        package init(hasData: Bool? = nil, node: String? = nil, isEmpty: Bool? = nil, dataBytes: Int64? = nil, asksAgain: Bool? = nil, keepsDeleted: Bool? = nil) {
             json = .emptyObject
             if let hasData { self.hasData = hasData }
             if let node { self.node = node }
             if let isEmpty { self.isEmpty = isEmpty }
             if let dataBytes { self.dataBytes = dataBytes }
             if let asksAgain { self.asksAgain = asksAgain }
+            if let keepsDeleted { self.keepsDeleted = keepsDeleted }
         }
         package var hasData: Bool { get { json[bool: "hasData"] } set { json[bool: "hasData"] = newValue } }
         package var node: String? { get { json[stringOrNil: "node"] } set { json[stringOrNil: "node"] = newValue } }
         package var isEmpty: Bool { get { json[bool: "isEmpty"] } set { json[bool: "isEmpty"] = newValue } }
         package var dataBytes: Int64 { get { json[int64: "dataBytes"] } set { json[int64: "dataBytes"] = newValue } }
         package var asksAgain: Bool { get { json[bool: "asksAgain"] } set { json[bool: "asksAgain"] = newValue } }
+        package var keepsDeleted: Bool? { get { json[boolOrNil: "keepsDeleted"] } set { json[boolOrNil: "keepsDeleted"] = newValue } }
     }
 
     /// The response to `order`.
     package struct VolumeTask: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil, kept: String? = nil) {
+        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil, kept: String? = nil, takesKept: Bool? = nil, path: String? = nil) {
             json = .emptyObject
             if let action { self.action = action }
             if let request { self.request = request }
@@ -1297,6 +1325,8 @@ package enum KeelsonV1 {
             if let mayStartEmpty { self.mayStartEmpty = mayStartEmpty }
             if let savesFirst { self.savesFirst = savesFirst }
             if let kept { self.kept = kept }
+            if let takesKept { self.takesKept = takesKept }
+            if let path { self.path = path }
         }
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
         package var request: String { get { json[string: "request"] } set { json[string: "request"] = newValue } }
@@ -1305,6 +1335,8 @@ package enum KeelsonV1 {
         package var mayStartEmpty: Bool { get { json[bool: "mayStartEmpty"] } set { json[bool: "mayStartEmpty"] = newValue } }
         package var savesFirst: Bool { get { json[bool: "savesFirst"] } set { json[bool: "savesFirst"] = newValue } }
         package var kept: String? { get { json[stringOrNil: "kept"] } set { json[stringOrNil: "kept"] = newValue } }
+        package var takesKept: Bool? { get { json[boolOrNil: "takesKept"] } set { json[boolOrNil: "takesKept"] = newValue } }
+        package var path: String? { get { json[stringOrNil: "path"] } set { json[stringOrNil: "path"] = newValue } }
     }
 
     /// The response to `open` and `open-source`.
@@ -1378,7 +1410,7 @@ package enum KeelsonV1 {
     package struct VolumeReport: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(request: String? = nil, action: String? = nil, message: String? = nil, error: String? = nil, hasData: Bool? = nil, backup: String? = nil) {
+        package init(request: String? = nil, action: String? = nil, message: String? = nil, error: String? = nil, hasData: Bool? = nil, backup: String? = nil, result: String? = nil) {
             json = .emptyObject
             if let request { self.request = request }
             if let action { self.action = action }
@@ -1386,6 +1418,7 @@ package enum KeelsonV1 {
             if let error { self.error = error }
             if let hasData { self.hasData = hasData }
             if let backup { self.backup = backup }
+            if let result { self.result = result }
         }
         package var request: String? { get { json[stringOrNil: "request"] } set { json[stringOrNil: "request"] = newValue } }
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
@@ -1393,6 +1426,7 @@ package enum KeelsonV1 {
         package var error: String? { get { json[stringOrNil: "error"] } set { json[stringOrNil: "error"] = newValue } }
         package var hasData: Bool { get { json[bool: "hasData"] } set { json[bool: "hasData"] = newValue } }
         package var backup: String? { get { json[stringOrNil: "backup"] } set { json[stringOrNil: "backup"] = newValue } }
+        package var result: String? { get { json[stringOrNil: "result"] } set { json[stringOrNil: "result"] = newValue } }
     }
 
     /// A value in the body of `PUT volumes/kept/NODE`.

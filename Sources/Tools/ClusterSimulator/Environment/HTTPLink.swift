@@ -19,11 +19,11 @@ final class HTTPLink: VirtualConnection {
     func wake() { response?.wake() }
 
     func perform(
-        _ request: HTTPRequest, isStopped: () -> Bool, onStatus: (Int) -> Void,
+        _ request: HTTPRequest, isStopped: () -> Bool, onHead: (HTTPHead) -> Void,
         onPiece: (Bytes) -> Bool
     ) throws(HTTPFailure) {
         // A probe of a container, which is ready as soon as it runs.
-        if request.address.hasPrefix("http://127.") { return onStatus(200) }
+        if request.address.hasPrefix("http://127.") { return onHead(HTTPHead(status: 200, headers: [])) }
         let scheduler: Scheduler = .shared
         let deadline: Int64 = scheduler.now + (request.timeout ?? .seconds(86_400)).nanoseconds
         // Without a limit, TCP keep-alives end the wait.
@@ -41,7 +41,7 @@ final class HTTPLink: VirtualConnection {
             }
             heard = scheduler.now
             switch part {
-            case .status(let status): onStatus(status)
+            case .status(let status): onHead(HTTPHead(status: status, headers: []))
             case .piece(let bytes):
                 network.census?.received(bytes, for: request.address)
                 if !onPiece(bytes) { throw .stopped }

@@ -88,20 +88,21 @@ extension MessageSchema {
               revision:Int64? time isExact:Bool
             SnapshotRequest: The body of `POST history/backups`, which takes a backup unless it prunes.
               name? keepSeconds:Int64? prune:PruneRequest purpose? since:Int64? dryRun:Bool show?
-              recoveryFile:Bool
+              recoveryFile:Bool savesVolumes:Bool
             PruneRequest: Removes names, and then the backups that retention does not keep.
               names:[String] dryRun:Bool retention:JSON?
             SnapshotList: The response of `history/backups`, newest first. A POST lists what it took or removed.
               location? retention? items:[Snapshot] ranges:[TimeRange] now:Int64?
-              recoveryFile:RecoveryFile? recoveryNote?
+              recoveryFile:RecoveryFile? recoveryNote? savesVolumes:Bool pending:[String]
             Snapshot: One backup. A name keeps it until it expires.
               time revision:Int64 cluster file name? expires? purpose? state? gaps:[String]
               record:BackupRecord?
             BackupRecord: Exactly what a backup holds. A location has one beside each snapshot.
               version:Int purpose time revision:Int64 cluster clusterUID? parent? locationMark?
               claims:[RecordedClaim] files:[RecordedFile] sets:[RecordedSet]
+              name? expirySeconds:Int64? hasCopy:Bool since:Int64? drillTime?
             RecordedClaim: The volume backup of a claim, or why there is none.
-              namespace name uid backup? place? missing? isExempt:Bool isPending:Bool
+              namespace name uid backup? place? missing? isExempt:Bool isPending:Bool hasFailed:Bool
             RecordedFile: An uploaded model or an imported image, as the digests of its pieces.
               name digests:[String] missing? isExempt:Bool isPending:Bool hasFailed:Bool
             RecordedSet: The commit of a ManifestSet.
@@ -148,9 +149,9 @@ extension MessageSchema {
             ClaimStatus: The state of a claim's backups.
               namespace name node? firstBackup? lastBackup? activity? problem? exemption? method?
               lastDrill? isUnmounted:Bool request? action? settled? bytes:Int64? outcome:VolumeOutcome
-              isNodeReady:Bool? isRestoring:Bool
+              isNodeReady:Bool? isRestoring:Bool failure? lacksDirectory:Bool
             VolumeOutcome: How the last request for a volume ended.
-              message? error? id?
+              message? error? id? result?
             PolicySummary: What a user may know of the backup policy. Only a recorder has remarks.
               isContinuous:Bool isRemote:Bool? keepsDeleted:Bool? problems:[String]
               lastSnapshotTime? provenTime? location? remarks:[String] unrecorded:[String]
@@ -160,7 +161,7 @@ extension MessageSchema {
               items:[String] claimUIDs:[String] safetyMarks:[String]
             ClaimRequest: The body of each `POST` for a claim.
               isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node? kept?
-              request? source? backup?
+              request? source? backup? path?
             ClaimResponse: The response to a `ClaimRequest`.
               request? node? warning? backup
             CoverageReport: What `keelson backup status -o json` makes of a `ClaimList`.
@@ -170,9 +171,10 @@ extension MessageSchema {
 
             # Volumes, for nodes: `POST volumes/node/VOLUME/VERB`
             VolumeState: The body of `order`, `open` and `release`.
-              hasData:Bool node? isEmpty:Bool dataBytes:Int64 asksAgain:Bool
+              hasData:Bool node? isEmpty:Bool dataBytes:Int64 asksAgain:Bool keepsDeleted:Bool?
             VolumeTask: The response to `order`.
               action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool savesFirst:Bool kept?
+              takesKept:Bool? path?
             Repository: The response to `open` and `open-source`.
               password isInitialized:Bool backup needsIndex:Bool advice?
             CommitRequest: The body of `commit`.
@@ -184,7 +186,7 @@ extension MessageSchema {
             VolumeRelease: The response to `release`: the UIDs of the pods that must end first.
               pods:[String]
             VolumeReport: The body of `report`.
-              request? action message? error? hasData:Bool backup?
+              request? action message? error? hasData:Bool backup? result?
             RetainedVolume: A value in the body of `PUT volumes/kept/NODE`.
               time? bytes:Int64 claim?
             ImageList: The imported images of a node, at `volumes/images/NODE`.
