@@ -354,7 +354,7 @@ let backup: [Module] = [
     module(.backup, "BackupHistory", .library, "APIServer", release: "-Osize"),
     module(.backup, "BackupRecorder", .library, "BackupHistory BackupVolumes ClusterAccess HealthPages", release: "-Osize"),
     module(.backup, "BackupRestore", .library, "BackupRecorder ServiceModel"),
-    module(.backup, "VolumeBackupsTests", .tests, "BackupRestore"),
+    module(.backup, "VolumeBackupsTests", .tests, "BackupVolumes"),
     module(.backup, "BackupsTests", .tests, "Admission BackupRestore MockS3 SimulatedEnvironment", needs: "keelson"),
     module(
         .backup, "BackupEndToEndTests", .endToEndTests, "EndToEndSupport MockS3 ResourceModel",
@@ -413,7 +413,7 @@ let cli: [Module] = [
         release: "-Onone"),
     module(.cli, "Commands", .library, "BackupCommands ClusterCommands Kubectl ModelCommands", release: "-Onone"),
     module(
-        .cli, "CommandSupport", .library, "ArgumentParser BackupPlan ClusterAccess Describing DiagnosisClient ObjectHistory Printing ProblemPlanning Sync",
+        .cli, "CommandSupport", .library, "ArgumentParser ClusterAccess Describing DiagnosisClient ObjectHistory Printing ProblemPlanning Sync",
         release: "-Onone"),
     module(.cli, "BackupSource", .library, "CommandSupport StoreCommands", release: "-Onone"),
     module(.cli, "Kubectl", .library, "BackupSource", release: "-Onone"),

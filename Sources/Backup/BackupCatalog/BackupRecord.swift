@@ -1,4 +1,4 @@
-package import BackupArchive
+internal import BackupArchive
 internal import Environment
 package import Messages
 internal import Primitives
@@ -22,8 +22,14 @@ extension BackupRecord {
     package static let currentVersion: Int = 1
     fileprivate static let directory: String = "records"
 
-    package static func path(of snapshot: SnapshotName) -> String {
-        "\(directory)/\(snapshot.text.dropLast(".snapshot".count)).record"
+    /// A record is stored twice, so that the loss of either file is noticed, and loses nothing.
+    enum File: String, CaseIterable {
+        // In the order of writing.
+        case copy, record
+
+        func path(of snapshot: SnapshotName) -> String {
+            "\(BackupRecord.directory)/\(snapshot.text.dropLast("snapshot".count))\(rawValue)"
+        }
     }
 
     /// What it should hold and does not, each with the reason.
@@ -41,22 +47,33 @@ extension BackupRecord {
 }
 
 extension BackupStore {
-    /// The snapshots that have a record, whether they still exist or not.
-    package func recordedSnapshots() throws -> [SnapshotName] {
+    /// The snapshots that have a record, whether they still exist or not, each with the files of that record.
+    func recordFiles() throws -> [(snapshot: SnapshotName, files: Set<BackupRecord.File>)] {
+        let names: [String]
         do {
-            return try list(BackupRecord.directory, after: nil).compactMap {
-                $0.name.hasSuffix(".record")
-                    ? SnapshotName($0.name.dropLast("record".count) + "snapshot") : nil
-            }
+            names = try list(BackupRecord.directory, after: nil).map(\.name)
         } catch DiskError.notFound {
             return []
         }
+        var found: [String: Set<BackupRecord.File>] = [:]
+        for name in names {
+            for file in BackupRecord.File.allCases where name.hasSuffix("." + file.rawValue) {
+                found[name.dropLast(file.rawValue.count) + "snapshot", default: []].insert(file)
+            }
+        }
+        return found.sorted { $0.key < $1.key }.compactMap { name, files in
+            SnapshotName(name).map { ($0, files) }
+        }
     }
 
-    /// Nil if the snapshot has none.
+    func recordedSnapshots() throws -> [SnapshotName] { try recordFiles().map(\.snapshot) }
+
+    /// Nil if there is no such file.
     /// - Throws: `SnapshotError` for damage, and `ArchiveError` for a wrong key.
-    package func record(of snapshot: SnapshotName, keys: BackupKeys) throws -> BackupRecord? {
-        let name: String = BackupRecord.path(of: snapshot)
+    func read(_ file: BackupRecord.File, of snapshot: SnapshotName, keys: BackupKeys) throws
+        -> BackupRecord?
+    {
+        let name: String = file.path(of: snapshot)
         var content: Bytes = []
         var reader = PackReader(path: path(of: name), keys: keys) { content += $0 }
         do {
@@ -77,12 +94,20 @@ extension BackupStore {
         return record
     }
 
-    package func save(_ record: BackupRecord, of snapshot: SnapshotName, keys: BackupKeys) throws {
-        let sink: any BackupSink = try create(BackupRecord.path(of: snapshot), replaces: true)
-        defer { sink.abort() }
-        var writer = PackWriter(keys: keys, compresses: true, output: sink.write)
+    func save(_ given: BackupRecord, of snapshot: SnapshotName, keys: BackupKeys) throws {
+        var record: BackupRecord = given
+        record.hasCopy = true
+        var stored: Bytes = []
+        var writer = PackWriter(keys: keys, compresses: true) { stored += $0 }
         try writer.write(record.json.encoded)
         try writer.finish()
+        for file in BackupRecord.File.allCases { try put(stored, as: file.path(of: snapshot)) }
+    }
+
+    func put(_ content: Bytes, as name: String) throws {
+        let sink: any BackupSink = try create(name, replaces: true)
+        defer { sink.abort() }
+        if !content.isEmpty { try sink.write(content) }
         try sink.finish()
     }
 }

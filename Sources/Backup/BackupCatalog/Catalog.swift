@@ -42,6 +42,14 @@ package struct Catalog {
             snapshots.sorted { $0.milliseconds > $1.milliseconds }, withRecords: true)
     }
 
+    /// With its record, if that can be read.
+    package func newest() throws -> KeelsonV1.Snapshot? {
+        let last: SnapshotName? = timelines.flatMap(\.snapshots).max {
+            $0.milliseconds < $1.milliseconds
+        }
+        return try described(last.map { [$0] } ?? [], withRecords: true).items.first
+    }
+
     private func described(_ snapshots: [SnapshotName], withRecords: Bool) throws
         -> KeelsonV1.SnapshotList
     {
@@ -64,7 +72,7 @@ package struct Catalog {
     /// Damage is for `verify` to report.
     private func readableRecord(of snapshot: SnapshotName) throws -> BackupRecord? {
         do {
-            return try store.record(of: snapshot, keys: keys)
+            return try BackupRecords(store, keys: keys).record(of: snapshot)
         } catch ArchiveError.wrongKey, ArchiveError.missingKey, is SnapshotError {
             return nil
         }
@@ -126,7 +134,11 @@ package struct Catalog {
             }
         }
         if !request.dryRun {
-            try store.remove(names.filter { request.names.contains($0.name) }.map(\.path))
+            for name in names where request.names.contains(name.name) {
+                try store.put([], as: NamedBackup.tombstone(of: name.snapshot))
+                try store.remove([name.path])
+            }
+            try BackupRecords(store, keys: keys).repair(timeline.cluster)
             try plan.perform(in: store, orphans: try store.orphanedRecords(of: timeline.cluster))
         }
         return list(of: plan.snapshots.compactMap { SnapshotName($0.name) })
@@ -135,7 +147,7 @@ package struct Catalog {
 
 extension BackupStore {
     /// The snapshots that someone else has deleted. The record of a named one stays with its name, for `verify` to report.
-    package func orphanedRecords(of cluster: String) throws -> [SnapshotName] {
+    func orphanedRecords(of cluster: String) throws -> [SnapshotName] {
         // A record is written after its snapshot, so it has to be listed before.
         let recorded: [SnapshotName] = try recordedSnapshots().filter { $0.cluster == cluster }
         guard !recorded.isEmpty else { return [] }

@@ -2,9 +2,8 @@ package import BackupArchive
 internal import Environment
 internal import ResourceModel
 
-/// A name for a snapshot and its record, which keeps them from retention until it expires.
-/// It is stored as an empty file,
-/// `named/NAME_EXPIRY_SNAPSHOT`, so that one listing tells all and needs no key.
+/// A name for a snapshot, which keeps it from retention until it expires. The backup's record holds it. The empty file
+/// `named/NAME_EXPIRY_SNAPSHOT` is its index, so that retention finds all names with one listing and without the key.
 package struct NamedBackup: Sendable, Equatable {
     fileprivate static let directory: String = "named"
 
@@ -26,7 +25,12 @@ package struct NamedBackup: Sendable, Equatable {
         self.init(parts[0], of: snapshot, expirySeconds: expiry)
     }
 
-    package var path: String {
+    /// Says that the snapshot has lost its name on purpose, although its record still has that.
+    static func tombstone(of snapshot: SnapshotName) -> String {
+        "\(directory)/\(snapshot.text.dropLast("snapshot".count))removed"
+    }
+
+    var path: String {
         "\(Self.directory)/\(name)_\(expirySeconds)_\(snapshot.text.dropLast(".snapshot".count))"
     }
 
@@ -38,7 +42,7 @@ package struct NamedBackup: Sendable, Equatable {
 }
 
 extension BackupStore {
-    package func namedBackups() throws -> [NamedBackup] {
+    func namedBackups() throws -> [NamedBackup] {
         do {
             return try list(NamedBackup.directory, after: nil).compactMap {
                 NamedBackup(file: $0.name)
@@ -48,10 +52,4 @@ extension BackupStore {
         }
     }
 
-    package func save(_ backup: NamedBackup) throws {
-        try localDisk?.createDirectory(path(of: NamedBackup.directory))
-        let file: any BackupSink = try create(backup.path, replaces: true)
-        defer { file.abort() }
-        try file.finish()
-    }
 }

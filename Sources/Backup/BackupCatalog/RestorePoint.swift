@@ -10,7 +10,7 @@ internal import ResourceModel
 internal import StoreModel
 
 /// What a restore is about to change, as an ordinary snapshot with one more key
-/// (docs/internals/formats/restore-point.md).
+/// (docs/internals/formats/backup-archive.md).
 package struct RestorePoint {
     private static let key: Bytes = Bytes(RecordKey.restorePoint.utf8)
     private static let directory: String = "restore-points"

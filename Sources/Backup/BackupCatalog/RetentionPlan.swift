@@ -34,12 +34,17 @@ package struct RetentionPlan {
     }
 
     /// - Parameter orphans: snapshots that are gone, and still have a record.
-    package func perform(in store: any BackupStore, orphans: [SnapshotName] = []) throws {
+    func perform(in store: any BackupStore, orphans: [SnapshotName] = []) throws {
         let gone: [SnapshotName] = orphans + snapshots.compactMap { SnapshotName($0.name) }
-        let recorded: [SnapshotName] = gone.isEmpty ? [] : try store.recordedSnapshots()
-        try store.remove(recorded.filter(gone.contains).map(BackupRecord.path))
+        for (snapshot, files) in gone.isEmpty ? [] : try store.recordFiles()
+        where gone.contains(snapshot) {
+            try store.remove(files.map { $0.path(of: snapshot) }.sorted())
+        }
         try store.remove(segments.map(\.text))
-        try store.remove(expiredNames.map(\.path) + snapshots.map(\.name))
+        let tombstones: [String] = try gone.map(NamedBackup.tombstone).filter {
+            try store.size(of: $0) != nil
+        }
+        try store.remove(expiredNames.map(\.path) + snapshots.map(\.name) + tombstones)
     }
 
     /// The newest of each of the last days, weeks and months that have any, in UTC.

@@ -4,6 +4,7 @@ internal import BackupPlan
 internal import BackupScheduling
 internal import Messages
 internal import Objects
+internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 internal import VolumeProtocol
@@ -15,7 +16,7 @@ struct ClaimRoutes {
     static let busy: String = "the volume is being restored or moved: see keelson volume list"
     private static let resource: String = "persistentvolumeclaims"
 
-    private let service: VolumeService
+    let service: VolumeService
 
     init(_ service: VolumeService) { self.service = service }
 
@@ -59,13 +60,13 @@ struct ClaimRoutes {
             let all: [ClaimHistory.Backup] =
                 try await earlierBackups(situation)
                 + backups(situation).map { ClaimHistory.Backup($0, of: situation.identity) }
-            var marks: [SafetyMark] = []
+            var marks: [String] = []
             for claim in Set(all.map(\.claim)) {
                 marks += try await service.locations().safetyMarks(of: claim)
             }
             return KeelsonV1.BackupList(
                 items: all.map(\.backup.name), claimUIDs: all.map(\.claim.uid),
-                safetyMarks: marks.map(\.name))
+                safetyMarks: marks)
         case ("POST", "backup"): return try await backUp(situation, call)
         case ("POST", "restored") where service.recorder != nil:
             // The restores of a stock Kubernetes run in the command. Reading the source takes the user's own rights.
@@ -79,7 +80,9 @@ struct ClaimRoutes {
             throw VolumeError(
                 "this operation needs a Keelson cluster, and this is a stock Kubernetes")
         case ("POST", "import"): return try await restoreImport(situation, call)
-        case ("POST", "restore"): return try await restore(situation, call)
+        // A server of an earlier release would ignore the path, so that has a route of its own.
+        case ("POST", "restore"), ("POST", "restore-path"):
+            return try await restore(situation, call)
         case ("POST", "cancel"): return try await cancel(situation, call)
         case ("POST", "recover"): return try await recover(situation, call)
         case ("POST", "move"): return try await move(situation, call)
@@ -154,12 +157,14 @@ struct ClaimRoutes {
     }
 
     static func row(_ situation: VolumeBackupState) -> KeelsonV1.ClaimStatus {
-        KeelsonV1.ClaimStatus(
+        let inherited: VolumeBackup? = situation.annotation(VolumeBackupState.restoredFrom).flatMap(
+            VolumeBackup.init(name:))
+        return KeelsonV1.ClaimStatus(
             namespace: situation.identity.namespace, name: situation.identity.name,
             node: VolumeBackupState.node(of: situation.volume),
             firstBackup: situation.annotation(VolumeBackupState.firstBackup),
             lastBackup: situation.isLeftBehind || situation.isBackupLost
-                ? nil : situation.annotation(VolumeKeys.lastBackup),
+                ? nil : situation.annotation(VolumeKeys.lastBackup) ?? inherited?.time,
             activity: situation.annotation(VolumeKeys.activity), problem: situation.problem,
             exemption: situation.isSupported
                 ? situation.exemption : "no local-path, CSI or NFS file system",
@@ -167,9 +172,12 @@ struct ClaimRoutes {
             lastDrill: situation.annotation(VolumeBackupState.lastDrill),
             request: situation.request?.id, action: situation.request?.action.rawValue,
             settled: situation.annotation(VolumeKeys.settledClaim),
-            bytes: situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) },
+            bytes: situation.annotation(VolumeKeys.lastBytes).flatMap { Int64($0) }
+                ?? inherited?.dataBytes,
             outcome: situation.volume.lastOutcome,
-            isRestoring: situation.isRestorePending || !situation.settlement.isEmpty ? true : nil)
+            isRestoring: situation.isRestorePending || !situation.settlement.isEmpty ? true : nil,
+            failure: situation.failure?.rawValue,
+            lacksDirectory: situation.lacksDirectory ? true : nil)
     }
 
     private func backups(_ situation: VolumeBackupState) async throws -> [VolumeBackup] {
@@ -181,37 +189,11 @@ struct ClaimRoutes {
             of: state.identity, namespaceUID: state.namespaceUID)
     }
 
-    /// The backup that a restore would use, once the key is known to open it.
-    /// - Parameter orEarlier: whether an earlier claim of the same name stands in for one without a backup.
-    private func backup(_ situation: VolumeBackupState, at seconds: Int64?, orEarlier: Bool)
-        async throws -> ClaimHistory.Backup
-    {
-        let locations: VolumeLocations = try await service.locations()
-        var found: (claim: ClaimIdentity, backup: VolumeBackup, location: VolumeLocation)? =
-            try await locations.backup(of: situation.identity, atOrBefore: seconds)
-        if found == nil, orEarlier,
-            let owner = ClaimHistory(try await earlierBackups(situation)).owner(at: seconds)
-        {
-            found = try await locations.backup(of: owner, atOrBefore: seconds)
-        }
-        guard let (claim, backup, location) = found else {
-            let all: [VolumeBackup] = try await backups(situation)
-            throw VolumeError(
-                "claim \(situation.identity.name) has no backup"
-                    + (all.first.map { " at or before that time: the oldest is of \($0.time)" }
-                        ?? ""))
-        }
-        _ = try await VolumeArchive.with(location) {
-            try $0.access(to: claim)
-        }
-        return ClaimHistory.Backup(backup, of: claim)
-    }
-
-    private func isReady(_ node: String) async throws -> Bool {
+    func isReady(_ node: String) async throws -> Bool {
         try await VolumeService.isReady(node, in: service.store)
     }
 
-    private func submit(_ request: VolumeRequest, _ situation: VolumeBackupState) async throws
+    func submit(_ request: VolumeRequest, _ situation: VolumeBackupState) async throws
         -> KeelsonV1.ClaimResponse
     {
         if situation.isMounted {
@@ -250,9 +232,7 @@ struct ClaimRoutes {
                         : "volume backups are off: run keelson backup install --volumes"
             )
         }
-        if situation.request == nil, !situation.settlement.isEmpty, !situation.isMounted,
-            let error = situation.annotation(VolumeKeys.error), error.hasPrefix("restore")
-        {
+        if situation.lacksDirectory {
             throw VolumeError("\(VolumeKeys.noDirectory) on node \(situation.node)")
         }
         var request: VolumeRequest = VolumeRequest(.backup)
@@ -293,6 +273,12 @@ struct ClaimRoutes {
         let options: KeelsonV1.ClaimRequest = try call.message()
         var request: VolumeRequest = VolumeRequest(.restore)
         request.overwrites = options.overwrite
+        if let path = options.path {
+            guard !BytePath(path).hasDotDot, !path.utf8.contains(0), path.utf8.count < 4_096,
+                case let parts = BytePath(path).components.filter({ $0 != "." }), !parts.isEmpty
+            else { throw APIFailure.badRequest("expected a path below the root of the volume") }
+            request.path = parts.joined(separator: "/")
+        }
         if request.overwrites {
             try await call.authorize("delete", "pods", situation.identity.namespace, "")
         }
@@ -301,13 +287,15 @@ struct ClaimRoutes {
                 "a CSI or NFS volume is restored in place: give --overwrite-volumes to replace its data"
             )
         }
-        let seconds: Int64? = options.seconds ?? situation.lastRegularSeconds
-        let chosen: ClaimHistory.Backup = try await backup(situation, at: seconds, orEarlier: true)
+        var goal = DataGoal(seconds: options.seconds ?? situation.lastRegularSeconds)
+        goal.acceptsEarlierClaim = true
+        let chosen: ClaimHistory.Backup = try await service.backup(of: situation, goal)
         let backup: VolumeBackup = chosen.backup
         if chosen.claim != situation.identity { request.source = chosen.claim }
         request.seconds = backup.seconds
         // The node may still have an outdated copy, which must stay held.
         if let pending = situation.request, pending.action == .restore, pending.target != nil {
+            guard request.path == nil else { throw VolumeError(Self.busy) }
             (request.target, request.overwrites) = (pending.target, true)
         }
         var result: KeelsonV1.ClaimResponse =
@@ -322,13 +310,9 @@ struct ClaimRoutes {
         -> KeelsonV1.ClaimResponse
     {
         let id: String = try call.message(KeelsonV1.ClaimRequest.self).request ?? ""
-        let request: VolumeRequest? = try await VolumeRequest.update(
-            id, of: situation.identity, in: service.store
-        ) {
-            $0.isCancelled =
-                $0.action == .restore && $0.overwrites && $0.target == nil && !$0.isBegun
-        }
-        return KeelsonV1.ClaimResponse(request: request?.isCancelled == true ? id : nil)
+        let isCancelled: Bool = try await VolumeRequest.cancel(
+            id, ofClaimAt: situation.identity.key, in: service.store)
+        return KeelsonV1.ClaimResponse(request: isCancelled ? id : nil)
     }
 
     /// Only for administrators: the directory may be of an earlier namespace of this name, which was another tenant's.
@@ -351,89 +335,5 @@ struct ClaimRoutes {
             )
         }
         return try await submit(VolumeRequest(recovering: name), situation)
-    }
-
-    private func move(_ situation: VolumeBackupState, _ call: VolumeCall) async throws
-        -> KeelsonV1.ClaimResponse
-    {
-        // Nodes may update their own volumes, but must not take or give away any.
-        try await call.authorize("delete", "persistentvolumes", "", situation.name)
-        guard !situation.isMounted else {
-            throw VolumeError("a CSI or NFS volume is on no node: it follows its pods")
-        }
-        var request: VolumeRequest = VolumeRequest(.handOver)
-        let pods: [Pod] = try await service.replaceablePods(of: situation.identity)
-        let target: String = try await target(
-            try call.message(KeelsonV1.ClaimRequest.self).node, situation, pods)
-        request.target = target
-        _ = try await service.locations()
-        var result = KeelsonV1.ClaimResponse(request: request.id, node: target)
-        // Not an error: a pod that is pinned to a lost node may be replaced only after the move.
-        let node = try await Node(service.api.call(APIRequest("GET", "/api/v1/nodes/" + target)))
-        result.warning = obstacle(to: pods, on: node)
-        // A node on which the restore keeps failing has nothing to hand over.
-        let isEmpty: Bool =
-            situation.annotation(VolumeKeys.error)?.hasPrefix("restore") == true
-            || (situation.request?.action == .restore && situation.request?.target != nil)
-        let isUp: Bool = try await isReady(situation.node)
-        if isUp, !isEmpty {
-            _ = try await submit(request, situation)
-        } else {
-            let chosen: ClaimHistory.Backup = try await backup(
-                situation, at: (try? situation.source())?.seconds, orEarlier: false)
-            let backup: VolumeBackup = chosen.backup
-            if chosen.claim != situation.identity { request.source = chosen.claim }
-            request.seconds = backup.seconds
-            result.backup = backup.name
-            try await service.reassign(situation, request, isForced: !isUp)
-        }
-        return result
-    }
-
-    private func obstacle(to pods: [Pod], on node: Node) -> String? {
-        // Without a pod, one that tolerates nothing stands in.
-        for pod in pods.isEmpty ? [Pod.with { $0.spec = PodSpec(.emptyObject) }] : pods {
-            guard let reason = service.obstacle(pod.json, node.json) else { continue }
-            return (pod.name.isEmpty ? "a pod" : "pod " + pod.name)
-                + " cannot run on node \(node.name): \(reason)"
-        }
-        return nil
-    }
-
-    /// Without a name, the node with the fewest volumes among those that can run the pods.
-    private func target(_ named: String?, _ situation: VolumeBackupState, _ pods: [Pod])
-        async throws -> String
-    {
-        if let named {
-            guard named != situation.node else {
-                throw VolumeError("it is on node \(named) already")
-            }
-            guard NameRule.dns1123Subdomain.allows(named), try await isReady(named) else {
-                throw VolumeError("node \(GoText.quoted(named)) does not exist or is not ready")
-            }
-            return named
-        }
-        let taken: [String?] = try await service.list("/api/v1/persistentvolumes").map {
-            VolumeBackupState.node(of: $0)
-        }
-        var candidates: [(volumes: Int, name: String)] = []
-        var refusal: String?
-        for node: Node in try await service.list("/api/v1/nodes") {
-            let name: String = node.name
-            guard name != situation.node, try await isReady(name) else { continue }
-            if let reason = obstacle(to: pods, on: node) {
-                refusal = refusal ?? reason
-                continue
-            }
-            candidates.append((taken.count { $0 == name }, name))
-        }
-        guard let best = candidates.min(by: <) else {
-            throw VolumeError(
-                refusal.map {
-                    "no other node suits: \($0). To move it anyway, name a node with --to"
-                }
-                    ?? "no other node is ready")
-        }
-        return best.name
     }
 }

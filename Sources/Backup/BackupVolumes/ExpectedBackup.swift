@@ -58,13 +58,15 @@ package struct BackupContents: Sendable {
 
     /// The uploads and images; nil if the contents are derived from a snapshot.
     private(set) var files: [KeelsonV1.RecordedFile]?
+    /// Whether its volume backups were taken for it, and so by a release that keeps inventories.
+    private(set) var isOfRun: Bool = false
 
     /// - Parameter name: nil for a scheduled backup.
     package init(_ record: BackupRecord, name: String?) {
         self.name = name
         seconds = Timestamp.seconds(record.time) ?? .max
         volumes = record.claims.compactMap(ExpectedBackup.init)
-        locationMark = record.locationMark
+        (locationMark, isOfRun) = (record.locationMark, record.since != nil)
         files = record.files.filter { $0.missing == nil }
     }
 

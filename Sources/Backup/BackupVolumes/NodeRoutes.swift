@@ -18,7 +18,7 @@ struct NodeRoutes {
 
     /// The UID of the claim that has that backup. A node can write it, but gets no password by it.
     private static let sourceClaim: String = "backup.keelson.dev/source-claim"
-    private let service: VolumeService
+    let service: VolumeService
 
     init(_ service: VolumeService) { self.service = service }
 
@@ -57,7 +57,7 @@ struct NodeRoutes {
                     ?? source.claim, call)
         case ("POST", "order"):
             let state: KeelsonV1.VolumeState = try call.message()
-            result = try await order(situation, hasData: state.hasData, isEmpty: state.isEmpty)
+            result = try await order(situation, state, hasData: state.hasData)
         case ("POST", "open"):
             result = try await open(
                 situation, dataBytes: try call.message(KeelsonV1.VolumeState.self).dataBytes)
@@ -126,10 +126,11 @@ struct NodeRoutes {
         let awaitsData: Bool =
             situation.isRestorePending && !body.hasData
             && !pods.contains(where: VolumeService.hasStarted)
-        return try await order(situation, hasData: !awaitsData, isEmpty: body.isEmpty)
+        return try await order(situation, body, hasData: !awaitsData)
     }
 
-    private func order(_ given: VolumeBackupState, hasData: Bool, isEmpty: Bool) async throws
+    private func order(_ given: VolumeBackupState, _ state: KeelsonV1.VolumeState, hasData: Bool)
+        async throws
         -> KeelsonV1.VolumeTask
     {
         var situation: VolumeBackupState = given
@@ -143,7 +144,21 @@ struct NodeRoutes {
             situation.isExcludedByPod = try await service.pods(in: given.identity.namespace)
                 .flatMap(\.excludedClaims).contains(given.identity.name)
         }
-        let order: VolumeTask = situation.order(hasData: hasData)
+        let isEmpty: Bool = state.isEmpty
+        var order: VolumeTask = situation.order(hasData: hasData)
+        order.takesKept =
+            order.action == .restore && order.path == nil && state.keepsDeleted != false
+            && DataGoal(seconds: nil, overwrites: !order.prefersKept).prefersKept
+        // A node that does not say what it keeps is of a release that would replace the whole volume.
+        if order.path != nil, state.keepsDeleted == nil {
+            let text: String =
+                "node \(situation.node) is too old to restore single files: upgrade it"
+            try await end(order.request, situation, .init(error: text), [:])
+            return VolumeTask().message
+        }
+        if situation.runMark != nil, order.action == .idle {
+            try await service.annotate(situation, [RunMark.key: nil])
+        }
         if order.kept != nil, let request = situation.request {
             do {
                 if try await service.moveToKeptData(situation, request) {
@@ -161,10 +176,11 @@ struct NodeRoutes {
                 ? "the volume \(isEmpty ? "is empty" : "has data") on node \(situation.node), and was not changed. "
                     + VolumeKeys.overwriteAdvice
                 : "\(VolumeKeys.noDirectory) on node \(situation.node)"
-            let outcome: KeelsonV1.VolumeOutcome =
+            var outcome: KeelsonV1.VolumeOutcome =
                 request.isCheck && !isEmpty
                 ? .init(message: "has files, and keeps them")
                 : .init(error: request.isCancelled ? VolumeKeys.cancelled : text)
+            if !hasData { outcome.result = VolumeResult.noDirectory.rawValue }
             try await end(request.id, situation, outcome, [VolumeKeys.hold: nil])
         }
         if hasData, order.action != .restore {
@@ -192,6 +208,10 @@ struct NodeRoutes {
         -> KeelsonV1.Repository
     {
         try checkEnabled(situation)
+        if dataBytes == 0 {
+            try await service.annotate(
+                situation, [RunMark.key: RunMark.begun(seconds: situation.nowSeconds).text])
+        }
         let own: VolumeLocation = try await service.locations().own
         // Each server has a directory of its own, and a repository must not be spread over them.
         if !own.settings.policy.isRemote, service.recorder == nil,
@@ -325,7 +345,8 @@ struct NodeRoutes {
         let place: String = own.place
         var changes: [String: String?] = [
             VolumeKeys.lastBackup: backup.time, VolumeKeys.lastBytes: "\(backup.dataBytes)",
-            VolumeBackupState.restoredAt: nil, VolumeBackupState.place: place,
+            VolumeBackupState.restoredAt: nil, VolumeBackupState.restoredFrom: nil,
+            VolumeBackupState.place: place,
             VolumeBackupState.method: BackupMethod(rawValue: body.method)?
                 .rawValue,
             VolumeBackupState.claimUID: situation.identity.uid,
@@ -352,81 +373,8 @@ struct NodeRoutes {
         return KeelsonV1.VolumeRelease(pods: pods.map(\.uid))
     }
 
-    /// The server works out the source itself: a branch gives access to another claim's backups.
-    private func noteRestore(_ situation: VolumeBackupState, _ report: KeelsonV1.VolumeReport) async
-    {
-        guard situation.policy?.backsUpVolumes == true,
-            let locations = try? await service.locations()
-        else { return }
-        let claim: ClaimIdentity = situation.identity
-        if let kept = situation.request?.kept {
-            // It is `pvc-UID`, or `pvc-UID_SECONDS_replaced`.
-            let parts: [Substring] = kept.split(separator: "_")
-            let owner: ClaimIdentity? =
-                parts.first == situation.name[...]
-                ? claim : claim.with(uid: String(parts[0].trimmingPrefix("pvc-")))
-            let seconds: Int64 =
-                parts.dropFirst().first.flatMap { Int64($0) } ?? situation.nowSeconds
-            return await locations.noteRestore(of: claim, from: owner.map { ($0, seconds) })
-        }
-        guard let backup = report.backup.flatMap(VolumeBackup.init(name:)),
-            let source = try? situation.source()
-        else { return }
-        let owner: ClaimIdentity? =
-            try? await service.pendingImport(situation) == nil ? source.claim : nil
-        await locations.noteRestore(
-            of: claim, from: owner.map { ($0, source.seconds ?? backup.seconds) })
-    }
-
-    private func report(_ situation: VolumeBackupState, _ report: KeelsonV1.VolumeReport)
-        async throws
-    {
-        let error: String? = report.error
-        var changes: [String: String?] = [VolumeKeys.activity: nil, VolumeKeys.error: error]
-        var outcome = KeelsonV1.VolumeOutcome(message: report.message, error: error)
-        if error == nil, report.action == "restore" {
-            await noteRestore(situation, report)
-            try await service.removeImport(for: situation.identity)
-            changes.merge(situation.settlement) { $1 }
-            changes[VolumeBackupState.restoredAt] = Timestamp.text(seconds: situation.nowSeconds)
-            if situation.isMounted { changes[VolumeKeys.hold] = .some(nil) }
-        }
-        guard let request = situation.request, request.id == report.request,
-            request.action.rawValue == report.action
-        else {
-            // A failure that nobody waits for must not hide the outcome of a request.
-            if report.action == "restore", situation.request == nil,
-                error == nil || situation.claimMark != nil
-            {
-                outcome.id = situation.claimMark
-                changes[VolumeKeys.outcome] = outcome.json.encodedText
-            }
-            return try await service.annotate(situation, changes)
-        }
-        if error == nil, request.action == .handOver {
-            return try await service.reassign(situation, request, isForced: false)
-        }
-        // Without its data the volume is of no use, so the node keeps trying.
-        if error != nil, request.action == .restore,
-            !report.hasData || request.target != nil
-        {
-            outcome.id = request.id
-            changes[VolumeKeys.outcome] = outcome.json.encodedText
-            return try await service.annotate(situation, changes)
-        }
-        if error == nil, request.target != nil {
-            // The scheduler may have bound one to the old node before it saw the move.
-            try? await service.deleteStrayPods(
-                of: situation.identity, node: situation.node, isForced: true)
-        }
-        // The user has been told, and the volume is as it was.
-        if request.action == .restore { changes[VolumeKeys.error] = .some(nil) }
-        changes[VolumeKeys.hold] = .some(nil)
-        try await end(request.id, situation, outcome, changes)
-    }
-
     /// The request goes first: a restore that is repeated after the hold has ended would lose writes.
-    private func end(
+    func end(
         _ id: String, _ situation: VolumeBackupState, _ outcome: KeelsonV1.VolumeOutcome,
         _ changes: [String: String?]
     ) async throws {

@@ -63,10 +63,10 @@ package final class SavedClaims {
         let keepsData: Bool = present != nil && ownsFiles && !overwrites
         do {
             if chosen[name] == nil {
-                let history = ClaimHistory(
-                    [try await find(origin, goal.seconds(of: origin))].compactMap(\.self))
-                chosen[name] = try history.chooseBackup(for: history.owner(at: nil) ?? origin, goal)
-                    .map { ($0.claim, $0.backup) }
+                chosen[name] = try ClaimHistory.chooseBackup(
+                    for: origin, goal, found: try await find(origin, goal.seconds(of: origin))
+                )
+                .map { ($0.claim, $0.backup) }
             }
         } catch let error as ClaimHistory.Refusal {
             if !keepsData, !isRetained || overwrites, !isExempt(claim, name) {

@@ -58,6 +58,22 @@ package struct SavedVolumes: Sendable {
             }
     }
 
+    /// The data of each claim that a record names, with the claim's namespace and name; nil where that is gone.
+    package func all(of record: KeelsonV1.BackupRecord) async throws -> [(
+        claim: String, volume: SavedVolume?
+    )] {
+        var found: [(claim: String, volume: SavedVolume?)] = []
+        for expected in record.claims.compactMap(ExpectedBackup.init)
+        where expected.locationMark == record.locationMark ?? expected.locationMark {
+            found.append(
+                (
+                    "\(expected.claim.namespace)/\(expected.claim.name)",
+                    try await find(expected.claim, atOrBefore: expected.seconds)
+                ))
+        }
+        return found
+    }
+
     package func find(_ claim: ClaimIdentity, atOrBefore seconds: Int64?) async throws
         -> SavedVolume?
     {

@@ -140,8 +140,9 @@ package struct UploadBackups: Sendable {
 
     /// Reads an upload. One that is damaged is marked, so that a server writes it again.
     /// - Returns: its problem, with the remedy.
-    static func check(_ name: String, in store: any BackupStore, keys: BackupKeys) throws -> String?
-    {
+    static func check(
+        _ name: String, in store: any BackupStore, keys: BackupKeys, marksDamage: Bool = true
+    ) throws -> String? {
         var found: Digest = Digest()
         var fault: String = "\(store.path(of: name)) has another digest"
         do {
@@ -156,7 +157,7 @@ package struct UploadBackups: Sendable {
         }
         // Where it cannot be marked, it has to be deleted.
         let isMarked: Bool =
-            (try? store.create(name + suspectSuffix, replaces: true).finish()) != nil
+            marksDamage && (try? store.create(name + suspectSuffix, replaces: true).finish()) != nil
         return
             "an uploaded model or imported image cannot be restored: \(fault). \(isMarked ? "A" : "Delete it, and a") "
             + "server or node that has it writes it again within an hour"

@@ -43,7 +43,7 @@ extension VolumeArchive {
                     Self.isUnused(
                         ancestor,
                         among: snapshots.map {
-                            try? store.record(of: $0, keys: location.settings.keys)
+                            try? BackupRecords(store, keys: location.settings.keys).record(of: $0)
                         })
                 else { continue }
                 // Without its list of backups, a repository that is half removed promises nothing.

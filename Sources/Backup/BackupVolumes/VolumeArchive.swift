@@ -235,7 +235,7 @@ struct VolumeArchive {
         try openCatalog().scheduledSnapshots().map { $0.milliseconds / 1_000 }
     }
 
-    /// What retention removes. Where space is short, the older half of what it would keep goes too, but nothing that has a name.
+    /// What retention removes. Where space is short, the older half of what it would keep goes too, but nothing that a name or an undo needs.
     private func expired(
         _ history: ClaimHistory, of claim: ClaimIdentity, isShort: Bool, nowSeconds: Int64
     ) throws -> Set<String> {
@@ -252,45 +252,26 @@ struct VolumeArchive {
         var expired: Set<String> = Self.expired(
             all, settings.policy, snapshots: times + times.map(needed), nowSeconds: nowSeconds)
         if isShort { expired.formUnion(all.prefix(all.count / 2).map(\.name)) }
-        let store: any BackupStore = try openCatalog()
-        for named in try store.namedBackups() where named.expirySeconds > nowSeconds {
-            // Without a record that can be read, the last backup before the snapshot stands for it.
-            let record: BackupRecord? = try? store.record(of: named.snapshot, keys: settings.keys)
-            expired.subtract(record?.claims.compactMap(\.backup) ?? [])
-            expired.remove(all.last(atOrBefore: named.snapshot.milliseconds / 1_000)?.name ?? "")
-        }
-        return expired
+        let held: (backups: [String], seconds: [Int64]) = try records().heldByNames(
+            nowSeconds: nowSeconds)
+        let undoable: Set<Int64> = try safetyMarks(of: claim).held(
+            nowMilliseconds: nowSeconds * 1_000)
+        return expired.subtracting(
+            held.backups + held.seconds.compactMap { all.last(atOrBefore: $0)?.name }
+                + all.filter { undoable.contains($0.milliseconds) }.map(\.name))
     }
 
-    /// A scheduled backup whose data of a claim is gone for good is listed as partial from now on. A named one goes on
-    /// failing `verify`, until its files are back or a person removes the name.
-    /// - Returns: the lost backups of those with a name. They stay in the inventory, so that each later backup looks again.
+    /// - Returns: the lost backups that have a name. They stay in the inventory, so that each later backup looks again.
     private func amendRecords(
         of claim: ClaimIdentity, keeping backups: [VolumeBackup], reason: String
     ) throws -> [String] {
-        let store: any BackupStore = try openCatalog()
-        let named: [SnapshotName] = try store.namedBackups().map(\.snapshot)
-        var awaited: [String] = []
-        for snapshot in try store.recordedSnapshots() {
-            // One that cannot be read is another cluster's, or is for `verify` to report.
-            guard var record = try? store.record(of: snapshot, keys: settings.keys),
-                let index = record.claims.firstIndex(where: {
-                    $0.uid == claim.uid && $0.place == location.place
-                }),
-                ExpectedBackup(record.claims[index])?.isMet(
-                    by: backups, until: snapshot.milliseconds / 1_000) == false
-            else { continue }
-            if named.contains(snapshot) {
-                awaited += record.claims[index].backup.map { [$0] } ?? []
-                continue
-            }
-            record.claims[index].backup = nil
-            record.claims[index].missing = reason
-            // In a bucket that forbids it, `verify` goes on reporting the loss.
-            try? store.save(record, of: snapshot, keys: settings.keys)
+        try records().noteLosses(reason: reason) { entry, seconds in
+            entry.uid == claim.uid && entry.place == location.place
+                && ExpectedBackup(entry)?.isMet(by: backups, until: seconds) == false
         }
-        return awaited
     }
+
+    func records() throws -> BackupRecords { BackupRecords(try openCatalog(), keys: settings.keys) }
 
     /// One backup more is kept than of snapshots, and the last one before each snapshot: manual
     /// backups must not push that out.

@@ -36,6 +36,11 @@ struct VolumeBackupState: Sendable {
     static let drillError: String = "backup.keelson.dev/drill-error"
     /// On a volume: the time of its last backup, if the location no longer has that.
     static let lostBackup: String = "backup.keelson.dev/lost-backup"
+    /// On a restored volume, until its next backup: the last backup of the data that it has got.
+    static let restoredFrom: String = "backup.keelson.dev/restored-from"
+
+    /// A volume whose run has not asked for it so long after it was due goes on by itself.
+    private static let runGraceSeconds: Int64 = 60
     /// A new volume gets time to fill before its first backup.
     private static let firstBackupSeconds: Int64 = 300
     private static let overdueSeconds: Int64 = 900
@@ -84,7 +89,9 @@ struct VolumeBackupState: Sendable {
     /// What the backup that is being taken is to an overwrite. Files that are half replaced undo nothing.
     var safetyRole: SafetyMark.Role? {
         guard let request, request.precedesRestore, restore?.backup == nil else { return nil }
-        return request.action == .restore || restore?.phase == .saving ? .final : .point
+        guard request.action == .restore else { return restore?.phase == .saving ? .final : .point }
+        // A backup that was under way when the request came has been taken while the pods ran.
+        return annotation(VolumeKeys.hold) == nil ? nil : .final
     }
     /// Whether the last look at the location has not found its last backup.
     var isBackupLost: Bool {
@@ -97,6 +104,19 @@ struct VolumeBackupState: Sendable {
     var isNew: Bool { annotation(LocalStorage.stateAnnotation) == "new" }
 
     func annotation(_ key: String) -> String? { volume.annotation(key) }
+
+    var runMark: RunMark? { RunMark(on: volume) }
+
+    /// The kind of the node's present error.
+    var failure: VolumeResult? {
+        guard annotation(VolumeKeys.error) != nil else { return nil }
+        return annotation(VolumeKeys.failure).flatMap(VolumeResult.init)
+    }
+
+    /// Whether the directory that a restore should have made is still missing.
+    var lacksDirectory: Bool {
+        request == nil && !settlement.isEmpty && !isMounted && failure?.isFailedRestore == true
+    }
 
     /// The moment that "the last backup" means; nil for now. A restore point has the data that a user
     /// wanted replaced, so a repeated restore must not choose it.
@@ -151,7 +171,12 @@ struct VolumeBackupState: Sendable {
             && annotation(Self.restoredAt) == nil
     }
 
-    /// When the next backup is due; nil for never.
+    /// Whether a backup is to be taken now.
+    var isDue: Bool {
+        exemption == nil && (runMark != nil || dueSeconds ?? .max <= nowSeconds)
+    }
+
+    /// When the next backup is due if no run asks for it; nil for never.
     var dueSeconds: Int64? {
         guard exemption == nil, let policy, let schedule = try? BackupSchedule(policy.settings)
         else { return nil }
@@ -162,23 +187,16 @@ struct VolumeBackupState: Sendable {
         if let restored = annotation(Self.restoredAt).flatMap(Timestamp.seconds) {
             return min(next(after: restored), restored + 60)
         }
-        // Volumes are saved at the cluster's next run. They go on by themselves while its snapshots fail.
+        // A volume goes on by itself while the cluster's snapshots fail, and repeats a backup that has failed.
+        let grace: Int64 = annotation(VolumeKeys.error) == nil ? Self.runGraceSeconds : 0
         let run: Int64? = Timestamp.seconds(policy.object.status.lastSnapshotTime).map(next(after:))
         func due(after seconds: Int64) -> Int64 {
-            run.flatMap { $0 > seconds ? $0 : nil } ?? next(after: seconds)
+            (run.flatMap { $0 > seconds ? $0 : nil } ?? next(after: seconds)) + grace
         }
         guard let last = annotation(VolumeKeys.lastBackup).flatMap(Timestamp.seconds) else {
             return min(due(after: createdSeconds), createdSeconds + Self.firstBackupSeconds)
         }
         return due(after: last)
-    }
-
-    /// Whether a backup that is due is being taken, or is about to be.
-    func isBackupUnderWay(isNodeReady: Bool) -> Bool {
-        guard isSupported, !isNew, annotation(VolumeKeys.error) == nil, let due = dueSeconds,
-            due <= nowSeconds
-        else { return false }
-        return isNodeReady || annotation(VolumeKeys.activity) != nil || nowSeconds - due < 30
     }
 
     /// What an operator has to act on.
@@ -254,7 +272,8 @@ struct VolumeBackupState: Sendable {
     /// back with the cluster's backup and was done long ago.
     var isRequestVoid: Bool {
         guard let request, request.action == .restore, request.target == nil else { return false }
-        return !request.overwrites || request.isCancelled || isClusterRestored
+        return (!request.overwrites && request.path == nil) || request.isCancelled
+            || isClusterRestored
     }
 
     /// Nil if no restore is pending.
@@ -305,12 +324,13 @@ struct VolumeBackupState: Sendable {
         // Its first pod is about to make the directory, or a restore to bring its claim.
         if !hasData { order.checkSeconds = 5 }
         guard claim != nil else { return order }
-        if let request, hasData ? !isRequestVoid : request.action == .restore {
+        if let request, hasData ? !isRequestVoid : request.action == .restore && request.path == nil
+        {
             order.action = request.action
             order.request = request.id
             order.prefersKept = request.action == .restore && !request.overwrites
             order.mayStartEmpty = request.source != nil && (isNew || isMounted) && !hasData
-            order.kept = request.kept
+            (order.kept, order.path) = (request.kept, request.path)
             // After a failed backup, the user has given --allow-data-loss. The target of a move has at most an outdated copy.
             order.savesFirst =
                 request.overwrites && policy?.backsUpVolumes == true
@@ -322,7 +342,7 @@ struct VolumeBackupState: Sendable {
             order.prefersKept = true
             order.mayStartEmpty = isNew || isMounted
         } else if hasData, let due = dueSeconds {
-            order.action = due <= nowSeconds ? .backup : .idle
+            order.action = isDue ? .backup : .idle
             order.checkSeconds = max(1, min(order.checkSeconds, due - nowSeconds))
         }
         return order

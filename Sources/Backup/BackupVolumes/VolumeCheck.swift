@@ -1,6 +1,7 @@
 package import BackupArchive
 internal import BackupPlan
 internal import BackupScheduling
+internal import HostSystem
 internal import Messages
 internal import Objects
 internal import Primitives
@@ -9,8 +10,7 @@ internal import Storage
 internal import StoreModel
 internal import VolumeProtocol
 
-/// Reads the volume backups and uploaded models of a location, without restic. It marks what is damaged, so that the
-/// next backup does not build on it. Every call blocks.
+/// Reads the volume backups and uploaded models of a location, without restic. Every call blocks.
 package struct VolumeCheck {
     package struct Result: Sendable {
         package var fileCount: Int = 0
@@ -23,11 +23,16 @@ package struct VolumeCheck {
         package var repositories: [StoredRepository] = []
     }
 
+    private enum Fault { case damaged, missing }
+
     private let location: String
     private let keys: BackupKeys
 
-    package init(location: String, keys: BackupKeys) {
-        (self.location, self.keys) = (location, keys)
+    private let marksDamage: Bool
+
+    /// - Parameter marksDamage: has the next backup replace a damaged file. Without it, nothing is written.
+    package init(location: String, keys: BackupKeys, marksDamage: Bool = true) {
+        (self.location, self.keys, self.marksDamage) = (location, keys, marksDamage)
     }
 
     /// Those of all clusters.
@@ -56,9 +61,44 @@ package struct VolumeCheck {
             }
             try check(own, in: try archive(directory), &result) { _ in true }
         }
+        result.problems += try lostIndexes(among: Set(files.map { "\(top)/\($0.name)" }), expected)
         try checkUploads(&result) { _ in true }
         result.problems += Set(expected.flatMap { $0.lostFiles(among: result.uploads) }).sorted()
         return result
+    }
+
+    /// The small files that restic does not miss: the inventory of a repository, and the entry of a volume backup.
+    private func lostIndexes(among files: Set<String>, _ expected: [BackupContents]) throws
+        -> [String]
+    {
+        var lost: [(directory: String, name: String, claim: ClaimIdentity, witness: String)] = []
+        let volumes: [ExpectedBackup] = expected.filter(\.isOfRun).flatMap(\.volumes)
+        for group in Dictionary(grouping: volumes, by: { "\($0.directory)/\($0.claim.repository)" })
+            .values
+        {
+            let (directory, claim): (String, ClaimIdentity) = (group[0].directory, group[0].claim)
+            let root: String = claim.repository
+            var needed: [(name: String, witness: String)] = [
+                (root + "/inventory", root + "/config")
+            ]
+            for name in try archive(directory).inventory(of: root)?.backups ?? [] {
+                guard let backup = VolumeBackup(name: name) else { continue }
+                needed.append(("\(root)/backups/\(name)", "\(root)/snapshots/\(backup.snapshot)"))
+            }
+            lost += needed.filter {
+                !files.contains("\(directory)/\($0.name)")
+                    && files.contains("\(directory)/\($0.witness)")
+            }.map { (directory, $0.name, claim, $0.witness) }
+        }
+        // Retention removes an entry just before its snapshot.
+        if !lost.isEmpty { Standard.pause(.seconds(2)) }
+        return try lost.filter {
+            let storage: any VolumeStorage = try archive($0.directory).storage
+            return try storage.size(of: $0.name) == nil && storage.size(of: $0.witness) ?? 0 > 0
+        }.map {
+            "\(location): \($0.directory)/\($0.name) is missing, in the volume backups of claim \($0.claim.namespace)/\($0.claim.name). "
+                + "Put the file back, or run: keelson volume backup \($0.claim.name) -n \($0.claim.namespace)"
+        }.sorted()
     }
 
     /// Those that the cluster of a snapshot writes, with a seventh of their data: another each day.
@@ -167,7 +207,7 @@ package struct VolumeCheck {
             .filter { VolumeBackup.isID(BytePath($0).name) }
         for name in names.sorted() where reads(name) {
             if let problem = try UploadBackups.check(
-                name, in: try openBackupStore(location), keys: keys)
+                name, in: try openBackupStore(location), keys: keys, marksDamage: marksDamage)
             {
                 result.problems.append(problem)
             }
@@ -179,7 +219,8 @@ package struct VolumeCheck {
         let policy = BackupPolicy(location: location)
         var settings: ResolvedBackupPolicy = try ResolvedBackupPolicy(policy, secret: nil)
         settings.keys = keys
-        let place: VolumeLocation = VolumeLocation(settings: settings, directory: directory)
+        let place: VolumeLocation = VolumeLocation(
+            settings: settings, directory: directory, isReadOnly: !marksDamage)
         return VolumeArchive(storage: try openVolumeStorage(place), location: place)
     }
 
@@ -207,18 +248,21 @@ package struct VolumeCheck {
                     inventory != nil
                     || !(name.hasPrefix("claims/")
                         || ["config", "keys"].contains(BytePath(name).segments[1]))
+                let file: String = BytePath(name).tail ?? ""
+                let needsMark: Bool =
+                    fault == .damaged
+                    && ["data", "index", "snapshots"].contains(BytePath(file).head)
                 let remedy: String =
                     !isRepairable
                     ? "delete \(directory)/\(root) and \(directory)/claims/\(root), and take a new backup"
-                    : "let the next backup repair it"
+                    : (needsMark && !marksDamage ? "run keelson backup verify --repair, and " : "")
+                        + "let the next backup repair it"
                         + (claim.map { ": keelson volume backup \($0.name) -n \($0.namespace)" }
                             ?? "")
                 result.problems.append(
                     "\(location): \(directory)/\(name) is \(fault), in the volume backups of \(owner). "
                         + "Put the file back, or \(remedy)")
-                guard fault == "damaged", let file = BytePath(name).tail,
-                    ["data", "index", "snapshots"].contains(BytePath(file).head)
-                else { continue }
+                guard needsMark, marksDamage else { continue }
                 do {
                     try archive.storage.write("\(root)/suspect/\(file)", [1])
                 } catch {
@@ -238,14 +282,14 @@ package struct VolumeCheck {
         }
     }
 
-    /// The files of one repository that are `damaged` or `missing`.
+    /// The files of one repository that are damaged or missing.
     private func faults(
         _ root: String, _ files: [(name: String, bytes: Int)], _ inventory: VolumeInventory?,
         _ archive: VolumeArchive, _ count: inout Int, _ readsData: (String) -> Bool
-    ) throws -> [(name: String, fault: String)] {
+    ) throws -> [(name: String, fault: Fault)] {
         let storage: any VolumeStorage = archive.storage
         let present: Set<String> = Set(files.filter { $0.bytes > 0 }.map(\.name))
-        var faults: [String: String] = [:]
+        var faults: [String: Fault] = [:]
         /// Each with the file that would be gone as well, had retention or a prune removed it meanwhile.
         var needed: [String: String] = [:]
         for (name, bytes) in files {
@@ -276,11 +320,11 @@ package struct VolumeCheck {
                 continue
             }
             count += 1
-            if isDamaged { faults[name] = "damaged" }
+            if isDamaged { faults[name] = .damaged }
         }
         for (name, witness) in needed where !present.contains(name) {
             if try storage.size(of: name) ?? 0 == 0, try storage.size(of: witness) != nil {
-                faults[name] = "missing"
+                faults[name] = .missing
             }
         }
         func listed(_ inventory: VolumeInventory?) -> Set<String> {
@@ -296,8 +340,8 @@ package struct VolumeCheck {
         for name in absent.isEmpty
             ? [] : listed(try archive.inventory(of: root)).intersection(absent)
         {
-            faults[name] = "missing"
+            faults[name] = .missing
         }
-        return faults.sorted(by: <).map { ($0.key, $0.value) }
+        return faults.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 }

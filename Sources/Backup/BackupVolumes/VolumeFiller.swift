@@ -4,7 +4,7 @@ package import ResourceModel
 
 /// Brings the data of claims that are restored through an API.
 package protocol VolumeFiller: AnyObject {
-    /// As `RestoreDestination.volumes`.
+    /// The claims whose data is on its way, or would be.
     var volumes: [KeelsonV1.RestoredVolume] { get }
 
     /// Chooses a claim's backup, and says so in its record.

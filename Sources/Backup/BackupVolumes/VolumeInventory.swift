@@ -91,6 +91,25 @@ extension VolumeArchive {
         }
     }
 
+    /// Removes restic's files that no backup needs: those that came after the last inventory. No backup may be under way.
+    func discardUncommitted(of claim: ClaimIdentity) throws {
+        let root: String = claim.repository
+        let committed: [VolumeBackup] = try backups(of: claim)
+        let inventory: VolumeInventory = try inventory(of: root) ?? VolumeInventory()
+        // After an interrupted commit, prune or repair, the inventory does not name all that is needed.
+        guard !inventory.needsIndex, committed.isEmpty || !inventory.names.isEmpty,
+            committed.allSatisfy({ inventory.backups?.contains($0.name) == true })
+        else { return }
+        let needed = Set(inventory.names + committed.map { "snapshots/" + $0.snapshot })
+        let files: [String] = try files(in: root).filter { !needed.contains($0) }
+        // An index must never name a pack that is gone.
+        for kind in ["snapshots", "index", "data"] {
+            for name in files where BytePath(name).head == kind {
+                try storage.discard("\(root)/\(name)")
+            }
+        }
+    }
+
     /// Without those that were emptied in place of a deletion.
     func files(in root: String) throws -> [String] {
         try storage.list(root).filter { $0.bytes > 0 }.map(\.name)

@@ -112,6 +112,19 @@ struct VolumeLocations: Sendable {
         }
     }
 
+    /// Nil also if the location fails, or takes long.
+    func lastBackupIfQuick(of claim: ClaimIdentity) async -> VolumeBackup? {
+        await withTaskGroup(of: VolumeBackup?.self) { group in
+            group.addTask { try? await backup(of: claim, atOrBefore: nil)?.backup }
+            group.addTask {
+                try? await Task.sleep(for: .seconds(2))
+                return nil
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
+        }
+    }
+
     /// The oldest first.
     func backups(of claim: ClaimIdentity) async throws -> [VolumeBackup] {
         var found: [VolumeBackup] = []
@@ -129,15 +142,16 @@ struct VolumeLocations: Sendable {
     }
 
     /// An ancestor's location may be gone for good, and then has no backups to mark either.
-    func safetyMarks(of claim: ClaimIdentity) async throws -> [SafetyMark] {
-        var marks: [SafetyMark] = try await VolumeArchive.with(own) {
-            try $0.safetyMarks(of: claim)
+    func safetyMarks(of claim: ClaimIdentity) async throws -> [String] {
+        var files: [String] = try await VolumeArchive.with(own) {
+            try $0.safetyMarks(of: claim).files
         }
         for location in ancestors {
-            marks +=
-                (try? await VolumeArchive.with(location) { try $0.safetyMarks(of: claim) }) ?? []
+            files +=
+                (try? await VolumeArchive.with(location) { try $0.safetyMarks(of: claim).files })
+                ?? []
         }
-        return marks
+        return files
     }
 
     /// The backups of the earlier claims of the same name, the oldest first.

@@ -1,6 +1,6 @@
 internal import BackupPlan
 internal import BackupScheduling
-internal import Messages
+package import Messages
 internal import Objects
 internal import Primitives
 internal import ResourceModel
@@ -49,7 +49,9 @@ extension VolumeRequest {
                 guard let error = outcome.error else {
                     return VolumeKeys.annotation(VolumeKeys.lastBackup, of: volume)
                 }
-                guard error.hasPrefix(VolumeKeys.noDirectory) else { throw VolumeError(error) }
+                guard outcome.result == VolumeResult.noDirectory.rawValue else {
+                    throw VolumeError(error)
+                }
                 return nil
             }
             if let node = VolumeBackupState.node(of: PersistentVolume(volume ?? .null)),
@@ -62,6 +64,37 @@ extension VolumeRequest {
         }
         try await remove(request.id, of: identity, in: store)
         throw VolumeError("its node does not respond")
+    }
+
+    /// What the routes would say of a claim; absent while it has no volume.
+    package static func status(ofClaimAt key: String, in store: any KeyValueClient) async throws
+        -> KeelsonV1.ClaimStatus
+    {
+        guard let claim = try await store.document(key).value.map(PersistentVolumeClaim.init),
+            let identity = ClaimIdentity(claim), !claim.spec.volumeName.isEmpty,
+            let volume = try await store.document(
+                VolumeService.key(ofVolume: claim.spec.volumeName)
+            ).value
+        else { return .absent }
+        return ClaimRoutes.row(
+            VolumeBackupState(
+                volume: PersistentVolume(volume), identity: identity, claim: claim,
+                request: VolumeRequest(try await store.document(Self.key(identity)).value),
+                nowSeconds: VolumeService.nowMilliseconds / 1_000))
+    }
+
+    /// Takes back an overwrite.
+    /// - Returns: false if its node has begun to replace the files.
+    package static func cancel(_ id: String, ofClaimAt key: String, in store: any KeyValueClient)
+        async throws -> Bool
+    {
+        guard let claim = try await store.document(key).value,
+            let identity = ClaimIdentity(PersistentVolumeClaim(claim))
+        else { return false }
+        return try await update(id, of: identity, in: store) {
+            $0.isCancelled =
+                $0.action == .restore && $0.overwrites && $0.target == nil && !$0.isBegun
+        }?.isCancelled == true
     }
 
     /// Wakes the volume's node, which otherwise asks within half a minute.

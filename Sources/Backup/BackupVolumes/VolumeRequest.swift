@@ -31,6 +31,8 @@ package struct VolumeRequest: Sendable, Equatable {
     var target: String?
     /// The kept directory that takes the place of the volume's.
     var kept: String?
+    /// The one file or directory that is restored, from the root of the volume.
+    var path: String?
 
     package init(_ action: VolumeTask.Action) { self.action = action }
 
@@ -47,7 +49,8 @@ package struct VolumeRequest: Sendable, Equatable {
         self.action = action
         id = json["id"].stringValue ?? ""
         source = json["source"].stringValue.flatMap(ClaimIdentity.init(parsing:))
-        seconds = json["seconds"].integerValue
+        seconds = (json["pathSeconds"] ?? json["seconds"]).integerValue
+        path = json["path"].stringValue
         overwrites = json["overwrites"] == true
         target = json["target"].stringValue
         kept = json["kept"].stringValue
@@ -71,6 +74,11 @@ package struct VolumeRequest: Sendable, Equatable {
         ]
         json["source"] = source.map { .string($0.description) }
         json["seconds"] = seconds.map(JSON.integer)
+        if let path {
+            // A server of an earlier release finds no backup of that moment, and does not replace the whole volume.
+            (json["path"], json["pathSeconds"]) = (.string(path), seconds.map(JSON.integer))
+            json["seconds"] = 0
+        }
         json["target"] = target.map(JSON.string)
         json["kept"] = kept.map(JSON.string)
         if isRestorePoint { json["isRestorePoint"] = true }

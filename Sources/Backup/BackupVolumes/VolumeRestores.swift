@@ -7,8 +7,8 @@ internal import ResourceModel
 package import StoreModel
 internal import VolumeProtocol
 
-/// The data that follows the claims of `snapshot apply`: says where each volume's will come from,
-/// asks for what annotations cannot, and waits for the nodes.
+/// The data that follows the claims which are written to the store: says where each volume's will come from,
+/// and asks for what annotations cannot.
 package struct VolumeRestores {
     private struct Pending {
         let claim: ClaimIdentity
@@ -19,15 +19,7 @@ package struct VolumeRestores {
         var overwrites: Bool = false
         /// Whether that data comes from another claim's backups.
         var isRecreated: Bool = false
-        var shown: String = ""
-        var changedAt: ContinuousClock.Instant?
-
-        var label: String { "volume \(claim.namespace)/\(claim.name)" }
     }
-
-    /// A claim gets no volume until a pod uses it.
-    private static let schedulingTimeout: Duration = .seconds(30)
-    private static let progressTimeout: Duration = .seconds(600)
 
     private let store: any KeyValueClient
     private let goal: DataGoal
@@ -45,7 +37,8 @@ package struct VolumeRestores {
         overwrites: Bool, isDryRun: Bool
     ) {
         self.store = store
-        goal = DataGoal(seconds: moment.flatMap(Timestamp.seconds), named: named)
+        goal = DataGoal(
+            seconds: moment.flatMap(Timestamp.seconds), named: named, overwrites: overwrites)
         self.overwrites = overwrites
         self.isDryRun = isDryRun
     }
@@ -102,10 +95,9 @@ package struct VolumeRestores {
                 + Self.text(backup)
         }
 
-        let prefersKept: Bool = !overwrites && goal.named == nil
         do {
             // A kept directory comes back also while the location is away.
-            if history.kept == nil || !prefersKept {
+            if history.kept == nil || !goal.prefersKept {
                 let kept: KeptDirectory? = history.kept
                 history = try await backups(of: source)
                 history.kept = kept
@@ -117,7 +109,7 @@ package struct VolumeRestores {
                 isForced: overwrites)
             return label + "its backups cannot be listed from here: \(error)"
         }
-        switch try history.choose(for: source, goal, prefersKept: prefersKept) {
+        switch try history.choose(for: source, goal) {
         case .kept(let kept) where isRecreated && exists:
             step.note = nil
             try await submit(
@@ -237,8 +229,8 @@ package struct VolumeRestores {
         let live = PersistentVolume(volume?.value ?? .null)
         let exists: Bool = !live.isAbsent && !returned.contains(live.name)
         // A node that is reading the volume has found it, and may be busy for long.
-        if isCheck, live.annotation(VolumeKeys.activity)?.hasSuffix("transferred") == true,
-            record.value == nil
+        if isCheck, case .begun(let seconds)? = RunMark(on: live),
+            VolumeService.nowMilliseconds / 1_000 - seconds > 2, record.value == nil
         {
             return
         }
@@ -339,54 +331,4 @@ package struct VolumeRestores {
         }
     }
 
-    /// Shows the nodes' progress until each volume is restored, has failed, or has no node yet.
-    /// - Returns: the errors.
-    package mutating func wait(show: (String) -> Void) async throws -> [String] {
-        var errors: [String] = []
-        while !isDryRun, !pending.isEmpty {
-            try await Task.sleep(for: .milliseconds(250))
-            var left: [Pending] = []
-            for var item in pending {
-                let (text, isOver, isError): (String, Bool, Bool) = try await state(of: item)
-                if isError {
-                    errors.append("\(item.label): \(text)")
-                    continue
-                }
-                if text != item.shown, !text.isEmpty { show("\(item.label): \(text)") }
-                if text != item.shown || item.changedAt == nil { item.changedAt = .now }
-                item.shown = text
-                let timeout: Duration =
-                    text.isEmpty ? Self.schedulingTimeout : Self.progressTimeout
-                if isOver { continue }
-                if let since = item.changedAt, since.duration(to: .now) > timeout {
-                    show(
-                        "\(item.label): will be restored before its pod starts; see keelson volume list"
-                    )
-                } else {
-                    left.append(item)
-                }
-            }
-            pending = left
-        }
-        return errors
-    }
-
-    private func state(of item: Pending) async throws -> (String, isOver: Bool, isError: Bool) {
-        let claim: JSON? = try await store.document(item.claim.key).value
-        guard let name = PersistentVolumeClaim(claim ?? .null).spec[optional: \.volumeName],
-            let volume = try await store.document(VolumeService.key(ofVolume: name)).value
-        else { return ("", false, false) }
-        func annotation(_ key: String) -> String? { VolumeKeys.annotation(key, of: volume) }
-        let outcome: KeelsonV1.VolumeOutcome = PersistentVolume(volume).lastOutcome
-        // An outcome without a request has the claim's annotations as its ID.
-        if outcome.id == item.request ?? VolumeKeys.mark(of: claim) {
-            let error: String? = outcome.error
-            return (error ?? outcome.message ?? "", true, error != nil)
-        }
-        let isSettled: Bool =
-            item.request == nil
-            && annotation(VolumeKeys.settledClaim) == VolumeKeys.mark(of: claim)
-        return isSettled
-            ? ("has its data", true, false) : (annotation(VolumeKeys.activity) ?? "", false, false)
-    }
 }

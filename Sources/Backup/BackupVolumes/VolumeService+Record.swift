@@ -1,12 +1,55 @@
 internal import APIClient
 package import BackupCatalog
 internal import BackupPlan
+internal import BackupScheduling
 package import Messages
 internal import Objects
 internal import ResourceModel
 internal import VolumeProtocol
 
 extension VolumeService {
+    /// Has each volume that wants backups take one. `describe` says which are still pending.
+    package func askForBackups() async throws {
+        for case (_, let state?) in try await situationsWithExclusions()
+        where state.exemption == nil && state.isSupported {
+            var changes: [String: String?] = [RunMark.key: RunMark.asked.text]
+            // It wakes the node. For a recorder it would be a user's request.
+            if recorder == nil { changes[VolumeKeys.request] = VolumeRequest(.backup).id }
+            do {
+                try await annotate(state, changes)
+            } catch let failure as APIFailure where failure.code == 404 {
+                // Its claim has just been deleted.
+            }
+        }
+    }
+
+    private func situationsWithExclusions() async throws -> [(ClaimIdentity, VolumeBackupState?)] {
+        var all: [(ClaimIdentity, VolumeBackupState?)] = try await situations(in: nil)
+        var excluded: [String: [String]] = [:]
+        for (index, (claim, state)) in all.enumerated() where state != nil {
+            if state?.exemption == nil, excluded[claim.namespace] == nil {
+                excluded[claim.namespace] = try await pods(in: claim.namespace).flatMap(
+                    \.excludedClaims)
+            }
+            all[index].1?.isExcludedByPod = excluded[claim.namespace]?.contains(claim.name) == true
+        }
+        return all
+    }
+
+    /// Why no backup of a volume can be taken now; nil if one can.
+    private func obstacle(to state: VolumeBackupState) async throws -> String? {
+        guard recorder == nil else { return nil }
+        if state.failure?.isFailedRestore == true { return state.annotation(VolumeKeys.error) }
+        if state.volume.isTerminating { return "its PersistentVolume is being deleted" }
+        if state.isMounted {
+            return try await nodes(mounting: pods(of: state.identity)).isEmpty
+                ? "no node has its volume mounted: start a pod that uses the claim" : nil
+        }
+        return try await Self.isReady(state.node, in: store)
+            ? nil
+            : "its node \(state.node) is not ready: keelson volume move brings the volume up on another"
+    }
+
     /// The claims and imported images of a backup's record, as the location has them at a moment.
     /// - Parameters:
     ///   - since: the time, in milliseconds, before which a volume's backup is too old for this one.
@@ -16,16 +59,15 @@ extension VolumeService {
     {
         let locations: VolumeLocations = try await locations()
         var claims: [KeelsonV1.RecordedClaim] = []
-        var excluded: [String: [String]] = [:]
-        for (claim, bound) in try await situations(in: nil) {
-            var state: VolumeBackupState? = bound
-            if state != nil, state?.exemption == nil, excluded[claim.namespace] == nil {
-                excluded[claim.namespace] = try await pods(in: claim.namespace).flatMap(
-                    \.excludedClaims)
-            }
-            state?.isExcludedByPod = excluded[claim.namespace]?.contains(claim.name) == true
+        for (claim, state) in try await situationsWithExclusions() {
+            let isExpected: Bool =
+                since != nil && state?.exemption == nil && state?.isSupported == true
+            var obstacle: String?
+            if isExpected, let state { obstacle = try await self.obstacle(to: state) }
+            let isPending: Bool = isExpected && obstacle == nil && state?.runMark != nil
             var found: (claim: ClaimIdentity, backup: VolumeBackup, location: VolumeLocation)?
-            if state?.policy?.backsUpVolumes == true {
+            // A backup that was under way when the run asked has older data, and does not count.
+            if state?.policy?.backsUpVolumes == true, !isPending || state?.runMark != .asked {
                 // The location of an ancestor may be gone for good, and then has no backup.
                 found = try? await locations.backup(of: claim, atOrBefore: seconds)
             }
@@ -33,16 +75,17 @@ extension VolumeService {
                 of: claim, state, found?.backup, sinceMilliseconds: since)
             if let found, entry.backup != nil {
                 (entry.uid, entry.place) = (found.claim.uid, found.location.place)
+            } else if isExpected {
+                entry.missing =
+                    isPending
+                    ? "its backup of this run did not finish in time" : obstacle ?? entry.missing
+                entry.hasFailed = true
             }
-            if since != nil, entry.backup == nil, let state {
-                var isNodeReady: Bool = false
-                if recorder == nil, let node = VolumeBackupState.node(of: state.volume) {
-                    isNodeReady = try await Self.isReady(node, in: store)
-                }
-                if state.isBackupUnderWay(isNodeReady: isNodeReady) { entry.isPending = true }
-            }
+            if isPending { entry.isPending = true }
             claims.append(entry)
         }
+        let drill: BackupV1alpha1.DrillResult = locations.own.settings.policy.object.status
+            .lastDrill
         guard recorder == nil else { return BackupRecord(claims: claims) }
         let images: [KeelsonV1.RecordedFile] = try await ImageRoutes(self).recordedImages()
         var files: [KeelsonV1.RecordedFile] = models + images
@@ -54,7 +97,8 @@ extension VolumeService {
             files[index].isPending = true
         }
         return BackupRecord(
-            locationMark: locations.own.settings.policy.locationMark, claims: claims, files: files)
+            locationMark: locations.own.settings.policy.locationMark, claims: claims, files: files,
+            drillTime: drill.passed ? drill.time : nil)
     }
 
     /// Pure.

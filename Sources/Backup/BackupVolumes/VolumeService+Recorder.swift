@@ -33,6 +33,8 @@ package struct DueClaim: Sendable {
     package let volume: PersistentVolume
     /// The ID of a user's request.
     package let request: String?
+    /// Whether a backup run waits for it.
+    package let isAsked: Bool
     package let needsDrill: Bool
     /// Whether a restore holds the claim, and waits for this backup.
     package let isPartOfRestore: Bool
@@ -42,7 +44,7 @@ package struct DueClaim: Sendable {
         (claim, volume) = (
             situation.claim ?? .absent, situation.volume
         )
-        isPartOfRestore = situation.restore != nil
+        (isPartOfRestore, isAsked) = (situation.restore != nil, situation.runMark == .asked)
         let last: Int64 =
             situation.annotation(VolumeBackupState.lastDrill).flatMap(Timestamp.seconds) ?? 0
         needsDrill =
@@ -57,7 +59,7 @@ extension VolumeService {
     package func dueClaims() async throws -> (groups: [[DueClaim]], waitSeconds: Int64) {
         var (groups, wait): ([[DueClaim]], Int64) = ([], 60)
         func isDue(_ situation: VolumeBackupState) -> Bool {
-            situation.request != nil || situation.dueSeconds ?? .max <= situation.nowSeconds
+            situation.request != nil || situation.isDue
         }
         let bound: [VolumeBackupState] = try await situations(in: nil).compactMap(\.1)
         // Such a claim may be released, or ask for a backup, at any moment.
@@ -68,7 +70,7 @@ extension VolumeService {
         }
         let all: [VolumeBackupState] = bound.filter {
             $0.isSupported && $0.allowsBackup
-                && ($0.request != nil || $0.claim?.isTerminating != true)
+                && ($0.request != nil || $0.runMark != nil || $0.claim?.isTerminating != true)
         }
         for situation in all where !isDue(situation) {
             wait = min(wait, (situation.dueSeconds ?? .max) - situation.nowSeconds)

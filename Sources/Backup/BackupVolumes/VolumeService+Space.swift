@@ -4,6 +4,7 @@ internal import ClusterRecords
 internal import Messages
 internal import ResourceModel
 internal import StoreModel
+internal import VolumeProtocol
 
 extension VolumeService {
     /// Whether `keelson status` already says that the backup directory is short of room. No backup is removed for
@@ -13,6 +14,18 @@ extension VolumeService {
         return try await store.document(RecordKey.backupSpace).value.map {
             StoredV1.SpaceShortage($0).applies(to: policy)
         } == true
+    }
+
+    /// Removes what a failed backup has written, if the directory is too full for another attempt to go on from it.
+    func discardUnfinishedBackup(of claim: ClaimIdentity) async throws {
+        let own: VolumeLocation = try await locations().own
+        guard recorder == nil, own.settings.policy.volumeBytesMax != nil else { return }
+        try await VolumeArchive.with(own) { archive in
+            guard try LocalSpace(archive)?.refusal(of: Int64(VolumeKeys.fileBytesMax)) != nil else {
+                return
+            }
+            try archive.discardUncommitted(of: claim)
+        }
     }
 
     /// Measures the backup directory, and records a shortage or its end.

@@ -57,17 +57,15 @@ package struct BackupFiles: Sendable {
     /// - Returns: a warning, if some metadata was refused.
     package func fetch(_ path: String, to target: String, staging: String) async throws -> String? {
         let source: String = try await root() + (path.isEmpty ? "" : "/" + path)
-        let pattern: String = source.unicodeScalars.map {
-            "*?[\\".unicodeScalars.contains($0) ? "\\\($0)" : String($0)
-        }.joined()
-        let output: ResticOutput = try await restic.run([
-            "restore", "--no-lock", "--target", staging, "--include", pattern, backup.snapshot,
-        ]).output
-        try await runBlocking {
-            try HostFiles.syncFileSystem(of: staging)
-            try HostFiles.rename(staging + source, to: target)
-        }
-        return output.warning
+        let warning: String? = try await restic.restore(
+            Restic.escaped(source), of: backup, into: staging)
+        try await runBlocking { try HostFiles.rename(staging + source, to: target) }
+        return warning
+    }
+
+    /// Restores all files without keeping them, which reads and authenticates every byte.
+    package func test() async throws {
+        try await restic.run(["dump", "--no-lock", backup.snapshot, "/"], outputPath: "/dev/null")
     }
 
     /// A snapshot holds the volume's directory under the name that it had on its node.

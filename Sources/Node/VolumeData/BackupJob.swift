@@ -158,7 +158,7 @@ private actor Freeze {
     private let job: VolumeJob
     private let path: String
     private let since: Int64
-    private var freezer: Freezer?
+    private var thawContainers: (@Sendable () throws -> Void)?
     private var began: ContinuousClock.Instant?
     private var lockedAt: ContinuousClock.Instant?
     private var containers: Set<String> = []
@@ -219,12 +219,19 @@ private actor Freeze {
             containers = Set(all.filter { $0.state != .created }.map(\.id))
             job.activity.noteFreeze(of: containers, for: job.name)
             began = .now
-            freezer = try await runBlocking { try Freezer(running, journal: journal) }
+            if let tools = job.tools {
+                thawContainers = tools.freeze(running)
+            } else {
+                let freezer: Freezer = try await runBlocking {
+                    try Freezer(running, journal: journal)
+                }
+                thawContainers = { try freezer.thaw() }
+            }
             try await runBlocking(mark)
         case .afterReading:
             // Their mapped pages may still be dirty, so the next backup has to read them too.
             try await runBlocking(mark)
-            guard let began, freezer != nil else { return }
+            guard let began, thawContainers != nil else { return }
             try thaw()
             let length: Duration = began.duration(to: .now)
             let isStill: Bool = try await job.users.containers().allSatisfy {
@@ -241,10 +248,10 @@ private actor Freeze {
     private func thaw() throws {
         defer {
             if began != nil { job.activity.noteThaw(for: job.name) }
-            (freezer, began) = (nil, nil)
+            (thawContainers, began) = (nil, nil)
         }
-        do throws(HostFailure) {
-            try freezer?.thaw()
+        do {
+            try thawContainers?()
         } catch {
             throw VolumeError(
                 "its pods may still be frozen (\(error)): the next backup tries to thaw them "

@@ -21,6 +21,7 @@ struct Restic: Sendable {
     let password: String
     /// For restic's cache and temporary files.
     let directory: String
+    var tools: (any VolumeTools)?
     let onProgress: @Sendable (_ transferredBytes: Int64) async -> Void
 
     /// Makes the repository fit for a backup, as the response to `open` asks.
@@ -92,6 +93,26 @@ struct Restic: Sendable {
         return warning
     }
 
+    /// Writes one file or directory of a backup durably below a new directory, with the directories above it.
+    /// - Parameter pattern: its path in the snapshot, in which `*` may stand for the volume's directory.
+    /// - Returns: a warning, as `restore` does.
+    func restore(_ pattern: String, of backup: VolumeBackup, into staging: String) async throws
+        -> String?
+    {
+        try await runBlocking { try HostFiles.makeFolder(staging) }
+        let output: ResticOutput = try await run([
+            "restore", "--no-lock", "--target", staging, "--include", pattern, backup.snapshot,
+        ]).output
+        try await runBlocking { try HostFiles.syncFileSystem(of: staging) }
+        return output.warning
+    }
+
+    /// The pattern that matches only this path.
+    static func escaped(_ path: String) -> String {
+        path.unicodeScalars.map { "*?[\\".unicodeScalars.contains($0) ? "\\\($0)" : String($0) }
+            .joined()
+    }
+
     /// Reads and authenticates all of a backup, without keeping it. Files are deleted to make room only after this.
     func verify(_ backup: VolumeBackup) async throws {
         do {
@@ -128,6 +149,14 @@ struct Restic: Sendable {
                 }
             }
             defer { group.cancelAll() }
+            if let tools {
+                let code: Int32 = await tools.runRestic(arguments, in: workingDirectory) {
+                    let response: RepositoryListener.Response = await relay.respond(
+                        to: RepositoryListener.Request(method: $0, path: $1, body: $2))
+                    return (response.status, response.body)
+                }
+                return (code, ResticOutput())
+            }
             return try await RepositoryListener.serve(relay.respond) { url in
                 let environment: [String] = [
                     "RESTIC_REPOSITORY=\(url)", "RESTIC_PASSWORD=\(password)",

@@ -12,6 +12,8 @@ struct RestoreJob: Sendable {
     /// The pods that are being stopped take their mount with them: the job goes on from another.
     struct Postponed: Error {}
 
+    struct NoBackup: Error, CustomStringConvertible { let description: String }
+
     let job: VolumeJob
     let kept: RetainedVolumes
     let order: VolumeTask
@@ -20,7 +22,7 @@ struct RestoreJob: Sendable {
     ///   start empty.
     func run() async throws -> (message: String, backup: VolumeBackup?)? {
         if let name = order.kept { return (try await recover(name), nil) }
-        if order.prefersKept, job.mountPoint == nil,
+        if order.takesKept, job.mountPoint == nil,
             let deleted = try await kept.bringBack(job.name, as: job.name)
         {
             let age: String = HumanDuration.text(seconds: max(0, HostClock.unixSeconds - deleted))
@@ -32,8 +34,9 @@ struct RestoreJob: Sendable {
         let opened = try await KeelsonV1.Repository(job.client.post("open-source"))
         guard let backup = VolumeBackup(name: opened.backup) else {
             if order.mayStartEmpty { return nil }
-            throw VolumeError(opened.advice ?? "it has no backup")
+            throw NoBackup(description: opened.advice ?? "it has no backup")
         }
+        if let path = order.path { return (try await restore(path, of: backup, opened), backup) }
         var planner: VolumeRunPlanner = VolumeJob.planner(.restore(source: "", backup: backup.name))
         let isPartial: Bool = await runBlocking { place?.isPartial == true }
         // The hold has kept all pods away from files that are half replaced.
@@ -82,6 +85,47 @@ struct RestoreJob: Sendable {
                 + ". For its data as of its deletion, run: keelson volume recover \(job.users.claim) \(rejected) -n \(job.users.namespace)",
             backup
         )
+    }
+
+    /// Without `--overwrite-volumes` the pods go on running, and only a path that does not exist is added.
+    private func restore(_ path: String, of backup: VolumeBackup, _ opened: KeelsonV1.Repository)
+        async throws -> String
+    {
+        let replaces: Bool = !order.prefersKept
+        let placement = PathPlacement(path, in: try VolumeFiles.resolved(job.path))
+        if place != nil {
+            // The download goes into a mounted volume, so its pods stop, and its files are saved, before that.
+            try await quiesce()
+            if order.savesFirst { _ = try await BackupJob(job: job).run() }
+        }
+        if !replaces { try await runBlocking { try placement.requireAbsence() } }
+        let text: String = "restoring \(path) from \(backup.summary)"
+        await job.show(text)
+        try await removeStaging()
+        do {
+            let warning: String? = try await job.restic("source", opened, showing: text).restore(
+                "/*/" + Restic.escaped(path), of: backup, into: staging)
+            guard let restored = try? Self.directory(in: staging), placement.exists(in: restored)
+            else {
+                throw VolumeError(
+                    "\(backup.summary) has no file \(path). To see its files, give --list-files")
+            }
+            if replaces, place == nil {
+                try await job.stopPods()
+                if order.savesFirst { _ = try await BackupJob(job: job).run() }
+            }
+            try await confirm()
+            try await runBlocking {
+                try placement.move(
+                    from: restored, replacedTo: replaces ? staging + "/.replaced" : nil)
+            }
+            try await removeStaging()
+            return "has \(path) from \(backup.summary(nowSeconds: HostClock.unixSeconds))"
+                + (warning.map { "; warning: " + $0 } ?? "")
+        } catch {
+            try? await removeStaging()
+            throw error
+        }
     }
 
     /// The last moment at which the restore of a mounted volume can be cancelled.

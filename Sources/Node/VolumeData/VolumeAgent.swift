@@ -233,7 +233,8 @@ package actor VolumeAgent {
     /// - Returns: the time until the server is asked again.
     private func ask(_ job: VolumeJob, _ claim: CoreV1.ObjectReference) async throws -> Duration {
         let state = KeelsonV1.VolumeState(
-            hasData: await job.hasData(), node: node, isEmpty: await job.isEmpty())
+            hasData: await job.hasData(), node: node, isEmpty: await job.isEmpty(),
+            keepsDeleted: await kept.has(job.name))
         let task = try await KeelsonV1.VolumeTask(job.client.post("order", state.json))
         return await perform(VolumeTask(task), job, claim)
     }
@@ -265,6 +266,9 @@ package actor VolumeAgent {
             let done: (message: String, backup: VolumeBackup?)? = try await work(order, job)
             let message: String? = done?.message
             report.backup = done?.backup?.name
+            if isRestore, let done {
+                report.result = (done.backup == nil ? VolumeResult.fromKept : .fromBackup).rawValue
+            }
             // The next command may name what was replaced. The list is also sent regularly.
             if isRestore { try? await expiry.publish() }
             report.message = message ?? "it has no backup, and starts empty"
@@ -284,6 +288,7 @@ package actor VolumeAgent {
             let text: String =
                 "\(isRestore ? "restore" : "backup") failed: \(VolumeError.text(of: error))"
             report.error = text
+            if error is RestoreJob.NoBackup { report.result = VolumeResult.noBackup.rawValue }
             report.hasData = await job.hasData()
             log.warning(
                 "volume job failed", metadata: ["volume": "\(job.name)", "reason": "\(text)"])

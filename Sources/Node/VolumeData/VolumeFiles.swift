@@ -117,6 +117,11 @@ enum VolumeFiles {
         try HostCalls.check("fchmod", name) { fchmod(directory.number, mode & 0o7777) }
     }
 
+    /// It neither follows a symlink nor replaces a file.
+    static func hardLink(_ path: String, as target: String) throws(HostFailure) {
+        try HostCalls.check("linkat", target) { unsafe linkat(AT_FDCWD, path, AT_FDCWD, target, 0) }
+    }
+
     /// The status of an entry near the top that this user may not read.
     static func firstUnreadable(in path: String, depth: Int = 3) -> stat? {
         guard HostFiles.link(path) == nil, BytePath(path).name != "lost+found" else { return nil }

@@ -15,6 +15,7 @@ struct VolumeJob: Sendable {
     /// Where a CSI or NFS volume is mounted; nil for a directory of the node.
     var mountPoint: String?
 
+    var tools: (any VolumeTools)? { users.runtime as? any VolumeTools }
     var name: String { client.volume }
     var path: String { mountPoint ?? "\(nodeDirectory)/volumes/\(name)" }
 
@@ -61,7 +62,7 @@ struct VolumeJob: Sendable {
         Restic(
             transport: client.transport, route: "\(client.route)/\(role)",
             password: opened.password,
-            directory: "\(nodeDirectory)/restic/\(name)"
+            directory: "\(nodeDirectory)/restic/\(name)", tools: tools
         ) { bytes in
             // Not shown to the pods, where each figure would be an Event.
             await publish("\(text): \(VolumeKeys.size(bytes)) transferred")

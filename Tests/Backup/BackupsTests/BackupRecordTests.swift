@@ -62,12 +62,13 @@ struct BackupRecordTests {
                 // The scheduled snapshot ends without a record.
                 store.service.snapshotting.withLock { _ in }
                 store.service.cluster.withLock {
-                    $0.describer = { _, since in
+                    $0.contents = .init { _, since in
                         BackupRecord(claims: [
                             .init(
                                 namespace: "shop", name: "data",
                                 missing: since.map { "none since \($0)" })
                         ])
+                    } askVolumes: {
                     }
                 }
                 try await store.put("/a")

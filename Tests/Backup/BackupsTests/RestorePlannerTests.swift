@@ -3,6 +3,8 @@ import ResourceModel
 import StoreModel
 import Testing
 
+@testable import BackupRestore
+
 @Suite struct RestorePlannerTests {
     private static let targets: [RestorePlanner.Target] = [.store, .api]
     private let claimName = ObjectName(kind: ObjectName.claims, namespace: "shop", name: "data")

@@ -65,21 +65,21 @@ struct ClaimHistoryTests {
         var history = history()
         history.kept = kept
         #expect(
-            try history.choose(for: claim, DataGoal(seconds: 25), prefersKept: true) == .kept(kept))
+            try history.choose(for: claim, DataGoal(seconds: 25)) == .kept(kept))
         #expect(
-            try history.choose(for: claim, DataGoal(seconds: 25), prefersKept: false)
+            try history.choose(for: claim, DataGoal(seconds: 25, overwrites: true))
                 == .backup(.init(backup(20), of: claim)))
         #expect(
-            try history.choose(for: claim, DataGoal(seconds: 1), prefersKept: false) == .kept(kept))
+            try history.choose(for: claim, DataGoal(seconds: 1, overwrites: true)) == .kept(kept))
         #expect(
-            try history.choose(for: claim, named(.init(backup: backup(10).name)), prefersKept: true)
+            try history.choose(for: claim, named(.init(backup: backup(10).name)))
                 == .backup(.init(backup(10), of: claim)))
         #expect(
-            try history.choose(for: claim, named(nil, hasRecord: false), prefersKept: true)
+            try history.choose(for: claim, named(nil, hasRecord: false))
                 == .backup(.init(backup(20), of: claim)))
         #expect(
             try history.choose(
-                for: claim, named(.init(missing: "opted out", isExempt: true)), prefersKept: true)
+                for: claim, named(.init(missing: "opted out", isExempt: true)))
                 == .kept(kept))
     }
 
@@ -114,7 +114,7 @@ struct ClaimHistoryTests {
         ]
         for (entry, reason) in cases {
             let refusal = #expect(throws: ClaimHistory.Refusal.self) {
-                try history.choose(for: claim, named(entry), prefersKept: true)
+                try history.choose(for: claim, named(entry))
             }
             #expect(
                 refusal?.description.hasPrefix(

@@ -28,15 +28,44 @@ must test "$(find "$T/out/photos" -type f | wc -l)" = 3002
 must not says keelson ls -A "$T/out"
 must says '^tuesday$' inside 'cat rows'
 
+step "a file or a directory goes back into the claim"
+pod=$(k get pod app-0 -n shop -o 'jsonpath={.metadata.uid}')
+must fails_with 'has no file photos' files --to tuesday --path photos
+must fails_with 'may not contain' files --to monday --path ../rows
+must files --to monday --path 'photos/a [1]*.jpg' --dry-run
+must inside 'test ! -e photos'
+must inside 'ln -s /run/data/elsewhere photos; mkdir elsewhere'
+must fails_with 'photos is not a directory in the volume' files --to monday --path 'photos/a 1.jpg'
+must inside 'rmdir elsewhere; rm photos'
+must files --to monday --path 'photos/a [1]*.jpg'
+must says '^cat$' inside 'cat photos/*'
+must files --to monday --path photos/old
+must says '^3000$' inside 'ls photos/old | wc -l'
+must fails_with 'rows exists in the volume' files --to monday --path rows
+must says "^$pod\$" k get pod app-0 -n shop -o 'jsonpath={.metadata.uid}'
+must inside 'echo new > other'
+must files --to monday --path rows --overwrite-volumes --yes
+read -ra undo <<< "$(grep -o 'restore --undo .*' "$T/said")"
+eventually says '^monday new $' inside 'cat rows other | tr "\n" " "'
+must k "${undo[@]}" --yes
+eventually says '^tuesday new $' inside 'cat rows other | tr "\n" " "'
+must fails_with 'keelson create namespace other' files --to monday --to-namespace other --yes
+
+step "the list says what would come back, and knows of a test restore"
+must says 'pvc/data-app-0 .* ago .* B' k backup list
+must says 'claim shop/data-app-0: read all files' k backup verify --test-restore
+must says 'A test restore from this location passed [0-9]s ago' k backup list
+must k backup now wednesday
+must says 'A test restore from this location passed' k backup list --from "$BACKUPS"
+
 step "a recovery file is proved without the cluster"
-must says 'test restore|tested a restore' k backup list
 must k backup recovery-file "$T/cluster.recovery"
 must k down --purge
+find "$BACKUPS" -type f -printf '%p %s %T@\n' | sort > "$T/before"
 must says 'drill passed' k backup verify --recovery-file "$T/cluster.recovery" --test-restore
 must fails_with 'is not a recovery file' k backup verify --recovery-file /etc/passwd
 
 step "a rehearsal has the data, and writes nothing to the location"
-find "$BACKUPS" -type f -printf '%p %s %T@\n' | sort > "$T/before"
 must fails_with 'needs an empty --data-dir' k recover "$T/cluster.recovery" --rehearse
 must says '^Running: 1 pod' k recover "$T/cluster.recovery" --rehearse --data-dir "$T/rehearsal" -- --rehearsal-egress
 must says '^tuesday$' k exec --kubeconfig "$T/rehearsal/kubeconfig" -n shop app-0 -- cat /run/data/rows

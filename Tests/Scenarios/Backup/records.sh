@@ -53,11 +53,16 @@ must k up --runtime process --manifests "$T/manifests"
 running shop
 must k backup verify --from "$T/whole"
 count=0
-for file in $(cd "$T/whole" && find . -type f ! -name '*.segment'; find . -name '*.segment' | sort | sed -n '1p;3p'); do
+for file in $(cd "$T/whole" && find . -type f ! -name '*.segment'; find . -name '*.segment' | sort | sed -n '1p;3p;$p'); do
     for harm in remove damage; do
         rm -rf "$T/copy" && cp -a "$T/whole" "$T/copy"
         if [ $harm = remove ]; then rm "$T/copy/$file"; else printf 'XXXX' | dd of="$T/copy/$file" bs=1 seek=$(($(stat -c %s "$T/copy/$file") / 2)) conv=notrunc status=none; fi
-        k backup verify --from "$T/copy" > /dev/null 2>&1 || continue
+        before=$(find "$T/copy" -type f | sort)
+        k backup verify --from "$T/copy" > /dev/null 2>&1; code=$?
+        must test "$before" = "$(find "$T/copy" -type f | sort)"
+        [ $code = 0 ] || continue
+        # No backup needs the note of the archive's end, and the content of a name's index is never read.
+        [[ $file = ./ends/* || ( $harm = damage && $file = ./named/* ) ]] || fail "verify passes after a $harm of $file"
         must k backup list --from "$T/copy"
         grep -q '^monday ' "$T/said" || continue
         count=$((count + 1))

@@ -9,10 +9,19 @@ package struct DataGoal: Sendable {
     /// The backup that the user has named.
     package var named: KeelsonV1.Snapshot?
 
-    package init(seconds: Int64?, named: KeelsonV1.Snapshot? = nil) {
-        self.seconds = seconds
-        self.named = named
+    /// Whether only a backup of that very second will do, as for an undo.
+    package var isExact: Bool = false
+    /// Whether an earlier claim of the same name stands in for one that has no backup.
+    package var acceptsEarlierClaim: Bool = false
+    fileprivate let overwrites: Bool
+
+    package init(seconds: Int64?, named: KeelsonV1.Snapshot? = nil, overwrites: Bool = false) {
+        (self.seconds, self.named, self.overwrites) = (seconds, named, overwrites)
     }
+
+    /// Whether the data as of a claim's deletion is better than an earlier backup. It is, unless the user has asked
+    /// for a backup, by its name or with `--overwrite-volumes`.
+    package var prefersKept: Bool { !overwrites && named == nil }
 
     fileprivate func entry(of claim: ClaimIdentity) -> KeelsonV1.RecordedClaim? {
         named?.record?.claims.first { $0.namespace == claim.namespace && $0.name == claim.name }
@@ -47,7 +56,8 @@ package struct ClaimHistory: Sendable {
         package var sourceSeconds: Int64 = 0
 
         package init(
-            claim: ClaimIdentity, milliseconds: Int64, source: ClaimIdentity? = nil, sourceSeconds: Int64 = 0
+            claim: ClaimIdentity, milliseconds: Int64, source: ClaimIdentity? = nil,
+            sourceSeconds: Int64 = 0
         ) {
             (self.claim, self.milliseconds) = (claim, milliseconds)
             (self.source, self.sourceSeconds) = (source, sourceSeconds)
@@ -72,14 +82,22 @@ package struct ClaimHistory: Sendable {
 
     package init(_ backups: [Backup] = []) { self.backups = backups }
 
-    /// - Parameter prefersKept: whether the data as of the deletion is better than an earlier backup.
-    package func choose(for claim: ClaimIdentity, _ goal: DataGoal, prefersKept: Bool) throws(Refusal)
-        -> Choice
-    {
+    package func choose(for claim: ClaimIdentity, _ goal: DataGoal) throws(Refusal) -> Choice {
         let entry: KeelsonV1.RecordedClaim? = goal.entry(of: claim)
-        let found: Backup? = backup(of: claim, at: goal.seconds(of: claim))
+        let seconds: Int64? = goal.seconds(of: claim)
+        var found: Backup? = backup(of: claim, at: seconds)
+        if found == nil, goal.acceptsEarlierClaim, let other = owner(at: seconds, besides: claim) {
+            found = backup(of: other, at: goal.seconds(of: other))
+        }
+        guard !goal.isExact || found?.backup.seconds == seconds else {
+            throw Refusal(
+                description:
+                    "the restore point's backup of claim \(claim.namespace)/\(claim.name) has expired: see keelson volume list \(claim.name), and keelson restore --to"
+            )
+        }
         guard let named = goal.named, entry?.isExempt != true else {
-            if let kept, prefersKept || found == nil { return .kept(kept) }
+            // A name says nothing of a claim that has opted out.
+            if let kept, !goal.overwrites || found == nil { return .kept(kept) }
             return found.map(Choice.backup) ?? .nothing
         }
         // A backup of an earlier release has no record, and stands for the last volume backups before it.
@@ -101,10 +119,20 @@ package struct ClaimHistory: Sendable {
     /// The same where no node keeps directories.
     package func chooseBackup(for claim: ClaimIdentity, _ goal: DataGoal) throws(Refusal) -> Backup?
     {
-        guard case .backup(let backup) = try choose(for: claim, goal, prefersKept: false) else {
+        guard case .backup(let backup) = try choose(for: claim, goal) else {
             return nil
         }
         return backup
+    }
+
+    /// The same where a location has been asked for the claim's last backup at `goal.seconds(of:)`. After a restore,
+    /// that may be another claim's.
+    package static func chooseBackup(for claim: ClaimIdentity, _ given: DataGoal, found: Backup?)
+        throws(Refusal) -> Backup?
+    {
+        var goal: DataGoal = given
+        goal.acceptsEarlierClaim = true
+        return try ClaimHistory(found.map { [$0] } ?? []).chooseBackup(for: claim, goal)
     }
 
     /// The last backup of the data that a claim had at a moment; nil seconds mean now.
@@ -131,9 +159,9 @@ package struct ClaimHistory: Sendable {
             .max { $0.backup.milliseconds < $1.backup.milliseconds }
     }
 
-    /// Of the claims of one name, the one that had been backed up last at a moment.
-    package func owner(at seconds: Int64?) -> ClaimIdentity? {
-        backups.filter { $0.backup.seconds <= seconds ?? .max }.max {
+    /// Of the other claims of one name, the one that had been backed up last at a moment.
+    private func owner(at seconds: Int64?, besides claim: ClaimIdentity) -> ClaimIdentity? {
+        backups.filter { $0.claim != claim && $0.backup.seconds <= seconds ?? .max }.max {
             $0.backup.milliseconds < $1.backup.milliseconds
         }?.claim
     }
@@ -141,7 +169,9 @@ package struct ClaimHistory: Sendable {
 
 extension ClaimHistory.Branch {
     /// `MILLISECONDS`, or `MILLISECONDS_SECONDS_UID` with a source.
-    package var name: String { "\(milliseconds)" + (source.map { "_\(sourceSeconds)_\($0.uid)" } ?? "") }
+    package var name: String {
+        "\(milliseconds)" + (source.map { "_\(sourceSeconds)_\($0.uid)" } ?? "")
+    }
 
     /// A source is never later than its branch, so a chain of branches ends.
     package init?(name: String, of claim: ClaimIdentity) {

@@ -19,7 +19,8 @@ package struct LiveObjects {
 
     package init() {}
 
-    package mutating func note(_ response: Result<[ObjectName: JSON], APIFailure>, to query: Query) {
+    package mutating func note(_ response: Result<[ObjectName: JSON], APIFailure>, to query: Query)
+    {
         responses[query] = response
     }
 

@@ -14,7 +14,9 @@ package struct NamespaceReferences {
     /// The Services among them.
     package var services: Set<String> = []
 
-    package init(source: String, target: String, names: Set<String> = [], services: Set<String> = []) {
+    package init(
+        source: String, target: String, names: Set<String> = [], services: Set<String> = []
+    ) {
         (self.source, self.target, self.names, self.services) = (source, target, names, services)
     }
 

@@ -48,7 +48,9 @@ package struct RestoreFilter: Sendable, Equatable {
         hasSelector || names != nil || !resources.isEmpty || !excludedResources.isEmpty
     }
 
-    package func excludes(_ name: ObjectName) -> Bool { excludedResources.contains(where: name.isOfKind) }
+    package func excludes(_ name: ObjectName) -> Bool {
+        excludedResources.contains(where: name.isOfKind)
+    }
 
     package func includes(_ name: ObjectName) -> Bool {
         (resources.isEmpty || resources.contains(where: name.isOfKind)) && !excludes(name)

@@ -25,7 +25,8 @@ extension RestorePlanner {
     ]
 
     /// Whether an object in a store is deleted first. It is not if the garbage collector would delete data with it.
-    package func replaces(_ present: JSON, by saved: JSON, _ name: ObjectName, _ live: LiveObjects) throws
+    package func replaces(_ present: JSON, by saved: JSON, _ name: ObjectName, _ live: LiveObjects)
+        throws
         -> Bool
     {
         let uid: String = Resource(present).uid
@@ -72,7 +73,10 @@ extension RestorePlanner {
             guard let namespace = try live.object(place) else {
                 throw BackupError(
                     description:
-                        "there is no namespace \(place.name) for \(name): restore namespaces/\(place.name) first"
+                        "there is no namespace \(place.name) for \(name): "
+                        + (selection.isCopy
+                            ? "run keelson create namespace \(place.name) first"
+                            : "restore namespaces/\(place.name) first")
                 )
             }
             guard !Resource(namespace).isTerminating else {

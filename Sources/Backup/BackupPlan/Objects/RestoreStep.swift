@@ -54,7 +54,9 @@ package struct RestoreStep: Sendable, Equatable {
         package let failure: String
     }
 
-    package init(name: ObjectName, action: Action, modRevision: Revision, value: Bytes, note: String? = nil) {
+    package init(
+        name: ObjectName, action: Action, modRevision: Revision, value: Bytes, note: String? = nil
+    ) {
         (self.name, self.action, self.modRevision) = (name, action, modRevision)
         (self.value, self.note) = (value, note)
     }

@@ -34,7 +34,9 @@ package struct StorageVersion {
         kind.group == "resource.k8s.io" && ["v1alpha3", "v1beta1"].contains(version)
     }
 
-    package var schema: ObjectSchema { version == kind.version ? kind.schema : renumbered(kind.schema) }
+    package var schema: ObjectSchema {
+        version == kind.version ? kind.schema : renumbered(kind.schema)
+    }
 
     private func renumbered(_ stable: ObjectSchema) -> ObjectSchema {
         var schema: ObjectSchema = stable

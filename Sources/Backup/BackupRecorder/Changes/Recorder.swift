@@ -62,7 +62,7 @@ package final class Recorder: Sendable {
     }
 
     /// Set before `run` by an installed recorder, whose backups then have records.
-    package let describer = Mutex<BackupService.Describer?>(nil)
+    package let contents = Mutex<BackupService.Contents?>(nil)
 
     package var backups: BackupService? { running.withLock { $0?.service } }
 
@@ -90,7 +90,7 @@ package final class Recorder: Sendable {
     private func service() throws -> BackupService {
         let service = try BackupService(
             recording: settings.backups, keys: keys, member: settings.name, log: log)
-        service.cluster.withLock { $0.describer = describer.withLock { $0 } }
+        service.cluster.withLock { $0.contents = contents.withLock { $0 } }
         return service
     }
 

@@ -132,7 +132,9 @@ package final class ClaimFiller: VolumeFiller {
         reserved.insert(claim)
     }
 
-    package func fill(_ names: [ObjectName], holding held: Set<ObjectName>) async -> [ObjectName: String] {
+    package func fill(_ names: [ObjectName], holding held: Set<ObjectName>) async -> [ObjectName:
+        String]
+    {
         var due: [ClaimRestore.Request] = reserved.union(names).sorted { $0.key < $1.key }
             .compactMap { pending[$0] }
         pending = [:]

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupArchive
+internal import BackupScheduling
 internal import BackupVolumes
 internal import CMalloc
 internal import Certificates
@@ -52,14 +53,18 @@ package final class RecorderServer: Sendable {
             try RecorderSettings(
                 backups, keys: recorder.keys, backsUpVolumes: image != nil,
                 includes: scope.includesClaims), transport: transport)
-        recorder.describer.withLock {
-            $0 = { seconds, since in try await volumes.describe(at: seconds, since: since) }
-        }
         scheduler = image.map { [grants] in
             VolumeScheduler(
                 VolumeScheduler.Context(
                     endpoint: endpoint, volumes: volumes, relay: grants, image: $0, log: log))
         }
+        let contents = BackupService.Contents { seconds, since in
+            try await volumes.describe(at: seconds, since: since)
+        } askVolumes: { [scheduler] in
+            try await volumes.askForBackups()
+            scheduler?.wake()
+        }
+        recorder.contents.withLock { $0 = contents }
         let api = ObjectClient(transport, manager: "keelson-recorder")
         routes = RecorderRoutes(
             recorder: recorder,

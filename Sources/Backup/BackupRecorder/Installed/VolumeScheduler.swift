@@ -143,7 +143,7 @@ package final class VolumeScheduler: Sendable {
     }
 
     private static func isRequested(_ group: [DueClaim]) -> Bool {
-        group.contains { $0.request != nil }
+        group.contains { $0.request != nil || $0.isAsked }
     }
 
     private func begin(_ group: [DueClaim]) -> Bool {

@@ -36,7 +36,7 @@ extension APIRestoreRun {
         if case .plan = pass, name.group == "apps", let present,
             StatefulSet(present).spec.template.json != StatefulSet(saved).spec.template.json
         {
-            destination.changedTemplates.insert(name)
+            writer.changedTemplates.insert(name)
         }
         if pass == .readBack, let present { write.record.note = cause(ofChangeTo: present, name) }
         guard let kind, pass == .write || isValidated(write, isRequired: isConverted || isReplacing)
@@ -81,18 +81,18 @@ extension APIRestoreRun {
             return false
         }
         return validatesAll || isRequired || write.present != nil
-            || destination.portability?.isMove == true
+            || writer.portability?.isMove == true
     }
 
     private func cause(ofChangeTo present: JSON, _ name: ObjectName) -> String? {
-        if let written = destination.written[name],
+        if let written = writer.written[name],
             FieldChange.all(
                 from: present, to: AssignedFields.requestBody(written, name, over: present)
             ).isEmpty
         {
             return "changed on admission, by a webhook, a policy or a default"
         }
-        let before: [JSON] = Resource(destination.written[name] ?? .null).metadata.managedFields
+        let before: [JSON] = Resource(writer.written[name] ?? .null).metadata.managedFields
             .map(\.json)
         let writers: [MetaV1.ManagedFieldsEntry] = Resource(present).metadata.managedFields.filter {
             $0.subresource != "status" && $0.manager != Self.manager && !before.contains($0.json)
@@ -106,7 +106,7 @@ extension APIRestoreRun {
     }
 
     private func planData(of write: inout Write, _ step: inout RestoreStep) async throws {
-        guard let filler = destination.filler, pass != .readBack else { return }
+        guard let filler = writer.filler, pass != .readBack else { return }
         guard step.name.kind == ObjectName.claims else {
             let makesPods: Bool =
                 step.name.isCustom || step.name.kind == "pods"

@@ -32,7 +32,7 @@ extension APIRestoreRun {
         } catch let refusal as APIFailure
             where !planner.isFinal(refusal, name) || refusal.message.contains("exceeded quota")
         {}
-        destination.replaced.insert(name)
+        writer.replaced.insert(name)
         (write.record.action, write.record.note) = (.replace, "an immutable field has changed")
     }
 
@@ -48,7 +48,7 @@ extension APIRestoreRun {
         }
         .filter { Resource($1).owners.contains { $0.uid == old.uid } }
         let derived: [ObjectName: JSON] = dependents.filter {
-            PrunePlan.isDerived($1, $0) && !destination.selection.history.contains($0)
+            PrunePlan.isDerived($1, $0) && !writer.selection.history.contains($0)
         }
         let orphans: Bool = derived.isEmpty || derived.count < dependents.count
         try await objects.delete(item.name, present, propagation: orphans ? "Orphan" : "Background")

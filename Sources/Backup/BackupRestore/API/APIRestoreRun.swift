@@ -5,7 +5,7 @@ internal import Primitives
 internal import ResourceModel
 internal import StoreModel
 
-/// One pass of an `APIDestination`. Objects of one kind are sent concurrently.
+/// One pass of an `APIWriter`. Objects of one kind are sent concurrently.
 final class APIRestoreRun {
     struct Item {
         let name: ObjectName
@@ -31,27 +31,27 @@ final class APIRestoreRun {
     ]
     private static let batchMax: Int = 1_000
 
-    let destination: APIDestination
+    let writer: APIWriter
     let pass: RestorePass
     let objects: APIObjects
     var planner: RestorePlanner
     /// The claims that should have data and lack it. No workload of their namespaces may start.
     var unfilled: Set<ObjectName> = []
 
-    var api: any RestoreAPI { destination.api }
+    var api: any RestoreAPI { writer.api }
 
-    init(_ destination: APIDestination, _ pass: RestorePass) {
-        (self.destination, self.pass, objects) = (destination, pass, APIObjects(destination.api))
-        planner = RestorePlanner(destination.source, destination.selection, for: .api)
-        planner.portability = destination.portability
-        planner.allowsDataLoss = destination.allowsDataLoss
+    init(_ writer: APIWriter, _ pass: RestorePass) {
+        (self.writer, self.pass, objects) = (writer, pass, APIObjects(writer.api))
+        planner = RestorePlanner(writer.source, writer.selection, for: .api)
+        planner.portability = writer.portability
+        planner.allowsDataLoss = writer.allowsDataLoss
         if case .plan = pass { planner.isDryRun = true }
     }
 
     /// An object that is refused has an `error`, and does not hold up the others.
     func run(report: (RestoreRecord) -> Void) async throws {
-        if destination.outline == nil { try await prepare() }
-        guard let (outline, items, others) = destination.outline else { return }
+        if writer.outline == nil { try await prepare() }
+        guard let (outline, items, others) = writer.outline else { return }
         planner.selection = outline.selection
         others.forEach(report)
         planner.coming = Set(items.map(\.uid))
@@ -60,12 +60,12 @@ final class APIRestoreRun {
             for batch in Self.batches(items) {
                 for item in batch
                 where Resource(item.saved).owners.contains(where: {
-                    destination.restored.contains(item.name) || planner.coming.contains($0.uid)
+                    writer.restored.contains(item.name) || planner.coming.contains($0.uid)
                 }) {
                     untied[item.name] = item
                 }
                 for write in try await send(
-                    batch.filter { !destination.restored.contains($0.name) })
+                    batch.filter { !writer.restored.contains($0.name) })
                 {
                     var record: RestoreRecord = write.record
                     if record.error != nil { untied[record.name] = nil }
@@ -91,7 +91,7 @@ final class APIRestoreRun {
         }
         // A refused object may refer to a later one in a way that the order does not know.
         try await perform(items) { _ in true }
-        let deadline: ContinuousClock.Instant? = destination.webhookTimeout.map { .now + $0 }
+        let deadline: ContinuousClock.Instant? = writer.webhookTimeout.map { .now + $0 }
         var isAnnounced: Bool = false
         while !refused.isEmpty {
             try await Task.sleep(for: .seconds(1))
@@ -112,7 +112,7 @@ final class APIRestoreRun {
     }
 
     private func prepare() async throws {
-        var outline: RestoreOutline = RestoreOutline(destination.source, destination.selection)
+        var outline: RestoreOutline = RestoreOutline(writer.source, writer.selection)
         try await outline.fit(read: objects.read) { store in
             guard let kind = try await objects.kind(store.kind) else { return [:] }
             return try await objects.list(kind, in: store.namespace, labels: "owner=helm")
@@ -136,7 +136,7 @@ final class APIRestoreRun {
                                 ?? "it cannot be decoded")))
             }
         }
-        destination.outline = (outline, items, others)
+        writer.outline = (outline, items, others)
     }
 
     private static func batches(_ items: [Item]) -> [[Item]] {
@@ -168,7 +168,7 @@ final class APIRestoreRun {
             var writes: [Write] = []
             for item in batch[start...].prefix(Self.batchMax) {
                 do {
-                    if pass == .write, destination.replaced.contains(item.name) {
+                    if pass == .write, writer.replaced.contains(item.name) {
                         try await remove(item)
                     }
                     writes.append(try await plan(item))
@@ -194,10 +194,10 @@ final class APIRestoreRun {
             for write in writes where pass == .write { try await resumeRollout(write) }
             done += writes
         }
-        if pass == .write, first.name.kind == ObjectName.claims, let filler = destination.filler {
+        if pass == .write, first.name.kind == ObjectName.claims, let filler = writer.filler {
             let written: [ObjectName] = done.filter { $0.record.error == nil }.map(\.item.name)
             let errors: [ObjectName: String] = await filler.fill(
-                written, holding: destination.changedTemplates)
+                written, holding: writer.changedTemplates)
             unfilled.subtract(written.filter { errors[$0] == nil })
             for index in done.indices {
                 done[index].record.error = done[index].record.error ?? errors[done[index].item.name]
@@ -225,7 +225,7 @@ final class APIRestoreRun {
     /// Repeats a write that may succeed at another attempt.
     private func complete(_ write: inout Write, after first: RestoreAPI.Response) async throws {
         let name: ObjectName = write.item.name
-        for warning in first.warnings where destination.portability?.isMove != true {
+        for warning in first.warnings where writer.portability?.isMove != true {
             api.warn(warning)
         }
         var (result, taken): (Result<JSON, any Error>, Set<String>) = (first.result, [])
@@ -261,8 +261,8 @@ final class APIRestoreRun {
         }
         let written: JSON = try result.get()
         objects.note(written, as: name)
-        destination.written[name] = written
-        if destination.replaced.remove(name) != nil { write.record.action = .replace }
+        writer.written[name] = written
+        if writer.replaced.remove(name) != nil { write.record.action = .replace }
     }
 
     /// The controller takes a new StatefulSet's template for the current one, and a sync that is under

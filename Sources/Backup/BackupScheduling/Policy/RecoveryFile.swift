@@ -6,7 +6,7 @@ internal import Primitives
 internal import ResourceModel
 
 /// The location, keys and flags with which a blank machine becomes the cluster
-/// (docs/internals/formats/recovery-file.md).
+/// (docs/internals/formats/backup-archive.md).
 package typealias RecoveryFile = KeelsonV1.RecoveryFile
 
 extension RecoveryFile {

@@ -23,6 +23,8 @@ final class Archiver {
         "/registry/coordination.k8s.io/leases/", RecordKey.usage,
     ].map { Bytes($0.utf8) }
     private static let heldMax: Int = 10_000
+    /// A bucket charges for each request, so the archive's end is noted no more often than this.
+    private static let noteInterval: Duration = .seconds(10)
 
     private struct Position {
         let cluster: String
@@ -35,6 +37,9 @@ final class Archiver {
         var pending: Segment?
         /// How much may be written before the archive is measured again.
         var allowanceBytes: Int = 0
+        /// The end of the last segment, until the location has a note of it.
+        var unnotedEnd: Revision?
+        var nextNote: ContinuousClock.Instant = .now
     }
 
     private let service: BackupService
@@ -114,8 +119,14 @@ final class Archiver {
         if let segment = position.pending {
             try makeRoom(for: segment, in: store, &position)
             try store.put(segment)
+            position.unnotedEnd = segment.name.last
         }
         position.pending = nil
+        if service.isStopping || .now >= position.nextNote, let end = position.unnotedEnd.take() {
+            position.nextNote = .now + Self.noteInterval
+            // A bucket that forbids overwriting keeps an earlier note, which is still a lower bound.
+            try? store.noteArchiveEnd(end, of: position.cluster)
+        }
         let archived: Revision = (position.held.first?.revision ?? position.next).previous
         let taken: Revision = position.next.previous
         service.report.withLock { report in

@@ -18,14 +18,25 @@ package final class BackupService: Sendable {
     package typealias StoreOpener =
         @Sendable (_ isStopped: @escaping () -> Bool) throws -> any BackupStore
 
-    /// Says what the backup of a moment holds besides the store. With `since`, only volume backups from then on count.
-    package typealias Describer =
-        @Sendable (_ seconds: Int64, _ since: Int64?) async throws -> BackupRecord
+    /// What a backup holds besides the store: volumes, models and images.
+    package struct Contents: Sendable {
+        /// With `since`, only volume backups from then on count.
+        let describe: @Sendable (_ seconds: Int64, _ since: Int64?) async throws -> BackupRecord
+        /// Has every volume backed up, without waiting for that.
+        let askVolumes: @Sendable () async throws -> Void
+
+        package init(
+            describe: @escaping @Sendable (Int64, Int64?) async throws -> BackupRecord,
+            askVolumes: @escaping @Sendable () async throws -> Void
+        ) {
+            (self.describe, self.askVolumes) = (describe, askVolumes)
+        }
+    }
 
     /// What a cluster knows and its store does not.
     package struct Cluster: Sendable {
         /// Nil for a store without a cluster, whose backups have no records.
-        package var describer: Describer?
+        package var contents: Contents?
         /// The IDs of the clusters that it was restored from, the parent first.
         var ancestors: [String] = []
     }
@@ -150,16 +161,26 @@ package final class BackupService: Sendable {
         var list: KeelsonV1.SnapshotList = try Snapshotter(self, source).respond(
             to: request.map { .init($0) })
         list.retention = settings.retentionText
-        list.now = Self.now
+        list.now = list.now ?? Self.now
+        list.savesVolumes = true
         return list.json
     }
 
-    /// Nil without a describer. Blocks.
+    /// Nil for a store without a cluster. Blocks.
     func describe(at seconds: Int64, since: Int64?) throws -> BackupRecord? {
-        guard let describer = cluster.withLock({ $0.describer }) else { return nil }
+        try ask { try await $0.describe(seconds, since) }
+    }
+
+    /// Blocks.
+    func askVolumes() throws { try ask { try await $0.askVolumes() } }
+
+    private func ask<Value: Sendable>(_ work: @escaping @Sendable (Contents) async throws -> Value)
+        throws -> Value?
+    {
+        guard let contents = cluster.withLock({ $0.contents }) else { return nil }
         return try EventLoops.shared().makeFutureWithTask {
-            try await withThrowingTaskGroup(of: BackupRecord.self) { group in
-                group.addTask { try await describer(seconds, since) }
+            try await withThrowingTaskGroup(of: Value.self) { group in
+                group.addTask { try await work(contents) }
                 group.addTask {
                     for _ in 0..<1_500 where !self.isStopping {
                         try await Task.sleep(for: .milliseconds(200))

@@ -39,7 +39,7 @@ package actor BackupSupervisor {
     private let log: Logger
     /// This server's flags, as a recovery file has them.
     private let flags: RecoveryFile
-    private var describer: BackupService.Describer?
+    private var contents: BackupService.Contents?
     private var seed: PolicySeed
     private var isPlanted: Bool = false
     private var isStopped: Bool = false
@@ -80,8 +80,8 @@ package actor BackupSupervisor {
     }
 
     /// Runs until the task is cancelled.
-    package func run(describer: BackupService.Describer? = nil) async {
-        self.describer = describer
+    package func run(contents: BackupService.Contents? = nil) async {
+        self.contents = contents
         await withDiscardingTaskGroup { group in
             group.addTask { await self.runDrills() }
             repeat {
@@ -203,8 +203,8 @@ package actor BackupSupervisor {
         }
         let lineage = ClusterLineage(
             try await store.document(ClusterLineage.key, isLocal: true).value)
-        service.cluster.withLock { [describer] in
-            $0.describer = describer
+        service.cluster.withLock { [contents] in
+            $0.contents = contents
             $0.ancestors = lineage.ancestors.compactMap(\.cluster)
         }
         await stopService()

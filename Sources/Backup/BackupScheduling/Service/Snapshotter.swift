@@ -14,6 +14,8 @@ internal import Synchronization
 /// location only the leader does, for the whole cluster.
 final class Snapshotter {
     private static let pollMilliseconds: Int64 = 200
+    /// A file that is stuck must not delay every scheduled backup.
+    private static let fileWaitMilliseconds: Int64 = 10_000
     private static let silenceMilliseconds: Int64 = 7 * 86_400_000
 
     private let service: BackupService
@@ -28,8 +30,10 @@ final class Snapshotter {
     private var isIdle: Bool = false
     private var audit: LocationAudit = LocationAudit()
     private var retry: ContinuousClock.Instant = .now
-    /// Since when the run that is due has been waiting for its volumes.
-    private var waitingSince: ContinuousClock.Instant?
+    /// The run that is due, while it waits for its volumes.
+    private var scheduled: BackupRun? {
+        didSet { service.report.withLock { $0.awaitsVolumes = scheduled != nil } }
+    }
 
     init(_ service: BackupService, _ source: any ChangeSource) {
         self.service = service
@@ -59,8 +63,7 @@ final class Snapshotter {
             if !isActive { (report.problems, report.findings) = ([:], []) }
         }
         guard isActive else {
-            (due, failures, retry) = (nil, 0, .now)
-            noteWaiting(false)
+            (due, failures, retry, scheduled) = (nil, 0, .now, nil)
             return
         }
         // Without a leader, this member's data may be stale.
@@ -88,45 +91,69 @@ final class Snapshotter {
         note(own)
         review(own, cluster, store)
         if try isDue(own, wanted, store) {
-            // As in `backup now`, the volumes go first, because the record names the backups that exist by then.
-            let late: [String] = wanted == nil && !own.isEmpty ? pendingClaims() : []
-            let waited: Duration = .now - (waitingSince ?? .now)
-            if !late.isEmpty, waited < .milliseconds(service.schedule.volumeWait(at: now)) {
-                noteWaiting(true)
-                retry = .now + min(max(waited / 10, .milliseconds(500)), .seconds(30))
+            // The archive's base, and the first snapshot under a new key, do not wait for volumes.
+            let isRegular: Bool = wanted == nil && !own.isEmpty && now >= due ?? .min
+            let wait: Int64 = service.schedule.volumeWait(at: now)
+            // A run goes on after a failure, unless its volumes have become too old meanwhile.
+            if failures > 0, now - (scheduled?.sinceMilliseconds ?? now) > wait { scheduled = nil }
+            var run: BackupRun =
+                scheduled ?? BackupRun(purpose: .scheduled, savesVolumes: isRegular)
+            run.volumeWaitMilliseconds = wanted == nil ? wait : 0
+            run.fileWaitMilliseconds = min(run.volumeWaitMilliseconds, Self.fileWaitMilliseconds)
+            defer { scheduled = run.savesVolumes ? run : nil }
+            guard let name = try advance(&run, cluster, store).snapshot else {
+                let waited: Int64 = now - (run.sinceMilliseconds ?? now)
+                retry = .now + .milliseconds(min(max(waited / 10, 500), 30_000))
                 return
-            }
-            let name: SnapshotName = try take(cluster, store)
-            do {
-                try record(name, .scheduled, since: nil, late: late, in: store)
-            } catch {
-                // The snapshot restores all the same, and is listed as unknown.
-                service.log.warning(
-                    "failed to record what a backup holds",
-                    metadata: ["name": "\(name.text)", "reason": "\(error)"])
             }
             own = own.filter { $0 != name } + [name]
             note(own)
             prune(own, cluster, store)
             review(own, cluster, store)
         }
-        noteWaiting(false)
+        scheduled = nil
         service.wantedRevision.withLock { if $0 == wanted { $0 = nil } }
         failures = 0
         service.succeeded(.snapshot)
     }
 
-    /// The UIDs of the claims whose backup for the run that is due is under way.
-    private func pendingClaims() -> [String] {
-        guard let due, due <= BackupService.now else { return [] }
-        // The objects are saved even if the volumes cannot be listed.
-        let record: BackupRecord? = try? service.describe(at: BackupService.now / 1_000, since: due)
-        return (record?.claims ?? []).filter(\.isPending).map(\.uid)
-    }
-
-    private func noteWaiting(_ isWaiting: Bool) {
-        waitingSince = isWaiting ? waitingSince ?? .now : nil
-        service.report.withLock { $0.awaitsVolumes = isWaiting }
+    /// Takes the steps of a run until it has to wait. Every backup is made here.
+    /// - Returns: its snapshot, or else what it waits for.
+    private func advance(_ run: inout BackupRun, _ cluster: String, _ store: any BackupStore) throws
+        -> (snapshot: SnapshotName?, pending: [String])
+    {
+        // Nobody waits for a scheduled backup, and its objects are saved whatever else fails.
+        func attempt<Value>(_ purpose: BackupRecord.Purpose, _ work: () throws -> Value?) throws
+            -> Value?
+        {
+            do {
+                return try work()
+            } catch  where purpose == .scheduled {
+                service.log.warning(
+                    "failed to back up or record the volumes", metadata: ["reason": "\(error)"])
+                return nil
+            }
+        }
+        while true {
+            let (now, current): (Int64, BackupRun) = (BackupService.now, run)
+            let step: BackupRun.Step = try current.next(nowMilliseconds: now) {
+                try attempt(current.purpose) {
+                    try service.describe(at: now / 1_000, since: current.sinceMilliseconds)
+                }
+            }
+            switch step {
+            case .askVolumes:
+                run.sinceMilliseconds = now
+                try attempt(current.purpose, service.askVolumes)
+            case .wait(let pending): return (nil, pending)
+            case .save:
+                if current.name != nil { try source.catchUp() }
+                let snapshot: SnapshotName = try take(cluster, store)
+                // Without its record the snapshot restores all the same, and is listed as unknown.
+                try attempt(current.purpose) { try record(snapshot, of: current, in: store) }
+                return (snapshot, [])
+            }
+        }
     }
 
     /// Answers `keelson backup now`, `list` and `prune`. Any member may, also one that takes no scheduled snapshots.
@@ -145,6 +172,17 @@ final class Snapshotter {
                 at: BackupService.now / 1_000, since: request.since)
             return KeelsonV1.SnapshotList(items: [KeelsonV1.Snapshot(record: record)])
         }
+        if request.savesVolumes, let since = request.since {
+            // While it only waits, it needs neither the lock nor a listing of the location.
+            let run = BackupRun(purpose: .named, savesVolumes: true, sinceMilliseconds: since)
+            let now: Int64 = BackupService.now
+            if case .wait(let pending) = try run.next(
+                nowMilliseconds: now,
+                contents: { try service.describe(at: now / 1_000, since: since) })
+            {
+                return KeelsonV1.SnapshotList(now: since, pending: pending)
+            }
+        }
         return try service.snapshotting.withLock { _ in
             let catalog: Catalog = try open()
             guard request.prune.isAbsent else {
@@ -158,14 +196,14 @@ final class Snapshotter {
             guard !catalog.has(name) else {
                 throw BackupError(description: "a backup named \(name) exists already")
             }
-            try source.catchUp()
-            let snapshot: SnapshotName = try take(cluster, store)
-            try record(
-                snapshot, request.purpose.flatMap(BackupRecord.Purpose.init) ?? .named,
-                since: request.since, in: store)
-            try store.save(
-                NamedBackup(
-                    name, of: snapshot, expirySeconds: snapshot.milliseconds / 1_000 + seconds))
+            var run = BackupRun(
+                purpose: request.purpose.flatMap(BackupRecord.Purpose.init) ?? .named,
+                name: (name, seconds), savesVolumes: request.savesVolumes,
+                sinceMilliseconds: request.since)
+            let (taken, pending): (SnapshotName?, [String]) = try advance(&run, cluster, store)
+            guard let snapshot = taken else {
+                return KeelsonV1.SnapshotList(now: run.sinceMilliseconds, pending: pending)
+            }
             // Another member's retention may have come in between.
             guard try store.size(of: snapshot.text) != nil else {
                 throw BackupError(
@@ -175,22 +213,15 @@ final class Snapshotter {
         }
     }
 
-    private func record(
-        _ snapshot: SnapshotName, _ purpose: BackupRecord.Purpose, since: Int64?,
-        late: [String] = [], in store: any BackupStore
-    ) throws {
-        guard var record = try service.describe(at: snapshot.milliseconds / 1_000, since: since)
-        else { return }
-        for index in record.claims.indices where late.contains(record.claims[index].uid) {
-            record.claims[index].missing = "its backup of this run did not finish in time"
-        }
-        record.version = BackupRecord.currentVersion
-        record.purpose = purpose.rawValue
-        record.time = ArchiveTime.text(snapshot.milliseconds)
-        record.revision = snapshot.revision.rawValue
-        record.cluster = snapshot.cluster
-        record.parent = service.cluster.withLock { $0.ancestors.first }
-        try store.save(record, of: snapshot, keys: service.keys)
+    private func record(_ snapshot: SnapshotName, of run: BackupRun, in store: any BackupStore)
+        throws
+    {
+        var contents: BackupRecord? = try service.describe(
+            at: snapshot.milliseconds / 1_000, since: run.sinceMilliseconds)
+        contents?.parent = service.cluster.withLock { $0.ancestors.first }
+        contents?.since = run.sinceMilliseconds
+        try BackupRecords(store, keys: service.keys).add(
+            snapshot, contents, purpose: run.purpose, name: run.name)
     }
 
     private func review(_ own: [SnapshotName], _ cluster: String, _ store: any BackupStore) {
@@ -288,11 +319,11 @@ final class Snapshotter {
         where ancestors.contains(timeline.cluster)
             && now - timeline.newestMilliseconds > Self.silenceMilliseconds
         {
-            try RetentionPlan(
-                own + timeline.snapshots.reversed().map(BackupFolder.Entry.init),
-                segments: timeline.segments,
-                service.settings.retention, names: try store.namedBackups(), nowSeconds: now / 1_000
-            ).perform(in: store)
+            let records = BackupRecords(store)
+            try records.perform(
+                records.plan(
+                    own + timeline.snapshots.reversed().map(BackupFolder.Entry.init),
+                    segments: timeline.segments, service.settings.retention))
         }
     }
 
@@ -308,12 +339,12 @@ final class Snapshotter {
                 : try store.scheduledSnapshots().filter {
                     $0.cluster == cluster && !isOwn($0, cluster)
                 }.map(\.revision).min()
-            try RetentionPlan(
-                entries,
-                segments: try store.segments(of: cluster).filter { $0.last <= needed ?? $0.last },
-                settings.retention, names: try store.namedBackups(),
-                nowSeconds: BackupService.now / 1_000
-            ).perform(in: store, orphans: try store.orphanedRecords(of: cluster))
+            let records = BackupRecords(store)
+            let segments: [SegmentName] = try store.segments(of: cluster).filter {
+                $0.last <= needed ?? $0.last
+            }
+            try records.perform(
+                records.plan(entries, segments: segments, settings.retention), tidying: cluster)
             try pruneAncestors(after: entries, store)
             service.succeeded(.retention)
         } catch ArchiveError.deletionDenied(let path) {

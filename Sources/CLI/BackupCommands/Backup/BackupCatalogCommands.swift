@@ -17,7 +17,8 @@ internal import VolumeProtocol
 /// `keelson backup list`.
 struct BackupListCommand: LocationCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the backups, newest first, or show what one holds.",
+        commandName: "list",
+        abstract: "List the backups and what would come back, or show what one holds.",
         discussion:
             "keelson backup list\nkeelson backup list before-upgrade\nkeelson backup list --from s3://bucket/prod"
     )
@@ -42,7 +43,7 @@ struct BackupListCommand: LocationCommand {
         let catalog: Catalog? = try location.catalog(
             keyFile: encryptionKeyFile ?? BackupEnvironment.keyFile)
         if let name {
-            if catalog == nil, name.contains("before-"),
+            if catalog == nil, RestorePoint.mayBeNamed(name),
                 let (record, objects) = try RestorePoints(session).contents(of: name)
             {
                 return try show(record, objects, name)
@@ -84,14 +85,30 @@ struct BackupListCommand: LocationCommand {
                         names: ["RESTORE POINT", "TIME", "OBJECTS", "STATE"],
                         rows: points.map {
                             [
-                                $0.name, $0.record.time, "\($0.objectCount)",
-                                $0.record.state.rawValue,
+                                $0.name, $0.time, "\($0.objectCount)",
+                                $0.state.rawValue,
                             ]
                         }
                     ).lines)
         }
-        let test: String? = catalog == nil ? lastTestRestore(session) : nil
+        let newest: KeelsonV1.Snapshot? = try catalog?.newest()
+        let test: String? =
+            catalog == nil ? lastTestRestore(session) : newest?.record.map(lastTestRestore)
         Standard.say([""] + (remarks + [test]).compactMap { $0.map { PlainText.line($0) } })
+        // A user who may see no namespace still gets the names.
+        let contents: [String]? =
+            catalog == nil
+            ? try? BackupCoverage(session).lines : newest?.contents().map { PlainText.line($0) }
+        guard let contents else { return }
+        Standard.say(
+            ["", "What would come back now:"] + contents.map { $0.isEmpty ? $0 : "  " + $0 })
+    }
+
+    private func lastTestRestore(_ newest: BackupRecord) -> String {
+        newest.drillTime.map {
+            "A test restore from this location passed \(HumanDuration.age($0, nowSeconds: Standard.nowSeconds)) ago."
+        }
+            ?? "The newest backup knows of no test restore. To run one, add --test-restore to keelson backup verify."
     }
 
     /// Nil if the user may not read the policy, or the cluster has none.
@@ -184,7 +201,7 @@ struct BackupPruneCommand: LocationCommand {
 
             keelson backup prune before-upgrade
             keelson backup prune --backup-keep 3 --dry-run
-            """)
+            """, shouldDisplay: false)
     @Argument(help: "Backups that lose their names, so that retention applies to them.") var names:
         [String] = []
     @OptionGroup var retention: RetentionOptions

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import BackupRecorder
+internal import BackupRestore
 internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
@@ -361,7 +362,8 @@ struct BackupUninstallCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "uninstall", abstract: "Remove what `backup install` has applied.",
         discussion:
-            "The backups stay, and their key is saved in the working directory.\n\nkeelson backup uninstall"
+            "The backups stay, and their key is saved in the working directory.\n\nkeelson backup uninstall",
+        shouldDisplay: false
     )
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import BackupCatalog
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import EtcdServer
@@ -7,6 +8,7 @@ internal import HostSystem
 internal import Kinds
 internal import Messages
 internal import ResourceModel
+internal import VolumeProtocol
 
 /// `keelson backup now`.
 struct BackupNowCommand: ClusterCommand {
@@ -14,12 +16,14 @@ struct BackupNowCommand: ClusterCommand {
         commandName: "now",
         abstract: "Back up the cluster's volumes and objects now, under a name.",
         discussion: """
-            Retention does not remove this backup before its time is over. Exits with 1 if the backup of a volume \
+            The schedule runs the same backup, without a name. Retention does not remove this one before its time is over. Exits with 1 if the backup of a volume \
             or an image fails. A volume whose backups are turned off only gets a warning.
 
             keelson backup now before-upgrade --keep-for 90d
             keelson restore -n shop --to before-upgrade
             """)
+    private static let serverTimeout: Duration = .seconds(120)
+
     @Argument(help: "Name of the backup (default: manual- and the time).") var name: String?
     @Option(help: ArgumentHelp("How long to keep it.", valueName: "duration"))
     var keepFor: String = "\(BackupSettings.defaultDays)d"
@@ -52,11 +56,33 @@ struct BackupNowCommand: ClusterCommand {
                 "a backup named \(name) exists already: choose another name, or run keelson backup prune \(name)"
             )
         }
-        // The record names the backups that exist by then, so the volumes and files go first.
-        try backUpVolumes(session)
-        if before.now != nil { try awaitFiles(session) }
-        let taken: KeelsonV1.Snapshot = try take(
-            .init(name: name, keepSeconds: milliseconds / 1_000, since: before.now), session)
+        let report: KeelsonV1.ClaimList = try ClaimVolume.list(session.client, in: nil)
+        warn(of: report, session)
+        var request = KeelsonV1.SnapshotRequest(name: name, keepSeconds: milliseconds / 1_000)
+        if before.savesVolumes {
+            request.savesVolumes = true
+        } else {
+            // A server or recorder of an earlier release saves only the objects.
+            request.since = before.now
+            for claim in report.items where claim.exemption == nil {
+                session.attempt {
+                    let volume = try ClaimVolume(
+                        session.client, name: claim.name, namespace: claim.namespace)
+                    try volume.show(try volume.post("/backup").request, acceptsLater: true)
+                }
+            }
+        }
+        let taken: KeelsonV1.Snapshot = try follow(request, session)
+        for claim in taken.record?.claims ?? [] {
+            let label: String = "persistentvolumeclaim/\(claim.name) in \(claim.namespace)"
+            if claim.hasFailed {
+                session.tell(
+                    PlainText.line("error: cannot back up \(label): \(claim.missing ?? "")"))
+            } else if let backup = claim.backup.flatMap(VolumeBackup.init(name:)) {
+                Standard.say(
+                    PlainText.line("\(label): backed up \(VolumeKeys.size(backup.dataBytes))"))
+            }
+        }
         Standard.say([
             PlainText.line(
                 "Saved backup \(name) (r\(taken.revision)) in \(location). It is kept until \(taken.expires ?? "")."
@@ -78,67 +104,59 @@ struct BackupNowCommand: ClusterCommand {
         }
     }
 
-    /// Servers and nodes send uploaded models and imported images by themselves, soon after they get them.
-    private func awaitFiles(_ session: Session) throws {
-        let deadline: ContinuousClock.Instant = .now + .seconds(600)
+    /// The server takes the next step of the run with each request.
+    private func follow(_ first: KeelsonV1.SnapshotRequest, _ session: Session) throws
+        -> KeelsonV1.Snapshot
+    {
+        var request: KeelsonV1.SnapshotRequest = first
         let line = LiveLine(isSaidOnPipes: true)
         defer { line.end() }
-        while .now < deadline,
-            let file = try session.backups(.init(dryRun: true)).items.first?.record?.files.first(
-                where: \.isPending)
-        {
-            line.show(PlainText.line("waiting for the backup of the " + file.name))
-            Standard.pause(.seconds(1))
+        let start: ContinuousClock.Instant = .now
+        var answered: ContinuousClock.Instant = start
+        while true {
+            do {
+                let response: KeelsonV1.SnapshotList = try session.backups(request)
+                if let taken = response.items.first { return taken }
+                (request.since, answered) = (response.now, .now)
+                let more: Int = response.pending.count - 1
+                line.show(
+                    PlainText.line(
+                        "waiting for the backup of the \(response.pending.first ?? "")"
+                            + (more > 0 ? ", and \(more) more" : "")))
+            } catch let failure as APIFailure where failure.code == 504 {
+                return try awaitSnapshot(named: request.name ?? "", session)
+            } catch  where ClaimVolume.isTransient(error) && .now < answered + Self.serverTimeout {
+                // The nodes go on while a server restarts, which may have been after it had saved the backup.
+                if let taken = try? session.backups(named: request.name ?? "").items.first {
+                    return taken
+                }
+            }
+            Standard.pause(min(max((.now - start) / 10, .milliseconds(100)), .seconds(5)))
         }
     }
 
-    private func take(_ request: KeelsonV1.SnapshotRequest, _ session: Session) throws
-        -> KeelsonV1.Snapshot
+    /// The snapshot of a large store goes on after its request has timed out.
+    private func awaitSnapshot(named name: String, _ session: Session) throws -> KeelsonV1.Snapshot
     {
         var taken: KeelsonV1.Snapshot?
-        do {
-            taken = try session.backups(request).items.first
-        } catch let failure as APIFailure where failure.code == 504 {
-            // The snapshot of a large store goes on after its request has timed out.
-        }
         try Blocking.poll(for: .seconds(1_800), onDelay: Blocking.printDelay) {
-            taken = try taken ?? session.backups().items.first { $0.name == request.name }
+            taken = try session.backups(named: name).items.first { $0.name == name }
             return taken == nil ? "the snapshot is not complete yet" : nil
         }
         return taken ?? .absent
     }
 
-    private func backUpVolumes(_ session: Session) throws {
-        let report: KeelsonV1.ClaimList = try ClaimVolume.list(session.client, in: nil)
+    private func warn(of report: KeelsonV1.ClaimList, _ session: Session) {
         // A recorder's snapshot lacks what the recorder cannot read.
         for problem in report.policy.problems where report.policy[optional: \.remarks] != nil {
             session.tell(PlainText.line("error: " + problem))
         }
-        // All are asked first, so that nodes work at the same time and the data is of nearly one moment.
-        var requests: [(label: String, request: Result<(ClaimVolume, String?), any Error>)] = []
         for claim in report.items {
-            let label: String = "persistentvolumeclaim/\(claim.name) in \(claim.namespace)"
-            if let reason = claim.exemption {
-                Standard.complain(
-                    PlainText.line("Warning: the data of \(label) is not backed up: \(reason)"))
-                continue
-            }
-            let request: Result<(ClaimVolume, String?), any Error> = Result {
-                let volume = try ClaimVolume(session, name: claim.name, namespace: claim.namespace)
-                return (volume, try volume.post("/backup").request)
-            }
-            requests.append((label, request))
-        }
-        for (label, request) in requests {
-            do {
-                let (volume, id): (ClaimVolume, String?) = try request.get()
-                try volume.follow(id, acceptsLater: true)
-            } catch {
-                session.tell(
-                    PlainText.line(
-                        "error: cannot back up \(label): "
-                            + session.describe(error).trimmingPrefix("error: ")))
-            }
+            guard let reason = claim.exemption else { continue }
+            Standard.complain(
+                PlainText.line(
+                    "Warning: the data of persistentvolumeclaim/\(claim.name) in \(claim.namespace) is not backed up: \(reason)"
+                ))
         }
     }
 }

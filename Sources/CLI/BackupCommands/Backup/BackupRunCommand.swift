@@ -29,7 +29,7 @@ struct BackupRunCommand: ClusterCommand {
 
             keelson backup run --to s3://bucket/prod --encryption-key-file backup.key
             keelson backup run --to backups --once -n shop
-            """)
+            """, shouldDisplay: false)
     @Option(
         help: ArgumentHelp(
             "Where backups go: a directory, or an s3://, gs://, azblob:// or sftp:// URL.",

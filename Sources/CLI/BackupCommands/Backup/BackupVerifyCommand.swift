@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupRestore
 internal import BackupScheduling
 internal import ClusterAccess
 internal import CommandSupport
@@ -19,7 +20,7 @@ struct BackupVerifyCommand: LocationCommand {
         abstract: "Read every snapshot, segment and volume backup, and name what is damaged.",
         discussion: """
             It needs your copy of the key, as a restore after the loss of the cluster would. Settings of the bucket \
-            that this shell lacks come from the cluster. A recovery file has both, and needs no cluster. A damaged file of a volume is marked, so that the next backup replaces it. \
+            that this shell lacks come from the cluster. A recovery file has both, and needs no cluster. It writes nothing to the location, unless you give --repair. \
             Exits with 1 if anything is damaged or missing.
 
             keelson backup verify
@@ -34,8 +35,16 @@ struct BackupVerifyCommand: LocationCommand {
             "Take the location, its credentials and the key from this file.", valueName: "file"),
         completion: .file())
     var recoveryFile: String?
-    @Flag(help: "Also restore the newest backup into a scratch directory, and start a store on it.")
+    @Flag(
+        help:
+            "Also restore the newest backup: start a store on it, and read every file of its volumes."
+    )
     var testRestore: Bool = false
+    @Flag(
+        help:
+            "Mark the damaged files of volumes, models and images, so that the next backup replaces them."
+    )
+    var repair: Bool = false
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     mutating func validate() throws {
@@ -68,10 +77,31 @@ struct BackupVerifyCommand: LocationCommand {
             verifyRestorePoints(session)
         }
         do {
-            try SnapshotVerifyCommand.parse(ancestors.map { "--ancestor=" + $0 } + flags).run()
-            if testRestore { try SnapshotDrillCommand.parse(flags).run() }
+            try SnapshotVerifyCommand.parse(
+                ancestors.map { "--ancestor=" + $0 } + (repair ? [] : ["--read-only"]) + flags
+            ).run()
+            guard testRestore else { return }
+            let result: String = access.scratch + "/result"
+            defer { if own != nil { note(result, of: place, session) } }
+            try SnapshotDrillCommand.parse(["--whole", "--result-file=" + result] + flags).run()
         } catch is ExitCode {
             throw CommandFailure.told
+        }
+    }
+
+    /// Tells the cluster of a test restore that has passed, for `backup list`. A recorder has no policy to tell.
+    private func note(_ file: String, of location: String, _ session: Session) {
+        var result = BackupV1alpha1.DrillResult(
+            HostFiles.text(file).flatMap { try? JSON(parsing: $0) } ?? .null)
+        // A failure may be this machine's, and is no problem of the cluster.
+        guard result.passed else { return }
+        (result.time, result.location) = (Timestamp.text(seconds: Standard.nowSeconds), location)
+        do {
+            try session.client.callIfFound(
+                "PATCH", BackupPolicy.path + "/status", ["status": ["lastDrill": result.json]])
+        } catch {
+            Standard.complain(
+                "Warning: the cluster has not noted the test restore: " + session.describe(error))
         }
     }
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import BackupArchive
 internal import BackupCatalog
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import Messages

@@ -1,6 +1,7 @@
 internal import BackupArchive
 internal import BackupCatalog
 internal import BackupRecorder
+internal import BackupRestore
 internal import BackupVolumes
 internal import CommandSupport
 internal import Encryption
@@ -30,7 +31,7 @@ enum RecordingReport {
             throw CommandFailure(
                 "\(location) has no recording and no backups: see keelson backup run")
         }
-        newest.record = try store.record(of: snapshot, keys: keys)
+        newest.record = try BackupRecords(store, keys: keys).record(of: snapshot)
         if asJSON {
             let document: JSON = [
                 "items": [newest.json], "problems": .array(newest.gaps.map(JSON.string)),

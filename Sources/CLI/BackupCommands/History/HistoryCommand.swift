@@ -86,25 +86,15 @@ package struct HistoryCommand: ClusterCommand {
         selection.namespace =
             items.lazy.compactMap { $0.object[optional: \.metadata.namespace] }.first
         selection.includesOwned = query.contains { $0.name == "name" && !$0.value.isEmpty }
-        try session.perform { [selection] in
-            var engine: RestoreEngine = RestoreEngine(
-                APIDestination(ObjectList(history: items), selection, api: session))
-            let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none)
-            guard dryRun == .none, plan.contains(where: \.writes) else {
-                for record in plan { session.show(record, isDryRun: dryRun != .none) }
-                return Standard.say(plan.summary(isDryRun: dryRun != .none))
-            }
-            let findings: [RestoreEngine.Finding] = try await engine.execute { point in
-                let undo: String = try await session.save(
-                    point, beside: nil, keys: try BackupKeys(file: nil), keyFile: nil, cluster)
-                Standard.say("To undo this, run: " + undo)
-            } report: {
-                session.show($0, isDryRun: false)
-            } settle: {
-                Standard.say($0.summary(isDryRun: false))
-            }.findings
-            session.show(findings)
-        }
+        var spec = RestoreSpec(.objects(ObjectList(history: items)))
+        (spec.selection, spec.options.isDryRun) = (selection, dryRun != .none)
+        let console = RestoreConsole(
+            review: { preview in
+                guard dryRun != .none || !preview.changesAnything else { return }
+                for record in preview.records { session.show(record, isDryRun: dryRun != .none) }
+                Standard.say(preview.records.summary(isDryRun: dryRun != .none))
+            }, show: RestoreProgress(.objects, session, cluster).show)
+        try session.restore(spec, console)
     }
 
     /// The parameters that name the objects.

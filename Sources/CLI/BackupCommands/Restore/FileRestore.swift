@@ -1,6 +1,8 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupCatalog
 internal import BackupPlan
+internal import BackupRestore
 internal import BackupSource
 internal import BackupVolumes
 internal import ClusterAccess
@@ -20,17 +22,20 @@ internal import VolumeProtocol
 struct FileOptions: ParsableArguments {
     @Flag(help: "List the files of a claim's backup, and change nothing.") var listFiles: Bool =
         false
-    @Option(help: "Only this file or directory, from the root of the volume.") var path: String?
+    @Option(help: "Restore only this file or directory, from the root of the volume.") var path:
+        String?
     @Option(
         help: ArgumentHelp(
-            "Write the files into this directory of your machine.", valueName: "dir"),
+            "Write the files into this directory of your machine, not into the claim.",
+            valueName: "dir"),
         completion: .directory)
     var toDirectory: String?
 
+    var goesIntoClaim: Bool { !listFiles && toDirectory == nil }
     var areGiven: Bool { listFiles || path != nil || toDirectory != nil }
 }
 
-/// `keelson restore` for the files of one claim. It reads the location, and changes nothing in the cluster.
+/// `keelson restore` for the files of one claim. To list or fetch them it reads the location itself.
 struct FileRestore {
     let command: RestoreCommand
     let session: Session
@@ -42,6 +47,7 @@ struct FileRestore {
             throw CommandFailure("--path may not contain \"..\"")
         }
         let path: String = parts.joined(separator: "/")
+        if command.files.goesIntoClaim { return try restore(path, into: claim) }
         let target: String? = try command.files.toDirectory.map {
             try self.target(parts.last ?? claim.name, in: $0)
         }
@@ -68,6 +74,31 @@ struct FileRestore {
         }
     }
 
+    private func restore(_ path: String, into claim: ObjectName) throws {
+        guard !path.isEmpty else {
+            throw CommandFailure("--path names no file: for the whole volume, leave it out")
+        }
+        guard command.backup.flags.isEmpty else {
+            throw CommandFailure(
+                "a file goes into its claim only from the cluster's own backups. With --from, give --to-directory, and copy it with keelson cp"
+            )
+        }
+        let named: KeelsonV1.Snapshot? = try command.namedBackup(session)
+        var spec = RestoreSpec(.claim(claim, try command.moment(named), path: path))
+        (spec.named, spec.options, spec.overwritesVolumes) = (
+            named, command.options, command.overwriteVolumes
+        )
+        spec.timeout = try ShortDuration.parse(command.timeout, flag: "timeout")
+        // Adding a file that does not exist loses nothing.
+        spec.options.asks = spec.options.asks && command.overwriteVolumes
+        if command.overwriteVolumes { spec.workloadKinds = RestoreCommand.workloadKinds }
+        guard !spec.options.asks || spec.options.isDryRun || StandardStream.input.isTerminal else {
+            throw CommandFailure(
+                "cannot ask for confirmation: give --yes, or --dry-run to see the plan")
+        }
+        try session.restoreClaim(spec, command.cluster)
+    }
+
     private func claimName() throws -> ObjectName {
         let words: [String] =
             command.objects.count == 1 ? BytePath(command.objects[0]).segments : []
@@ -75,19 +106,19 @@ struct FileRestore {
             ["pvc", "persistentvolumeclaim", "persistentvolumeclaims"].contains(
                 words[0].lowercased())
         else { throw CommandFailure("files are restored from one claim: name it as pvc/NAME") }
-        guard command.files.listFiles == (command.files.toDirectory == nil) else {
-            throw CommandFailure(
-                "give either --list-files or --to-directory. To put a file back into the claim, copy it with keelson cp afterwards"
-            )
+        guard !command.files.listFiles || command.files.toDirectory == nil else {
+            throw CommandFailure("give either --list-files or --to-directory")
         }
         let changesObjects: Bool =
-            command.all || command.prune || command.overwriteVolumes || command.suspendSync
+            command.all || command.prune || command.suspendSync
+            || (command.overwriteVolumes && !command.files.goesIntoClaim)
             || (command.undo ?? command.toNamespace ?? command.selector ?? command.output) != nil
             || !(command.includeResources + command.excludeResources + command.mapStorageClass)
                 .isEmpty
         guard !changesObjects else {
             throw CommandFailure(
-                "--list-files and --to-directory cannot be combined with the flags for objects")
+                "--list-files, --path and --to-directory cannot be combined with the flags for objects"
+            )
         }
         return ObjectName(kind: ObjectName.claims, namespace: session.namespace, name: words[1])
     }
@@ -110,14 +141,15 @@ struct FileRestore {
         let place: String = try own.map(LocationAccess.location) ?? options.from ?? ""
         let keys: BackupKeys = try BackupKeys(file: options.encryptionKeyFile).adding(
             own == nil ? BackupKeys() : try access.useSettings(of: session))
-        let named: KeelsonV1.Snapshot? = try command.namedBackup(session)
+        var named: KeelsonV1.Snapshot? = try command.namedBackup(session)
+        if let listed = named {
+            named?.record = try BackupRecords(openBackupStore(place), keys: keys).record(of: listed)
+        }
         func open(at moment: Moment?) throws -> OpenedBackup {
             try options.open(
                 place, cluster: named?.cluster ?? own?.items.first?.cluster, keys: keys, at: moment)
         }
-        let moment: Moment? = try (named.map { "r\($0.revision)" } ?? command.to).map {
-            try HistoryRequests.moment($0, flag: "to")
-        }
+        let moment: Moment? = try command.moment(named)
         var opened: OpenedBackup = try open(at: nil)
         var milliseconds: Int64?
         if case .time(let time)? = moment { milliseconds = time }
@@ -132,24 +164,16 @@ struct FileRestore {
                         ? ". If it was deleted, give --to with a moment before that"
                         : " at that moment"))
         }
-        var exact: VolumeBackup?
-        if let snapshot = named.flatMap({ SnapshotName($0.file) }),
-            let record = try openBackupStore(place).record(of: snapshot, keys: keys)
-        {
-            exact = record.claims.first { $0.uid == identity.uid && $0.missing == nil }?.backup
-                .flatMap(VolumeBackup.init(name:))
-            guard exact != nil else {
-                throw CommandFailure("the backup \(command.to ?? "") has no data of that claim")
-            }
-        }
-        let seconds: Int64? =
-            exact?.seconds
-            ?? moment.map { _ in (milliseconds ?? opened.state.milliseconds) / 1_000 }
+        let goal = DataGoal(
+            seconds: moment.map { _ in (milliseconds ?? opened.state.milliseconds) / 1_000 },
+            named: named)
         let location: String = isBucketLocation(place) ? place : URL(filePath: place).path
-        guard
-            let saved = try await SavedVolumes(beside: opened.objects, in: location, keys: keys)
-                .find(identity, atOrBefore: seconds),
-            exact == nil || exact?.name == saved.backup.name
+        let found: SavedVolume? = try await SavedVolumes(
+            beside: opened.objects, in: location, keys: keys
+        )
+        .find(identity, atOrBefore: goal.seconds(of: identity))
+        guard try ClaimHistory.chooseBackup(for: identity, goal, found: found?.origin) != nil,
+            let saved = found
         else {
             throw CommandFailure(
                 "claim \(session.namespace)/\(claim.name) has no backup of that moment: see keelson volume list \(claim.name) -n \(session.namespace)"

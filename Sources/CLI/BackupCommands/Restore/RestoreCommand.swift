@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import BackupCatalog
 internal import BackupPlan
-internal import BackupRecorder
 internal import BackupRestore
 internal import BackupSource
 internal import ClusterAccess
@@ -20,19 +19,23 @@ package struct RestoreCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "restore", abstract: "Restore objects and their volumes to an earlier moment.",
         discussion: """
-            Name objects, or give --namespace or --all. \
-            The cluster reads its own history and backups. The command shows the plan, asks, \
-            saves a restore point, prints the command that undoes the run, restores, waits until \
-            the workloads are ready, and reads the result back. \
-            An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
-            a revision such as r4711, or the name of a backup. A name gives that backup's data, or fails. The backup of a ManifestSet's failed commit, given alone, takes back that commit and its data. With --from, the objects come from a recording or an etcd \
-            snapshot, and go through the API of any Kubernetes cluster, with the volumes that the location has.
-
-            keelson restore -n shop --to 10m
-            keelson restore configmap/settings --to r4710 --yes
-            keelson restore pvc/uploads --to 2h --path photos/cat.jpg --to-directory .
-            keelson restore -n shop --from s3://bucket/prod --to 10m
+            Name objects, or give --namespace or --all. The command shows the plan, asks, saves a restore point, \
+            prints the command that undoes the run, restores, waits until the workloads are ready, and reads the \
+            result back. An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
+            a revision such as r4711, or the name of a backup. A name gives that backup's data, or fails. The backup \
+            of a ManifestSet's failed commit, given alone, takes back that commit and its data. With --from, the objects \
+            come from a location or an etcd snapshot, and go through the API of any Kubernetes cluster.
+              keelson restore -n shop --to 10m
+              keelson restore pvc/data --to before-upgrade --overwrite-volumes
+              keelson restore pvc/uploads --to 2h --list-files
+              keelson restore pvc/uploads --to 2h --path photos/cat.jpg
+              keelson restore -n shop --from s3://bucket/prod --to 10m
             """)
+    static let workloadKinds: Set<String> = [
+        "deployments.apps", "statefulsets.apps", "daemonsets.apps",
+        "modeldeployments.models.keelson.dev",
+    ]
+
     @Argument(help: "Objects, as TYPE/NAME.", completion: Completion.resources(behind: 1))
     var objects: [String] = []
     @Option(
@@ -105,7 +108,7 @@ package struct RestoreCommand: ClusterCommand {
         _ session: Session, resuming resumed: String? = nil,
         beforeWriting: @escaping @Sendable () async throws -> Void
     ) throws {
-        if let to, undo == nil, backup.from == nil, to.contains("before-"),
+        if let to, undo == nil, backup.from == nil, RestorePoint.mayBeNamed(to),
             let file = try RestorePoints(session).file(named: to)
         {
             guard !all, !session.namespaceIsGiven, objects.isEmpty else {
@@ -117,150 +120,114 @@ package struct RestoreCommand: ClusterCommand {
             (command.undo, command.to) = (file, nil)
             return try command.run(session)
         }
-        let waitTimeout: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
+        let spec: RestoreSpec = try spec(session)
+        let progress = RestoreProgress(output == nil ? .summary : .quiet, session, cluster)
+        defer { progress.end() }
+        progress.keyFile = backup.encryptionKeyFile
+        if resumed != nil { progress.undoSuffix = " --suspend-sync" }
+        var document: JSON = .emptyObject
+        var sets: [String] = []
+        var console = RestoreConsole(
+            review: { preview in
+                sets = try review(preview, spec, session)
+                progress.total = preview.records.count
+                document["revision"] = preview.state.map { .integer($0.revision.rawValue) }
+                document["time"] = preview.state.map { .string($0.time) }
+            }, show: progress.show)
+        console.confirm = RestoreProgress.confirm
+        console.prepare = {
+            for name in sets {
+                try session.suspendManifestSet(name)
+                guard name != resumed else { continue }
+                say(
+                    "manifestset/\(name) suspended. Correct its source, and then run: keelson sync resume \(name)"
+                )
+            }
+            try await beforeWriting()
+        }
+        let result: RestoreMachine = try session.restore(spec, console)
+        guard let written = result.written else { return try finish(result.plan, document) }
+        if result.findings.isEmpty, session.failureCount == 0 {
+            say("Verified: the objects were read back, and are as the plan says.")
+        }
+        document["undo"] = progress.undoCommand.map(JSON.string)
+        document["differences"] = .array(result.findings.map(\.json))
+        try finish(written, document)
+    }
+
+    private func spec(_ session: Session) throws -> RestoreSpec {
+        let limit: Duration? = try ShortDuration.parse(timeout, flag: "timeout")
         let selection: RestoreSelection = try selection(session)
         var backup: BackupSourceOptions = backup
         var named: KeelsonV1.Snapshot? = try namedBackup(session)
         if backup.from != nil, let named { backup.fromCluster = named.cluster }
-        let moment: Moment? = try (named.map { "r\($0.revision)" } ?? to).map {
+        let moment: Moment? = try moment(named)
+        var spec: RestoreSpec
+        if let opened = try backup.open(at: moment, file: undo) {
+            if let from = backup.from, let listed = named {
+                named?.record = try BackupRecords(openBackupStore(from), keys: opened.keys).record(
+                    of: listed)
+            }
+            let saved = SavedState(
+                opened.objects, at: opened.state, keys: opened.keys,
+                location: opened.timeline == nil ? nil : backup.from,
+                newSinceSeconds: opened.newSinceSeconds)
+            spec = RestoreSpec(
+                undo.map { .restorePoint(saved, path: $0) } ?? .backup(saved, moment))
+            spec.keys = opened.keys
+        } else if let moment {
+            spec = RestoreSpec(.history(moment))
+        } else {
+            throw CommandFailure("give --to with a moment, or --from with a backup")
+        }
+        (spec.selection, spec.options, spec.named, spec.toNamespace) = (
+            selection, options, named, toNamespace
+        )
+        (spec.prunes, spec.overwritesVolumes, spec.workloadKinds) = (
+            prune, overwriteVolumes, Self.workloadKinds
+        )
+        (spec.timeout, spec.image, spec.isQuiet) = (limit, image, output != nil)
+        return spec
+    }
+
+    func moment(_ named: KeelsonV1.Snapshot?) throws -> Moment? {
+        try (named.map { "r\($0.revision)" } ?? to).map {
             try HistoryRequests.moment($0, flag: "to")
-        }
-        let opened: OpenedBackup? = try backup.open(at: moment, file: undo)
-        if let from = backup.from, let opened,
-            let snapshot = named.flatMap({ SnapshotName($0.file) })
-        {
-            named?.record = try openBackupStore(from).record(of: snapshot, keys: opened.keys)
-        }
-        try session.perform { [named] in
-            let source: Source = try await source(
-                opened, at: moment, named: named, selection, session)
-            (source.destination as? APIDestination)?.webhookTimeout = waitTimeout
-            try await restore(
-                source, selection, opened, waitTimeout, session, resumed, beforeWriting)
         }
     }
 
-    private func restore(
-        _ source: Source, _ selection: RestoreSelection, _ opened: OpenedBackup?,
-        _ waitTimeout: Duration?, _ session: Session, _ resumed: String?,
-        _ beforeWriting: () async throws -> Void
-    ) async throws {
-        let destination: VolumeDestination = VolumeDestination(source.volumes, session)
-        (destination.objects, destination.isExact, destination.isQuiet) = (
-            source.destination, true, output != nil
-        )
-        destination.allowsDataLoss = allowDataLoss
-        var engine: RestoreEngine = RestoreEngine(destination, pruning: source.pruning)
-        (engine.allowsDataLoss, engine.awaitsVolumes) = (allowDataLoss, !noWait)
-        let plan: [RestoreRecord] = try await engine.plan(validatesAll: dryRun != .none || !yes)
-        if let refusal = source.claims?.refusal {
-            throw CommandFailure(PlainText.line("nothing was changed: \(refusal)"))
-        }
-        if undo == nil { try requireObjects(in: plan, selection, at: source.state.time) }
-        var document: JSON = [
-            "revision": .integer(source.state.revision.rawValue),
-            "time": .string(source.state.time),
-        ]
-        say(
-            "Restoring to \(undo == nil ? "r\(source.state.revision)" : "the restore point") of \(source.state.time):"
-        )
-        show(plan, session)
-        if opened != nil || source.claims != nil, undo == nil,
-            plan.allSatisfy({ $0.volume == nil }), source.claims?.expectsBackups != true
-        {
-            say("Only objects are restored: the backup has no volume contents for them.")
-        }
-        source.remarks.forEach(say)
+    var options: RestoreMachine.Options {
+        var options = RestoreMachine.Options()
+        (options.isDryRun, options.asks) = (dryRun != .none, !yes)
+        (options.allowsDataLoss, options.waits) = (allowDataLoss, !noWait)
+        return options
+    }
+
+    /// Shows the plan.
+    /// - Returns: the ManifestSets to suspend.
+    private func review(_ preview: RestoreConsole.Preview, _ spec: RestoreSpec, _ session: Session)
+        throws
+        -> [String]
+    {
+        let time: String = preview.state?.time ?? ""
+        if undo == nil { try requireObjects(in: preview.records, spec.selection, at: time) }
+        let title: String =
+            undo == nil ? "r\(preview.state?.revision ?? .zero)" : "the restore point"
+        say("Restoring to \(title) of \(time):")
+        show(preview.records, session)
+        preview.remarks.forEach(say)
         let sets = try SyncedObjects(
-            undoing: plan, from: opened == nil ? source.state.revision : nil, session)
+            undoing: preview.records,
+            from: undo == nil && backup.from == nil ? preview.state?.revision : nil,
+            session)
         for warning in sets.warnings(isSuspending: suspendSync) {
             Standard.complain(PlainText.line("Warning: " + warning))
         }
-        guard dryRun == .none else { return try finish(plan, document) }
-
-        defer {
-            for (claim, reason) in source.claims?.missing ?? [:] {
-                session.tell(
-                    PlainText.line("error: \(claim): \(reason)")
-                )
-            }
-        }
-        let history: ClusterRestore? = source.destination as? ClusterRestore
-        func wait(for records: [RestoreRecord]) {
-            guard !noWait else { return }
-            let wait: RestoreWait = RestoreWait(
-                session: session, waiting: Waiting(session, timeout: waitTimeout),
-                isQuiet: output != nil)
-            session.attempt { try wait.run(records, volumes: destination.volumes) }
-        }
-        guard plan.contains(where: \.writes) || !destination.volumes.isEmpty else {
-            for warning in plan.compactMap(\.warning)
-            where history != nil || (overwriteVolumes && source.claims == nil) {
-                session.tell(PlainText.line("error: " + warning))
-            }
-            wait(for: plan)
-            return try finish(plan, document)
-        }
-        guard suspendSync || sets.correcting.isEmpty else {
+        guard dryRun != .none || !preview.changesAnything || suspendSync || sets.correcting.isEmpty
+        else {
             throw CommandFailure("nothing was changed")
         }
-        if !yes { try await confirm(plan, &engine) }
-        for name in suspendSync ? sets.names : [] {
-            try session.suspendManifestSet(name)
-            guard name != resumed else { continue }
-            say(
-                "manifestset/\(name) suspended. Correct its source, and then run: keelson sync resume \(name)"
-            )
-        }
-        try await beforeWriting()
-        let line: LiveLine? = output == nil ? LiveLine(isSaidOnPipes: false) : nil
-        var count: Int = 0
-        var interrupt: OverwriteInterrupt?
-        defer { interrupt?.end() }
-        let (done, findings): ([RestoreRecord], [RestoreEngine.Finding]) = try await engine.execute
-        { saved in
-            var point: RestorePoint = saved
-            point.namespace = source.namespace
-            point.revision = try history?.presentRevision()
-            let command: String =
-                try await session.save(
-                    point, beside: opened.flatMap(restorePointLocation),
-                    keys: try opened?.keys ?? BackupKeys(file: nil),
-                    keyFile: backup.encryptionKeyFile,
-                    cluster) + (resumed == nil ? "" : " --suspend-sync")
-            document["undo"] = .string(command)
-            interrupt = OverwriteInterrupt(
-                session,
-                isActive: try destination.volumes.contains(where: \.overwrites)
-                    && session.isKeelson())
-            say("To undo this, run: " + command)
-        } report: { _ in
-            count += 1
-            line?.show("restoring: \(count) of \(plan.count) objects")
-        } settle: { done in
-            interrupt?.watch(destination.volumes)
-            line?.end(done.summary(isDryRun: false))
-            for record in done where record.error != nil { session.show(record, isDryRun: false) }
-            // The plan of --from has said that a backup has no volume contents.
-            for warning in done.compactMap(\.warning) where history != nil {
-                session.tell(PlainText.line("error: " + warning))
-            }
-            wait(for: done)
-        }
-        session.show(findings)
-        if findings.isEmpty, session.failureCount == 0, source.claims?.missing.isEmpty != false {
-            say("Verified: the objects were read back, and are as the plan says.")
-        }
-        document["differences"] = .array(findings.map(\.json))
-        try finish(done, document)
-    }
-
-    /// A restore point has Secrets in the clear, so it goes only where they are encrypted or readable already.
-    private func restorePointLocation(_ opened: OpenedBackup) -> String? {
-        let isSafe: Bool =
-            !opened.keys.isEmpty
-            || RecordingScope.listedResources(in: opened.objects).contains("secrets")
-        return opened.timeline != nil && isSafe ? backup.from : nil
+        return suspendSync ? sets.names : []
     }
 
     private func show(_ plan: [RestoreRecord], _ session: Session) {
@@ -295,19 +262,4 @@ package struct RestoreCommand: ClusterCommand {
         if records.contains(where: { $0.error != nil }) { throw CommandFailure.told }
     }
 
-    /// Plans again after the answer, so that the restore point has what has changed meanwhile.
-    private func confirm(_ plan: [RestoreRecord], _ engine: inout RestoreEngine) async throws {
-        Standard.write("Restore? [y/N] ")
-        guard ["y", "yes"].contains(readLine()?.lowercased()) else {
-            throw CommandFailure("nothing was changed")
-        }
-        func removed(_ records: [RestoreRecord]) -> Set<ObjectName> {
-            Set(records.filter { [.delete, .replace].contains($0.action) }.map(\.name))
-        }
-        guard removed(try await engine.plan(validatesAll: false)).isSubset(of: removed(plan)) else {
-            throw CommandFailure(
-                "nothing was changed: the cluster has changed since the plan. Run the command again"
-            )
-        }
-    }
 }

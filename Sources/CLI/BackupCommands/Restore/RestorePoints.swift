@@ -1,7 +1,9 @@
 internal import BackupArchive
 internal import BackupCatalog
 internal import BackupPlan
+internal import BackupRestore
 internal import BackupSource
+internal import ClusterAccess
 internal import CommandSupport
 internal import Encryption
 internal import Messages
@@ -18,7 +20,8 @@ struct RestorePoints {
     struct Entry {
         let name: String
         let objectCount: Int
-        let record: BackupRecord
+        let time: String
+        let state: BackupRecord.State
     }
 
     /// Each has to be opened to tell its cluster.
@@ -29,7 +32,7 @@ struct RestorePoints {
     init(_ session: Session) { self.session = session }
 
     static func name(of point: SyncV1alpha1.RestorePoint, in set: ManifestSet) -> String {
-        "\(set.name)-before-prune-\(point.number)"
+        RestorePoint.name(ofPrune: point.number, by: set.name)
     }
 
     /// None for a user who may not list them, or in a cluster without the kind.
@@ -48,17 +51,17 @@ struct RestorePoints {
             return Entry(
                 name: RestorePoint.name(ofFile: path),
                 objectCount: point.changed.count + point.created.count,
-                record: record(of: point, .beforeRestore))
+                time: ArchiveTime.text(point.milliseconds),
+                state: record(of: point, .beforeRestore).state)
         }
         let pruned: [Entry] = sets.flatMap { set in
             set.status.restorePoints.map {
-                var record = BackupRecord(purpose: BackupRecord.Purpose.beforePrune.rawValue)
-                record.time = $0.time
-                return Entry(
-                    name: Self.name(of: $0, in: set), objectCount: $0.objects, record: record)
+                Entry(
+                    name: Self.name(of: $0, in: set), objectCount: $0.objects, time: $0.time,
+                    state: .complete)
             }
         }
-        return (local + pruned).sorted { $0.record.time > $1.record.time }
+        return (local + pruned).sorted { $0.time > $1.time }
     }
 
     /// The files that `all` leaves out because it cannot open them, whichever cluster they are of.
@@ -98,29 +101,14 @@ struct RestorePoints {
         return try RestorePoint(opened.objects, path: path)
     }
 
-    /// A point stores only the times of its volume backups, so its record is completed from the location.
     private func record(of point: RestorePoint, _ purpose: BackupRecord.Purpose) -> BackupRecord {
-        var record = BackupRecord(purpose: purpose.rawValue)
-        record.time = ArchiveTime.text(point.milliseconds)
-        record.claims = point.volumes.sorted { $0.key.key < $1.key.key }.map { name, time in
-            var claim = KeelsonV1.RecordedClaim(namespace: name.namespace ?? "", name: name.name)
-            do {
-                let list: KeelsonV1.BackupList = try ClaimVolume(session, name).backups()
-                let seconds: Int64 = SafetyMark.undoSeconds(
-                    ofPoint: Timestamp.seconds(time) ?? 0,
-                    list.safetyMarks.compactMap(SafetyMark.init(name:)))
-                claim.backup = list.items.last { VolumeBackup(name: $0)?.seconds == seconds }
-                if claim.backup == nil { claim.missing = "its backup is no longer in the location" }
-            } catch {
-                claim.missing = session.describe(error)
-            }
-            return claim
+        point.record(purpose, describe: session.describe) {
+            try ClaimVolume(session.client, $0).backups()
         }
-        return record
     }
 
     private func pruned(named name: String) throws -> RestorePoint? {
-        for set in name.contains("-before-prune-") ? sets : [] {
+        for set in RestorePoint.mayBeNamed(name) ? sets : [] {
             guard
                 let saved = set.status.restorePoints.first(where: {
                     Self.name(of: $0, in: set) == name

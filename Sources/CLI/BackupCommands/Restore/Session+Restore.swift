@@ -1,45 +1,28 @@
-internal import APIClient
-internal import BackupArchive
-internal import BackupCatalog
 internal import BackupPlan
-internal import BackupRestore
-internal import ClusterAccess
-internal import CommandSupport
+package import BackupRestore
+package import ClusterAccess
+package import CommandSupport
+internal import Diagnosis
 internal import HostSystem
 internal import Messages
 internal import NIOCore
-internal import Objects
-internal import Primitives
-internal import ResourceModel
+package import ResourceModel
 internal import Transport
-internal import VolumeProtocol
 
-/// The requests block. That holds up nothing: the restore is the command's only task.
-extension Session: RestoreAPI {
-    func discover(isFresh: Bool) throws -> [ServedKind] {
-        if isFresh { directory.forget() }
-        return try directory.all().map {
-            ServedKind(
-                name: $0.printedResource, apiVersion: $0.apiVersion, kind: $0.kind,
-                isNamespaced: $0.isNamespaced, verbs: $0.verbs)
+extension Session: RestoreConnection {
+    package func describe(_ error: any Error) -> String {
+        String(text(error).trimmingPrefix("error: "))
+    }
+
+    package func isBuiltIn(_ kind: ResourceKind) -> Bool { ResourceDirectory.isBuiltIn(kind) }
+
+    package func state(ofWorkload object: JSON) -> WorkloadState {
+        switch Readiness.progress(object) {
+        case .waiting(let text): .waiting(text)
+        case .failed(let reason): .failed(reason)
+        case .done, .none: .ready
         }
     }
-
-    func send(_ requests: [APIRequest]) -> [Response] {
-        client.json(
-            all: requests.map { given in
-                var request: ClusterClient.Request = ClusterClient.Request(
-                    given.method, given.target)
-                if !given.contentType.isEmpty {
-                    (request.contentType, request.body) = (given.contentType, given.body)
-                }
-                return request
-            }
-        ).map { ($0.result, $0.warnings) }
-    }
-
-    func describe(_ error: any Error) -> String { String(text(error).trimmingPrefix("error: ")) }
-    func warn(_ text: String) { client.onWarning(text) }
 }
 
 extension Session {
@@ -52,49 +35,16 @@ extension Session {
         }.wait()
     }
 
-    /// The UID of `kube-system`; nil for a tenant.
-    func clusterUID() async throws -> String? {
-        try await APIObjects(self).findIfPermitted(
-            ObjectName(kind: "namespaces", name: "kube-system")
-        ).map { Resource($0).uid }
-    }
-
-    /// As `RestoreDestination.backUp`.
-    func backUp(_ claim: ObjectName, isRestorePoint: Bool, isQuiet: Bool) throws -> String? {
-        do {
-            let volume: ClaimVolume = try ClaimVolume(self, claim)
-            let row: KeelsonV1.ClaimStatus = try volume.get()
-            if row.action == "restore" {
-                // A node repeats a failed restore only while the volume lacks its data.
-                if row.outcome.id == row.request { return nil }
-                // That of an interrupted run, whose failure leaves the volume as it was.
-                try? volume.follow(row.request, isQuiet: isQuiet)
-            }
-            try volume.follow(
-                try volume.post("/backup", .init(isRestorePoint: isRestorePoint)).request,
-                isQuiet: isQuiet)
-            return try volume.get().lastBackup
-        } catch {
-            guard describe(error).hasPrefix(VolumeKeys.noDirectory) else {
-                throw BackupError(description: describe(error))
-            }
-            return nil
+    /// Has the executor restore, and prints how the cluster then differs from the backup.
+    @discardableResult
+    func restore(_ spec: RestoreSpec, _ console: RestoreConsole) throws -> RestoreMachine {
+        var result = RestoreMachine(spec.options)
+        try perform { result = try await RestoreExecutor.run(spec, on: .api(self), console) }
+        for finding in result.findings {
+            let text: String = finding.lines.map { PlainText.line($0) }.joined(separator: "\n")
+            if finding.isFailure { tell(text) } else { Standard.complain(text) }
         }
-    }
-
-    /// - Returns: the command that undoes the restore.
-    func save(
-        _ given: RestorePoint, beside location: String?, keys: BackupKeys, keyFile: String?,
-        _ cluster: ClusterOptions
-    ) async throws -> String {
-        var point: RestorePoint = given
-        (point.clusterUID, point.server) = (try await clusterUID(), client.endpoint.place)
-        return RestorePoint.undoCommand(
-            try point.save(beside: location, keys: keys),
-            flags: [
-                "--encryption-key-file": keyFile, "--kubeconfig": cluster.kubeconfig,
-                "--context": cluster.context, "--server": cluster.server,
-            ])
+        return result
     }
 
     /// Prints what a restore does with an object, or why it does not.
@@ -104,11 +54,23 @@ extension Session {
         }
         Standard.say(record.lines(isDryRun: isDryRun).map { PlainText.line($0) })
     }
+}
 
-    func show(_ findings: [RestoreEngine.Finding]) {
-        for finding in findings {
-            let text: String = finding.lines.map { PlainText.line($0) }.joined(separator: "\n")
-            if finding.isFailure { tell(text) } else { Standard.complain(text) }
-        }
+extension ClaimVolume {
+    init(_ session: Session, name: String) throws {
+        try self.init(session.client, name: name, namespace: session.namespace)
+    }
+
+    /// Prints the progress and the outcome of an accepted request.
+    func show(
+        _ request: String?, acceptsLater: Bool = false,
+        takeOver: (() throws -> KeelsonV1.ClaimResponse)? = nil
+    ) throws {
+        let line = LiveLine(isSaidOnPipes: true)
+        let outcome: KeelsonV1.VolumeOutcome = try follow(
+            request, acceptsLater: acceptsLater, takeOver: takeOver
+        ) { line.show(PlainText.line($0)) }.outcome
+        line.end(outcome.error == nil ? "\(label) " + PlainText.line(outcome.message ?? "") : nil)
+        if let error = outcome.error { throw CommandFailure(PlainText.line(error)) }
     }
 }

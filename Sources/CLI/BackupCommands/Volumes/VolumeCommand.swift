@@ -99,7 +99,7 @@ struct VolumeBackupCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
-        try volume.follow(try volume.post("/backup").request, acceptsLater: true)
+        try volume.show(try volume.post("/backup").request, acceptsLater: true)
     }
 }
 
@@ -136,38 +136,13 @@ struct VolumeRestoreCommand: ClusterCommand {
         guard overwrite || !allowDataLoss else {
             throw CommandFailure("--allow-data-loss needs --overwrite-volumes")
         }
-        let destination: VolumeDestination = VolumeDestination(
-            [volume.claim: try (to ?? toTime).map(Self.seconds)], session)
-        destination.overwrites = overwrite
-        destination.allowsDataLoss = allowDataLoss
-        try session.perform {
-            var engine: RestoreEngine = RestoreEngine(destination)
-            engine.allowsDataLoss = allowDataLoss
-            let plan: [RestoreRecord] = try await engine.plan(validatesAll: true)
-            Standard.say(plan.compactMap(\.volume).map { PlainText.line($0) })
-            guard dryRun == .none else {
-                return Standard.say(
-                    destination.backups.values.map {
-                        "\(volume.label) would be restored from \($0.summary)"
-                    })
-            }
-            let findings: [RestoreEngine.Finding] = try await engine.execute { saved in
-                var point: RestorePoint = saved
-                point.namespace = volume.claim.namespace
-                let undo: String = try await session.save(
-                    point, beside: nil, keys: try BackupKeys(file: nil), keyFile: nil, cluster)
-                Standard.say("To undo this, run: " + undo)
-            } report: { _ in
-            } settle: { _ in
-                let interrupt = OverwriteInterrupt(session, isActive: try session.recorder() == nil)
-                interrupt.watch(destination.volumes)
-                defer { interrupt.end() }
-                for request in destination.volumes {
-                    try volume.follow(request.id ?? "")
-                }
-            }.findings
-            session.show(findings)
+        let moment: Moment? = try (to ?? toTime).map {
+            .time(milliseconds: try Self.seconds($0) * 1_000)
         }
+        var spec = RestoreSpec(.claim(volume.claim, moment, path: nil))
+        spec.overwritesVolumes = overwrite
+        (spec.options.isDryRun, spec.options.allowsDataLoss) = (dryRun != .none, allowDataLoss)
+        try session.restoreClaim(spec, cluster)
     }
 
     private static func seconds(_ text: String) throws -> Int64 {
@@ -204,7 +179,7 @@ struct VolumeRecoverCommand: ClusterCommand {
 
     func run(_ session: Session) throws {
         let volume: ClaimVolume = try ClaimVolume(session, name: claim)
-        try volume.follow(try volume.post("/recover", .init(kept: directory)).request)
+        try volume.show(try volume.post("/recover", .init(kept: directory)).request)
     }
 }
 
@@ -242,6 +217,6 @@ struct VolumeMoveCommand: ClusterCommand {
         }
         let accepted: KeelsonV1.ClaimResponse = try begin(to)
         // A node that has just failed counts as ready for a while.
-        try volume.follow(accepted.request) { try begin(accepted.node) }
+        try volume.show(accepted.request) { try begin(accepted.node) }
     }
 }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem

@@ -14,7 +14,7 @@ internal import ResourceModel
 internal import ServiceModel
 
 /// The directory `recovery` of a data directory, from which the server takes the flags and files of a recovery
-/// file (docs/internals/formats/recovery-file.md).
+/// file (docs/internals/formats/backup-archive.md).
 struct RecoveredDirectory {
     private let dataDirectory: String
 
@@ -163,8 +163,10 @@ struct RecoveredDirectory {
             // A record that cannot be read leaves its cluster unknown, which is refused where it matters.
             (
                 $0,
-                $0.snapshots.reversed().lazy.compactMap { try? store.record(of: $0, keys: keys) }
-                    .first
+                $0.snapshots.reversed().lazy.compactMap {
+                    try? BackupRecords(store, keys: keys).record(of: $0)
+                }
+                .first
             )
         }
         guard !all.isEmpty else { return (nil, []) }
@@ -181,8 +183,7 @@ struct RecoveredDirectory {
         }
         var target: RestoreTarget = .newest
         if let moment, NamedBackup.isValid(moment) {
-            let named: [String] = try store.namedBackups().filter { $0.name == moment }
-                .map(\.snapshot.cluster)
+            let named: [String] = try BackupRecords(store).clusters(withName: moment)
             if let timeline = choice.own.last(where: { named.contains($0.cluster) }) {
                 return (timeline.cluster, notes)
             }

@@ -1,4 +1,5 @@
 internal import BackupCatalog
+internal import BackupRestore
 internal import ClusterConnection
 internal import ClusterHost
 internal import CommandSupport
@@ -84,7 +85,8 @@ struct RecoveryReport {
         for claim in try ClaimVolume.rows(session.client, in: nil)
         where claim.node.map(nodes.contains) == false {
             do {
-                let volume = try ClaimVolume(session, name: claim.name, namespace: claim.namespace)
+                let volume = try ClaimVolume(
+                    session.client, name: claim.name, namespace: claim.namespace)
                 moves.insert(try volume.post("/move", .init(node: own)).request ?? "")
             } catch {
                 session.tell(error)
@@ -149,7 +151,7 @@ struct RecoveryReport {
                 state.strandedCount += 1
                 stranded.insert(pod.namespace)
             } else if let claim = claims.first(where: {
-                Self.lacksData($0) && $0.problem?.contains("its directory is missing") == true
+                Self.lacksData($0) && $0.failure == VolumeResult.noBackup.rawValue
             }) {
                 state.waiting.append(label + "its claim \(claim.name) has no data")
                 state.strandedCount += 1
@@ -187,13 +189,13 @@ struct RecoveryReport {
     private func hasOtherData(_ claim: KeelsonV1.ClaimStatus) -> Bool {
         moment != nil && claim.node == (try? ownNode) && !claim.isRestoring
             && claim.lastBackup != nil
-            && restoration(of: claim)?.hasPrefix("restored from") != true
+            && restoration(of: claim)?.result != VolumeResult.fromBackup.rawValue
     }
 
     /// Without a request, the ID is that of an earlier restore of the claim, or there is none.
-    private func restoration(of claim: KeelsonV1.ClaimStatus) -> String? {
+    private func restoration(of claim: KeelsonV1.ClaimStatus) -> KeelsonV1.VolumeOutcome? {
         claim.outcome.id.map { moves.contains($0) || $0.contains("@") } != false
-            ? claim.outcome.message : nil
+            ? claim.outcome : nil
     }
 
     private func lines(_ state: State, command: String) throws -> [String] {
@@ -217,9 +219,9 @@ struct RecoveryReport {
                 lost.append(
                     "The \(label) keeps its newer data. For that of \(moment), run: keelson restore pvc/\(claim.name) -n \(claim.namespace) --to \(moment) --overwrite-volumes"
                 )
-            } else if let message = restoration(of: claim) {
+            } else if let outcome = restoration(of: claim), let message = outcome.message {
                 lost.append(
-                    message.hasPrefix("restored")
+                    [.fromBackup, .fromKept].contains(outcome.result.flatMap(VolumeResult.init))
                         ? "The \(label) is \(message). Later writes to it are lost."
                         : "The \(label): \(message).")
             }

@@ -222,7 +222,7 @@ struct BackupOpener {
                     ? "the backup \(name) is partial"
                     : try VolumeCheck(location: location, keys: keys)
                         .losses(of: BackupContents(record, name: name)).first
-                if let cause = loss?.split(separator: ". ").first {
+                if let cause = loss {
                     throw CommandFailure(
                         message:
                             "\(cause). For its objects, with the nearest data that there is, give --to r\(named.revision)"

@@ -126,48 +126,53 @@ struct SnapshotApplyCommand: ParsableCommand {
                         : "the store is that of a stock Kubernetes, and \(file) is not a backup of its etcd")
                         + ": keelson restore --from writes the objects through the API")
             }
-            let destination = StoreDestination(
-                image, selection, store: stockStore ?? client, overwritesVolumes: overwriteVolumes)
-            var engine = RestoreEngine(destination)
-            engine.allowsDataLoss = allowDataLoss
-            let plan = try await engine.plan(validatesAll: false)
-            guard !plan.isEmpty else {
+            var spec = RestoreSpec(.objects(image))
+            (spec.selection, spec.overwritesVolumes, spec.keys) = (selection, overwriteVolumes, opener.keys)
+            (spec.options.isDryRun, spec.options.allowsDataLoss) = (dryRun, allowDataLoss)
+            // A restore from the cluster's history has no Events and Leases.
+            try await restore(spec, on: .store(stockStore ?? client, hasHistory: !isStock && !includeOwned))
+        }
+    }
+
+    private func restore(_ spec: RestoreSpec, on target: RestoreExecutor.Target) async throws {
+        var (hasFailed, shown): (Bool, String) = (false, "")
+        func label(_ claim: ObjectName) -> String { "volume \(claim.namespace ?? "")/\(claim.name): " }
+        let console = RestoreConsole { preview in
+            guard !preview.records.isEmpty else {
                 throw CommandFailure(
                     message: "\(file) has no objects" + (namespace.map { " in namespace \($0)" } ?? ""))
             }
-            guard !dryRun else {
-                plan.forEach(show)
-                return summarize(plan)
+            guard dryRun || !preview.changesAnything else { return }
+            preview.records.forEach(show)
+            summarize(preview.records)
+        } show: { event in
+            switch event {
+            case .savedPoint(let path):
+                let flags: KeyValuePairs<String, String?> = ["--encryption-key-file": key.encryptionKeyFile]
+                complain("To undo this, run: " + RestorePoint.undoCommand(path, flags: flags))
+            case .wrote(let record): show(record)
+            case .wroteAll(let records): summarize(records)
+            case .waiting(let text): if exchange(&shown, with: text) != text { print(text) }
+            case .volumeRestored(let claim, let message): print(label(claim) + message)
+            case .volumeDeferred(let claim):
+                print(label(claim) + "will be restored before its pod starts; see keelson volume list")
+            case .volumeFailed(let claim, let reason):
+                hasFailed = true
+                complain(error: label(claim) + reason)
+            case .error(let text):
+                hasFailed = true
+                complain(error: text)
+            case .note(let text), .warning(let text): complain("Warning: " + text)
+            case .saving, .saved, .workloadReady, .unready: break
             }
-            let system = ObjectName(kind: "namespaces", name: "kube-system")
-            let identity: Bytes = try await destination.read([system])[system].flatMap(\.self) ?? []
-            var failures: [String] = []
-            let (records, findings) = try await engine.execute { saved in
-                var point: RestorePoint = saved
-                // A store without an API server has no such namespace.
-                point.clusterUID = (try? JSON(parsing: identity))["metadata"]["uid"].stringValue
-                point.namespace = selection.namespace
-                // A restore from the cluster's history has no Events and Leases.
-                if !isStock, !includeOwned {
-                    let probe = RangeRequest(KeyRange(key: Bytes(system.key.utf8)))
-                    point.revision = try await client.range(probe, isSerializable: false).revision
-                }
-                let undo: String = RestorePoint.undoCommand(
-                    try point.save(beside: nil, keys: opener.keys), flags: ["--encryption-key-file": key.encryptionKeyFile])
-                complain("To undo this, run: " + undo)
-            } report: {
-                show($0)
-            } settle: { records in
-                summarize(records)
-                failures = try await destination.restores?.wait { print($0) } ?? []
-            }
-            for failure in failures { complain(error: "\(failure)") }
-            for line in findings.flatMap(\.lines) { complain(line) }
-            if records.contains(where: { $0.error != nil || $0.warning != nil }) || !failures.isEmpty
-                || findings.contains(where: \.isFailure)
-            {
-                throw CommandFailure(message: "")
-            }
+        }
+        let result = try await RestoreExecutor.run(spec, on: target, console)
+        guard !dryRun else { return }
+        for line in result.findings.flatMap(\.lines) { complain(line) }
+        if (result.written ?? result.plan).contains(where: { $0.error != nil || $0.warning != nil })
+            || hasFailed || result.findings.contains(where: \.isFailure)
+        {
+            throw CommandFailure(message: "")
         }
     }
 }

@@ -1,17 +1,22 @@
 internal import ArgumentParser
 internal import BackupArchive
+internal import BackupCatalog
 internal import BackupPlan
 internal import BackupVolumes
 internal import Environment
 internal import EtcdServer
 internal import FoundationEssentials
+internal import HostSystem
 internal import Logging
+internal import Messages
 internal import ModelKinds
+internal import Objects
 internal import Primitives
 internal import ReplicatedStore
 internal import ResourceModel
 internal import Storage
 internal import VolumeData
+internal import VolumeProtocol
 
 package struct SnapshotDrillCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
@@ -27,6 +32,10 @@ package struct SnapshotDrillCommand: ParsableCommand {
     @Argument(help: "A snapshot, a backup directory or s3://BUCKET/PREFIX.") var location: String
     @Option(help: "Where to create the scratch directory (default: $TMPDIR or /var/tmp).")
     var scratchDir: String?
+    /// For `backup verify`: restores every volume too, and writes nothing to the location.
+    @Flag(help: .private) var whole: Bool = false
+    /// For the server and `backup verify`: gets the outcome, as the policy's status has it.
+    @Option(help: .private) var resultFile: String?
     @OptionGroup var moment: MomentOptions
     @OptionGroup var key: KeyOptions
 
@@ -34,10 +43,26 @@ package struct SnapshotDrillCommand: ParsableCommand {
 
     package func run() throws {
         let command: SnapshotDrillCommand = self
-        try runOnBackups { try await command.drill() }
+        try runOnBackups {
+            do {
+                try command.save(try await command.drill(), isPassed: true)
+            } catch {
+                // The drill's own error is the one to report.
+                try? command.save(CommandFailure(any: error).message, isPassed: false)
+                throw error
+            }
+        }
     }
 
-    private func drill() async throws {
+    private func save(_ message: String, isPassed: Bool) throws {
+        guard let resultFile else { return }
+        var result = BackupV1alpha1.DrillResult(.emptyObject)
+        (result.passed, result.message) = (isPassed, message)
+        try HostFiles.replace(resultFile, with: result.json.encoded)
+    }
+
+    /// - Returns: what was restored, and how long that took.
+    private func drill() async throws -> String {
         let disk: PosixDisk = PosixDisk()
         let parent: String = scratchDir ?? ScratchFile.directory
         guard disk.exists(parent) else {
@@ -92,6 +117,8 @@ package struct SnapshotDrillCommand: ParsableCommand {
             "took \(Self.text(started - start)): fetch \(Self.text(fetched - start)), "
                 + "restore \(Self.text(restored - fetched)), start \(Self.text(started - restored))"
         )
+        return
+            "revision \(content.revision), \(content.keyCount) keys, took \(Self.text(started - start))"
     }
 
     private func problem(
@@ -99,16 +126,14 @@ package struct SnapshotDrillCommand: ParsableCommand {
     )
         async throws -> String?
     {
-        let check: VolumeCheck = VolumeCheck(location: location, keys: keys)
+        let check: VolumeCheck = VolumeCheck(location: location, keys: keys, marksDamage: !whole)
         let day: Int64 = nowMilliseconds / 86_400_000
         let result: VolumeCheck.Result = try check.share(
             of: image, day: day, usesRestic: RepositoryCheck.isAvailable)
         if let problem = result.problems.first { return problem }
-        let store: any BackupStore = try openBackupStore(location)
-        if let snapshot = try store.recordedSnapshots().filter({
-            $0.cluster == cluster && $0.revision <= image.revision
-        }).max(by: { $0.milliseconds < $1.milliseconds }),
-            let record = try store.record(of: snapshot, keys: keys),
+        let record: BackupRecord? = try BackupRecords(openBackupStore(location), keys: keys).newest(
+            of: cluster, through: image.revision)
+        if let record,
             let loss = try check.losses(of: BackupContents(record, name: nil)).first
         {
             return loss
@@ -137,6 +162,29 @@ package struct SnapshotDrillCommand: ParsableCommand {
                     ?? "\(location): the backups of claim \(repository.claim.namespace)/"
                     + "\(repository.claim.name) cannot be read: \(error)"
             }
+        }
+        guard whole, let record else { return nil }
+        return try await restoreVolumes(
+            of: record, SavedVolumes(beside: image, in: location, keys: keys), scratch)
+    }
+
+    /// - Returns: the first problem.
+    private func restoreVolumes(of record: BackupRecord, _ volumes: SavedVolumes, _ scratch: String)
+        async throws -> String?
+    {
+        for (claim, found) in try await volumes.all(of: record) {
+            guard let saved = found else {
+                return "\(location) has lost the data of claim \(claim)"
+            }
+            do {
+                try await BackupFiles(
+                    saved.backup, in: saved.repository, password: saved.repository.password,
+                    scratch: scratch + "/restic"
+                ).test()
+            } catch {
+                return "\(location): claim \(claim) cannot be restored: \(error)"
+            }
+            print("claim \(claim): read all files of \(saved.backup.summary)")
         }
         return nil
     }

@@ -125,11 +125,10 @@ struct SnapshotPruneCommand: ParsableCommand {
         let groups: [Timeline?] = chosen.map { Optional($0) } + (cluster == nil ? [nil] : [])
         let verb = dryRun ? "would remove" : "removed"
         for group in groups {
-            let plan = RetentionPlan(
+            let plan = try BackupRecords(store).plan(
                 try backups.entries { SnapshotName($0.name)?.cluster == group?.cluster },
-                segments: group?.segments ?? [], retention, names: try store.namedBackups(),
-                nowSeconds: nowSeconds)
-            if !dryRun { try plan.perform(in: store) }
+                segments: group?.segments ?? [], retention)
+            if !dryRun { try BackupRecords(store).perform(plan) }
             if let first = plan.segments.first, let last = plan.segments.last {
                 print(
                     "\(verb) \(counted(plan.segments.count, "segment")): revisions "

@@ -19,6 +19,7 @@ package struct SnapshotVerifyCommand: ParsableCommand {
     @Argument(help: "Snapshot files.") var files: [String]
     /// For `backup verify`: the clusters that the chosen one was restored from.
     @Option(help: .private) var ancestor: [String] = []
+    @Flag(help: .private) var readOnly: Bool = false
     @OptionGroup var location: LocationOptions
 
     package init() {}
@@ -28,7 +29,8 @@ package struct SnapshotVerifyCommand: ParsableCommand {
         try runOnBackups {
             var check: Check = Check(
                 opener: BackupOpener(keys: try command.location.key.keys()),
-                options: command.location, ancestors: command.ancestor)
+                options: command.location, ancestors: command.ancestor,
+                marksDamage: !command.readOnly)
             for file in command.files { check.verify(file) }
             if check.hasFailed { throw CommandFailure(message: "") }
         }
@@ -39,6 +41,7 @@ private struct Check {
     let opener: BackupOpener
     let options: LocationOptions
     let ancestors: [String]
+    let marksDamage: Bool
     var hasFailed: Bool = false
 
     private func wants(_ file: String) -> Bool {
@@ -73,33 +76,27 @@ private struct Check {
 
     private mutating func verify(location: String) throws {
         let store: any BackupStore = try openLocation(location)
+        // Before the segments are listed, since the archive may grow meanwhile.
+        var ends: [String: Revision] = [:]
+        for cluster in Set(try store.scheduledSnapshots().map(\.cluster)) {
+            ends[cluster] = try store.archiveEnd(of: cluster)
+        }
         let timelines: [Timeline] =
             try Timeline.all(in: store).filter { ancestors.contains($0.cluster) }
             + options.timelines(in: store)
-        // A record is written after its snapshot, and removed before it.
-        let recorded: [SnapshotName] = try store.recordedSnapshots()
         let names: [String] = try store.list("", after: nil).map(\.name).filter(wants)
             .filter { name in
                 try SnapshotName(name) != nil || PackHeader.isSnapshot(try store.start(of: name))
             }
         guard !names.isEmpty else { return fail("no backups found in \(location)") }
-        let kept: [NamedBackup] = try store.namedBackups().filter { $0.expirySeconds > nowSeconds }
-        for named in kept
-        where wants(named.snapshot.text)
-            && !names.contains(named.snapshot.text)
-        {
+        let catalog = try CatalogCheck(store, keys: opener.keys)
+        for problem in try catalog.problems(where: { wants($0.text) }) { fail(problem) }
+        for timeline in timelines {
+            let last: Revision = timeline.segments.map(\.last).max() ?? timeline.newestRevision
+            guard let end = ends[timeline.cluster], end > last else { continue }
             fail(
-                "the backup \(named.name) is lost: \(store.path(of: named.snapshot.text)) is missing"
-            )
-        }
-        for snapshot in recorded
-        where options.wants(snapshot.text) && !names.contains(snapshot.text)
-            && !kept.contains(where: { $0.snapshot == snapshot })
-            && (try? store.size(of: BackupRecord.path(of: snapshot))) != nil
-        {
-            fail(
-                "\(store.path(of: snapshot.text)) is missing. Put it back, or run: keelson backup prune"
-            )
+                "\(store.path(of: SegmentName.directory(timeline.cluster))): the segments for revisions "
+                    + "\(last.next) to \(end) are missing")
         }
         var bad: Set<String> = []
         var contents: [BackupContents] = []
@@ -108,9 +105,9 @@ private struct Check {
                 let image: BackupImage = try verify(snapshot: store.path(of: name))
                 // Retention keeps no volume backups for a snapshot that was saved by hand.
                 guard let snapshot = SnapshotName(name) else { continue }
-                let title: String? = kept.first { $0.snapshot == snapshot }?.name
+                let title: String? = catalog.name(of: snapshot)
                 // Nothing amends the records of an ancestor, so a later backup makes up for a loss there.
-                guard let record = try store.record(of: snapshot, keys: opener.keys),
+                guard let record = try BackupRecords(store, keys: opener.keys).record(of: snapshot),
                     title != nil || !ancestors.contains(snapshot.cluster)
                 else {
                     contents.append(
@@ -147,8 +144,10 @@ private struct Check {
                 fail("\(error)")
             }
         }
-        let volumes: VolumeCheck.Result = try VolumeCheck(location: location, keys: opener.keys)
-            .all(expecting: contents)
+        let volumes: VolumeCheck.Result = try VolumeCheck(
+            location: location, keys: opener.keys, marksDamage: marksDamage
+        )
+        .all(expecting: contents)
         for warning in volumes.warnings { complain("Warning: \(warning)") }
         for problem in volumes.problems { fail(problem) }
         if volumes.fileCount > 0, volumes.problems.isEmpty {

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import BackupCatalog
+internal import BackupScheduling
 internal import BackupVolumes
 internal import Messages
 internal import ModelKinds
@@ -13,8 +14,13 @@ struct BackupDescription: Sendable {
     let store: any KeyValueClient
     let transport: any APITransport
 
-    /// As `BackupService.Describer`.
-    @Sendable func record(at seconds: Int64, since: Int64?) async throws -> BackupRecord {
+    var contents: BackupService.Contents {
+        BackupService.Contents(describe: record) {
+            try await VolumeService(store: store, transport: transport).askForBackups()
+        }
+    }
+
+    @Sendable private func record(at seconds: Int64, since: Int64?) async throws -> BackupRecord {
         let client = ObjectClient(transport, manager: "volume-backup")
         func list(_ path: String) async throws -> [JSON] {
             try await client.call(APIRequest("GET", "/apis/" + path))["items"].arrayValue ?? []

@@ -80,7 +80,7 @@ package enum ClusterServer {
             // By then the store has the CA and the system's objects, for the first snapshot.
             // A rehearsal takes none.
             group.addTask {
-                for await cluster in ready { return await backups.run(describer: cluster.record) }
+                for await cluster in ready { return await backups.run(contents: cluster.contents) }
             }
             group.addTask { await settings.original?.warnIfRunning(log) }
             defer { group.cancelAll() }

@@ -4,7 +4,9 @@ internal import Glibc
 internal import HostNetwork
 internal import HostSystem
 internal import ObjectStorage
+internal import Objects
 internal import Primitives
+internal import ResourceModel
 
 /// Runs `keelson snapshot drill` for the backup policy. It is a process of its own, so that neither
 /// its memory nor a full scratch disk can end the server.
@@ -27,20 +29,19 @@ struct ScheduledDrill: Sendable {
         } onCancel: {
             kill(process, SIGKILL)
         }
-        let lines: [Substring] = (HostFiles.text(directory + "/output") ?? "").split(
-            separator: "\n")
+        // A drill that was killed has written none.
+        let result = BackupV1alpha1.DrillResult(
+            HostFiles.text(resultFile).flatMap { try? JSON(parsing: $0) } ?? .null)
         try await removeDirectory()
-        let passed: Substring? = lines.first { $0.hasPrefix("drill passed: ") }
-        guard code == 0, let passed else {
+        guard code == 0, result.passed else {
             throw LifecycleError(
-                lines.last { $0.hasPrefix("error: ") }.map { String($0.dropFirst(7)) }
-                    ?? "the drill ended with exit code \(code)")
+                result[optional: \.passed] == false
+                    ? result.message : "the drill ended with exit code \(code)")
         }
-        let took: [Substring] = lines.filter { $0.hasPrefix("took ") }
-        return
-            (passed.dropFirst(14).split(separator: ", ").prefix(2)
-            + took.map { $0.prefix { $0 != ":" } }).joined(separator: ", ")
+        return result.message
     }
+
+    private var resultFile: String { directory + "/result" }
 
     private func removeDirectory() async throws {
         try await runBlocking { try HostFiles.removeTree(directory) }
@@ -50,7 +51,7 @@ struct ScheduledDrill: Sendable {
         _ resolved: ResolvedBackupPolicy, _ location: String, _ cluster: String
     ) throws -> pid_t {
         var arguments: [String] = ["keelson", "snapshot", "drill", location, "--cluster", cluster]
-        arguments += ["--scratch-dir", directory]
+        arguments += ["--scratch-dir", directory, "--result-file", resultFile]
         if !resolved.keys.isEmpty { arguments += ["--encryption-key-file", "/dev/stdin"] }
         let output: Int32 = try DataDirectory.append(to: directory + "/output")
         defer { close(output) }

@@ -1,26 +1,24 @@
 internal import BackupPlan
 internal import BackupRecorder
-internal import BackupRestore
 internal import ClusterAccess
-internal import CommandSupport
 internal import ObjectHistory
 internal import Objects
 internal import Primitives
 internal import ResourceModel
-internal import StoreCommands
 internal import StoreModel
 
 /// `keelson restore --from`: the objects of a backup, for the API of any cluster.
 struct SavedRestore {
-    let destination: APIDestination
+    let writer: APIWriter
     let portability: Portability
-    private let session: Session
-    private let backup: OpenedBackup
+    private let connection: any RestoreConnection
+    private let backup: SavedState
     let source: ObjectList
     let selection: RestoreSelection
 
     init(
-        _ backup: OpenedBackup, _ given: RestoreSelection, toNamespace: String?, _ session: Session
+        _ backup: SavedState, _ given: RestoreSelection, toNamespace: String?,
+        _ connection: any RestoreConnection
     ) async throws {
         // Each is looked up several times, and a backup decodes it for each read.
         var wanted: [KeyValue] = []
@@ -34,34 +32,37 @@ struct SavedRestore {
         try selection.checkNames(in: source, called: "the backup")
         let origin: String? =
             try RecordingScope(of: backup.objects)?.clusterUID
-            ?? source.entry(ObjectName(kind: "namespaces", name: "kube-system")).map {
+            ?? source.entry(ObjectName.systemNamespace).map {
                 Resource(try JSON(parsing: $0.value)).uid
             }
         // A tenant is taken to be in the cluster of the backup.
-        let here: String? = try await session.clusterUID()
+        let here: String? = try await connection.clusterUID()
         if let namespace = given.namespace, let toNamespace, toNamespace != namespace {
             guard NameRule.dns1123Label.allows(toNamespace) else {
-                throw CommandFailure(
-                    "invalid --to-namespace \(GoText.quoted(toNamespace)): expected a DNS label")
+                throw BackupError(
+                    description:
+                        "invalid --to-namespace \(GoText.quoted(toNamespace)): expected a DNS label"
+                )
             }
             source = try source.moving(namespace, to: toNamespace)
             (selection.namespace, selection.isCopy) = (toNamespace, true)
         }
-        (self.backup, self.session, self.source, self.selection) = (
-            backup, session, source, selection
+        (self.backup, self.connection, self.source, self.selection) = (
+            backup, connection, source, selection
         )
         portability = Portability(
             source, selection, isMove: here != nil && origin ?? "" != "" && here != origin,
-            runsHostImages: try session.isKeelson())
-        destination = APIDestination(source, selection, api: session)
-        destination.portability = portability
+            runsHostImages: try connection.isKeelson())
+        writer = APIWriter(source, selection, api: connection)
+        writer.portability = portability
     }
 
     /// What the backup could not have had is never surplus.
     func pruning() async throws -> RestorePruner {
         guard !portability.isMove else {
-            throw CommandFailure(
-                "--prune needs a backup of this cluster, and this one is of another")
+            throw BackupError(
+                description:
+                    "--prune needs a backup of this cluster, and this one is of another")
         }
         let scope: RecordingScope? = RecordingScope(of: backup.objects)
         // An aggregated server has a store of its own.
@@ -70,9 +71,9 @@ struct SavedRestore {
             ? RecordingScope.listedResources(in: backup.objects)
             : Set(
                 try source.counts().map(\.kind)
-                    + session.directory.preferred().filter(ResourceDirectory.isBuiltIn).map(
+                    + connection.directory.preferred().filter(connection.isBuiltIn).map(
                         \.printedResource))
-        let live: [ObjectName: JSON] = try await APIObjects(session).inventory(
+        let live: [ObjectName: JSON] = try await APIObjects(connection).inventory(
             in: selection.namespace
         ) { kind in
             let isDefined: Bool =
@@ -84,7 +85,8 @@ struct SavedRestore {
             scope?.includes($0) != false && !portability.isMachinery($1, $0)
         }.map { KeyValue($0, $1.encoded) }
         var pruning: RestorePruner = RestorePruner(
-            RestoreOutline(source, selection).surplus(among: ObjectList(present)), through: session)
+            RestoreOutline(source, selection).surplus(among: ObjectList(present)),
+            through: connection)
         pruning.newSinceSeconds = backup.newSinceSeconds
         pruning.wasSaved = { source.entry($0) != nil }
         return pruning

@@ -16,23 +16,24 @@ package struct ClaimVolume {
     private let path: String
 
     /// - Parameter given: `NAME` or `pvc/NAME`.
-    package init(_ session: Session, name given: String, namespace: String? = nil) throws {
+    package init(_ client: ClusterClient, name given: String, namespace: String) throws {
         let name: String = String(
             given.trimmingPrefix("pvc/").trimmingPrefix("persistentvolumeclaim/")
                 .trimmingPrefix("persistentvolumeclaims/"))
-        for text in [name, namespace ?? session.namespace]
+        for text in [name, namespace]
         where !NameRule.dns1123Subdomain.allows(text) {
-            throw CommandFailure("\(GoText.quoted(text)) is not the name of a claim or a namespace")
+            throw BackupError(
+                description: "\(GoText.quoted(text)) is not the name of a claim or a namespace")
         }
         claim = ObjectName(
-            kind: ObjectName.claims, namespace: namespace ?? session.namespace, name: name)
+            kind: ObjectName.claims, namespace: namespace, name: name)
         label = "persistentvolumeclaim/" + name
-        client = session.client
-        path = "\(VolumeKeys.route)/claims/\(namespace ?? session.namespace)/\(name)"
+        self.client = client
+        path = "\(VolumeKeys.route)/claims/\(namespace)/\(name)"
     }
 
-    package init(_ session: Session, _ claim: ObjectName) throws {
-        try self.init(session, name: claim.name, namespace: claim.namespace)
+    package init(_ client: ClusterClient, _ claim: ObjectName) throws {
+        try self.init(client, name: claim.name, namespace: claim.namespace ?? "")
     }
 
     package static func list(_ client: ClusterClient, in namespace: String?) throws
@@ -100,15 +101,15 @@ package struct ClaimVolume {
         return try Self.plainly { try client.json(request) }
     }
 
-    /// Shows the progress of an accepted request until it ends.
+    /// Follows an accepted request until it ends.
     /// - Parameters:
     ///   - acceptsLater: whether a later request for a backup may take its place, since that saves the same files.
     ///   - takeOver: makes a new request if the node is lost before it has handed over.
+    /// - Returns: the claim with the request's outcome, which may be an error.
     package func follow(
-        _ request: String?, isQuiet: Bool = false, acceptsLater: Bool = false,
-        takeOver: (() throws -> KeelsonV1.ClaimResponse)? = nil
-    ) throws {
-        let line: LiveLine? = isQuiet ? nil : LiveLine(isSaidOnPipes: true)
+        _ request: String?, acceptsLater: Bool = false,
+        takeOver: (() throws -> KeelsonV1.ClaimResponse)? = nil, onActivity: (String) -> Void
+    ) throws -> KeelsonV1.ClaimStatus {
         var id: String? = request
         var seen: ContinuousClock.Instant = .now
         while true {
@@ -118,36 +119,35 @@ package struct ClaimVolume {
                 row = try get()
             } catch {
                 // The work goes on while a server restarts.
-                let isFinal: Bool =
-                    error is CommandFailure || (error as? APIFailure)?.code ?? 500 < 500
-                guard !isFinal, seen.duration(to: .now) < Self.serverTimeout else { throw error }
+                guard Self.isTransient(error), seen.duration(to: .now) < Self.serverTimeout else {
+                    throw error
+                }
                 continue
             }
-            if row.outcome.id == id {
-                if let error = row.outcome.error {
-                    line?.end()
-                    throw CommandFailure(PlainText.line(error))
-                }
-                line?.end("\(label) " + PlainText.line(row.outcome.message ?? ""))
-                return
-            }
+            if row.outcome.id == id { return row }
             if acceptsLater, row.action == "backup" { id = row.request }
             // The outcome is written just after the request is removed.
             if row.request == id { seen = .now }
             guard row.request ?? id == id, seen.duration(to: .now) < Self.serverTimeout else {
-                throw CommandFailure("another request for \(label) has replaced this one")
+                throw BackupError(description: "another request for \(label) has replaced this one")
             }
             if row.isNodeReady == false {
                 guard let takeOver, row.action == "handOver" else {
-                    throw CommandFailure(
-                        "interrupted: node \(row.node ?? "") is not ready. It starts "
-                            + "over when the node is back; the volume and its backups are unchanged"
-                    )
+                    throw BackupError(description: Self.interruption(by: row.node ?? ""))
                 }
                 id = try takeOver().request
             }
-            if let activity = row.activity { line?.show(PlainText.line(activity)) }
+            if let activity = row.activity { onActivity(activity) }
         }
+    }
+
+    static func interruption(by node: String) -> String {
+        "interrupted: node \(node) is not ready. It starts over when the node is back; the volume and its backups are unchanged"
+    }
+
+    /// Whether a request has failed because its server is away.
+    package static func isTransient(_ error: any Error) -> Bool {
+        !(error is BackupError) && (error as? APIFailure)?.code ?? 500 >= 500
     }
 
     /// What the volume's state refuses needs no prefix of a Status.
@@ -156,7 +156,7 @@ package struct ClaimVolume {
             return try Response(call())
         } catch {
             guard let failure = error as? APIFailure, failure.code == 424 else { throw error }
-            throw CommandFailure(PlainText.line(failure.message))
+            throw BackupError(description: PlainText.line(failure.message))
         }
     }
 }

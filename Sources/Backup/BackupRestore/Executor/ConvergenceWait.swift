@@ -17,13 +17,13 @@ enum ConvergenceWait {
     private static let timeout: Duration = .seconds(30)
 
     /// - Returns: a warning for each object that has not settled in time.
-    static func wait(for records: [RestoreRecord], in destination: any RestoreDestination)
-        async throws -> [RestoreEngine.Finding]
+    static func wait(for records: [RestoreRecord], in writer: any ObjectWriter)
+        async throws -> [RestoreFinding]
     {
         let names: [ObjectName] = records.filter { $0.writes && $0.error == nil }.map(\.name)
         guard !names.isEmpty else { return [] }
         func read() async throws -> [ObjectName: State] {
-            try await destination.read(names).reduce(into: [:]) { states, entry in
+            try await writer.read(names).reduce(into: [:]) { states, entry in
                 states[entry.key] = entry.value.map { state(of: $0, entry.key) }
             }
         }
@@ -45,9 +45,9 @@ enum ConvergenceWait {
                 || .now > start + timeout
             {
                 return open.map {
-                    RestoreEngine.Finding(
-                        name: $0,
-                        text: now[$0]?.isObserved == false
+                    RestoreFinding(
+                        $0,
+                        now[$0]?.isObserved == false
                             ? "was read back before its controller had seen it"
                             : "was read back while it was still changing")
                 }

@@ -1,10 +1,10 @@
 internal import APIClient
-package import BackupPlan
+internal import BackupPlan
 internal import Objects
 internal import ResourceModel
 
 /// The deletions of a restore. They go through the API, so that finalizers and the garbage collector run.
-package struct RestorePruner {
+struct RestorePruner {
     /// They hold addresses that restored objects need, or would refuse them.
     private static let obstructing: Set<String> = [
         "services", "resourcequotas", "limitranges", "validatingwebhookconfigurations",
@@ -16,20 +16,20 @@ package struct RestorePruner {
     /// Dependents before what they need.
     private let candidates: [ObjectName]
     /// An object created before this second is not new, even if the backup lacks it.
-    package var newSinceSeconds: Int64?
+    var newSinceSeconds: Int64?
     /// Whether the backup has an object, selected or not.
-    package var wasSaved: (ObjectName) -> Bool = { _ in false }
-    package var includesContents: Bool = false
-    package var allowsDataLoss: Bool = false
+    var wasSaved: (ObjectName) -> Bool = { _ in false }
+    var includesContents: Bool = false
+    var allowsDataLoss: Bool = false
     /// Claims whose data an undo brings back.
-    package var recoverableClaims: Set<ObjectName> = []
+    var recoverableClaims: Set<ObjectName> = []
 
     private(set) var records: [RestoreRecord] = []
     /// With what they own or contain.
     private(set) var deleted: [ObjectName: JSON] = [:]
     private var live: [ObjectName: JSON] = [:]
 
-    package init(_ candidates: [ObjectName], through api: any RestoreAPI) {
+    init(_ candidates: [ObjectName], through api: any RestoreAPI) {
         (self.candidates, self.api) = (candidates, api)
     }
 

@@ -1,22 +1,19 @@
-package import BackupPlan
-package import BackupVolumes
-package import Messages
-package import Primitives
+internal import BackupPlan
+internal import BackupVolumes
+internal import Messages
+internal import Primitives
 internal import ResourceModel
-package import StoreModel
+internal import StoreModel
 
 /// Restores straight into a store. Objects keep their UIDs, and no admission runs.
-package final class StoreDestination: RestoreDestination {
+final class StoreWriter: ObjectWriter {
     private let source: any SavedObjects
     private let selection: RestoreSelection
     private let store: any KeyValueClient
     private let overwritesVolumes: Bool
-    /// Those of the last pass.
-    package var restores: VolumeRestores?
+    private(set) var volumes: [KeelsonV1.RestoredVolume] = []
 
-    package var volumes: [KeelsonV1.RestoredVolume] { restores?.awaited ?? [] }
-
-    package init(
+    init(
         _ source: any SavedObjects, _ selection: RestoreSelection, store: any KeyValueClient,
         overwritesVolumes: Bool
     ) {
@@ -24,20 +21,15 @@ package final class StoreDestination: RestoreDestination {
         self.overwritesVolumes = overwritesVolumes
     }
 
-    package func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
+    func run(_ pass: RestorePass, report: (RestoreRecord) -> Void) async throws {
         var run: StoreRestoreRun = StoreRestoreRun(
             source, selection, store: store, overwritesVolumes: overwritesVolumes,
             isDryRun: pass != .write)
         try await run.run(report: report)
-        restores = run.volumes
+        volumes = run.volumes.awaited
     }
 
-    package func backUp(_ claim: ObjectName, isRestorePoint: Bool) async throws -> String? {
-        try await VolumeRequest.backUp(
-            claimAt: claim.key, isRestorePoint: isRestorePoint, in: store)
-    }
-
-    package func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
+    func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
         var found: [ObjectName: Bytes?] = [:]
         for name in names {
             let request: RangeRequest = RangeRequest(KeyRange(key: Bytes(name.key.utf8)))

@@ -1,8 +1,8 @@
 internal import BackupPlan
 internal import BackupVolumes
 internal import ClusterAccess
-internal import CommandSupport
 internal import Messages
+internal import Objects
 internal import ResourceModel
 internal import VolumeProtocol
 
@@ -10,11 +10,11 @@ internal import VolumeProtocol
 final class ClaimImporter: VolumeFiller {
     private let claims: SavedClaims
     private let source: SavedVolumes
-    private let session: Session
+    private let connection: any RestoreConnection
     private var awaited: [ObjectName: KeelsonV1.RestoredVolume] = [:]
 
-    init(_ claims: SavedClaims, from source: SavedVolumes, _ session: Session) {
-        (self.claims, self.source, self.session) = (claims, source, session)
+    init(_ claims: SavedClaims, from source: SavedVolumes, _ connection: any RestoreConnection) {
+        (self.claims, self.source, self.connection) = (claims, source, connection)
     }
 
     var volumes: [KeelsonV1.RestoredVolume] { Array(awaited.values) }
@@ -45,7 +45,7 @@ final class ClaimImporter: VolumeFiller {
         }
         guard
             try KeelsonV1.VolumeSettings(
-                session.client.callIfFound("GET", VolumeKeys.route + "/settings") ?? .null
+                connection.client.callIfFound("GET", VolumeKeys.route + "/settings") ?? .null
             ).takesImports
         else {
             throw VolumeError(
@@ -58,9 +58,13 @@ final class ClaimImporter: VolumeFiller {
             }
             let secret: JSON = try VolumeImport.secret(
                 of: volume, for: name.name,
-                in: session.client.call(
+                in: connection.client.call(
                     "GET", ClusterClient.path("namespaces", in: nil, name.namespace)))
-            try session.apply(secret, at: session.place(of: secret), manager: "keelson-restore")
+            var request = ClusterClient.Request(
+                "PATCH", ClusterClient.path("secrets", in: "kube-system", Resource(secret).name))
+            request.query = [("fieldManager", "keelson-restore"), ("force", "true")]
+            (request.contentType, request.body) = ("application/apply-patch+yaml", secret.encoded)
+            try connection.client.json(request)
         }
         awaited[name] = KeelsonV1.RestoredVolume(
             namespace: name.namespace ?? "", name: name.name, id: "\(origin)@\(backup.time)",
@@ -74,9 +78,9 @@ final class ClaimImporter: VolumeFiller {
         var errors: [ObjectName: String] = [:]
         for name in names where awaited[name]?.overwrites == true {
             do {
-                awaited[name]?.id = try ClaimVolume(session, name).post("/import").request
+                awaited[name]?.id = try ClaimVolume(connection.client, name).post("/import").request
             } catch {
-                (awaited[name], errors[name]) = (nil, session.describe(error))
+                (awaited[name], errors[name]) = (nil, connection.describe(error))
             }
         }
         return errors

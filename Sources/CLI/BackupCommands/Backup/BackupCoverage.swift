@@ -1,6 +1,4 @@
-internal import ArgumentParser
-internal import BackupArchive
-internal import BackupScheduling
+internal import BackupRestore
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
@@ -10,60 +8,15 @@ internal import Printing
 internal import ResourceModel
 internal import VolumeProtocol
 
-/// `keelson backup`.
-package struct BackupCommand: ParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "backup", abstract: "Take, list, verify and prune the backups of a cluster.",
-        discussion: """
-            The BackupPolicy says where backups go and how long they stay. To bring something back, \
-            see keelson restore.
-            """,
-        subcommands: [
-            BackupNowCommand.self, BackupListCommand.self, BackupStatusCommand.self,
-            BackupVerifyCommand.self, BackupPruneCommand.self, RecoveryFileCommand.self,
-            BackupInstallCommand.self,
-            BackupUninstallCommand.self,
-            BackupRunCommand.self,
-        ])
+/// What a restore would bring back now, and what it would not.
+struct BackupCoverage {
+    let document: KeelsonV1.CoverageReport
+    private let recoveryNote: String?
 
-    package init() {}
-}
-
-struct BackupStatusCommand: LocationCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "status",
-        abstract: "Show what a restore would bring back, and what it would not.",
-        discussion: """
-            Lists each namespace and claim with the age of its backup and of the last drill that \
-            covered it. Exits with 1 if there is a problem.
-
-            keelson backup status
-            keelson backup status --from s3://bucket/prod
-            """)
-    @Option(name: [.customShort("o", allowingJoined: true), .long], help: "Output format: json.")
-    var output: String?
-    @OptionGroup var location: LocationChoice
-    @Option(help: ArgumentHelp("File with the recording's encryption key.", valueName: "file"))
-    var encryptionKeyFile: String?
-    @OptionGroup(title: "Connection") var cluster: ClusterOptions
-
-    func run(_ session: Session) throws {
-        guard output == nil || output == "json" else {
-            throw CommandFailure("invalid --output \(GoText.quoted(output ?? "")): expected json")
-        }
-        if let from = location.from {
-            return try RecordingReport.show(
-                from, cluster: location.fromCluster,
-                keys: try BackupKeys(file: encryptionKeyFile ?? BackupEnvironment.keyFile),
-                asJSON: output != nil)
-        }
-        guard encryptionKeyFile == nil else {
-            throw CommandFailure("--encryption-key-file needs --from")
-        }
-        let namespaces: [JSON]
-        let report: KeelsonV1.ClaimList
+    init(_ session: Session) throws {
+        let (namespaces, report): ([JSON], KeelsonV1.ClaimList)
         do {
-            (namespaces, report) = try read(session)
+            (namespaces, report) = try Self.read(session)
         } catch let failure as APIFailure
             where failure.code == 404 && failure.details?.name ?? "" == ""
         {
@@ -72,52 +25,56 @@ struct BackupStatusCommand: LocationCommand {
             )
         }
         let policy: KeelsonV1.PolicySummary = report.policy
-        let claims: [KeelsonV1.ClaimStatus] = report.items
-        let byNamespace: [String: [KeelsonV1.ClaimStatus]] = Dictionary(
-            grouping: claims, by: \.namespace)
+        let claims: [String: [KeelsonV1.ClaimStatus]] = Dictionary(
+            grouping: report.items, by: \.namespace)
         let items: [KeelsonV1.Coverage] = namespaces.flatMap { namespace in
             [Self.objects(of: namespace, policy)]
-                + (byNamespace[namespace.objectName] ?? []).map { Self.volume($0, policy) }
+                + (claims[namespace.objectName] ?? []).map { Self.volume($0, policy) }
         }
         var problems: [String] = policy.problems
         if policy.isAbsent {
             problems.append("the cluster has no backups: create backuppolicy/default")
         }
-        problems += ClaimVolume.problems(in: claims)
+        problems += ClaimVolume.problems(in: report.items)
         let isRecorder: Bool = policy[optional: \.remarks] != nil
-        var uncovered: [String] =
+        var uncovered: [String] = [
             isRecorder
-            ? ["container images and model files", "the backups' key and S3 credentials"]
-            : ["images and models that are downloaded", "the backups' key and S3 credentials"]
-        // Only an administrator is told, and a location that cannot be listed is among the problems.
-        let note: String? =
-            isRecorder || policy.location == nil ? nil : try? session.backups().recoveryNote
+                ? "container images and model files" : "images and models that are downloaded",
+            "the backups' key and S3 credentials",
+        ]
         uncovered += Self.volumesWithoutClaims(session)
         if policy.isRemote == false {
             uncovered.append("the loss of the disk with the backup directory")
         }
-        guard output == nil else {
-            let document = KeelsonV1.CoverageReport(
-                items: items, notCovered: uncovered, problems: problems, location: policy.location,
-                remarks: policy[optional: \.remarks])
-            Standard.write(try ObjectOutput("json").checkedText(of: document.json, nil))
-            if !problems.isEmpty { throw CommandFailure.told }
-            return
+        // Only an administrator is told, and a location that cannot be listed is among the problems.
+        let isDetailed: Bool = !isRecorder && policy.location != nil
+        recoveryNote = isDetailed ? try? session.backups().recoveryNote : nil
+        if isDetailed, !session.namespaceIsGiven,
+            let next = try? session.backups(.init(dryRun: true)).items.first
+        {
+            for file in next.record?.files ?? [] where !file.isExempt && !file.isPending {
+                if let reason = file.missing {
+                    problems.append("the \(file.name) is not backed up: \(reason)")
+                }
+            }
         }
-        if let location = policy.location {
-            Standard.say(["Location " + PlainText.line(location), ""])
-        }
+        document = KeelsonV1.CoverageReport(
+            items: items, notCovered: uncovered, problems: problems, location: policy.location,
+            remarks: policy[optional: \.remarks])
+    }
+
+    var lines: [String] {
         let names: [String] = ["NAMESPACE", "WHAT", "BACKUP", "DRILL", "COMES BACK"]
-        Standard.say(PrintedTable(names: names, rows: items.map(Self.row)).lines)
-        Standard.say(policy.remarks.map { PlainText.line($0) })
-        Standard.say(["", "Not covered: " + uncovered.joined(separator: "; ") + "."])
-        if let note { Standard.say(PlainText.line(note)) }
-        guard !problems.isEmpty else { return }
-        Standard.say([
+        var lines: [String] = PrintedTable(names: names, rows: document.items.map(Self.row)).lines
+        lines += document.remarks.map { PlainText.line($0) }
+        lines += ["", "Not covered: " + document.notCovered.joined(separator: "; ") + "."]
+        if let recoveryNote { lines.append(PlainText.line(recoveryNote)) }
+        let problems: [String] = document.problems
+        guard !problems.isEmpty else { return lines }
+        return lines + [
             "", Colour.red(problems.count == 1 ? "1 problem" : "\(problems.count) problems"),
-        ])
-        Standard.say(problems.map { "  " + PlainText.line($0) })
-        throw CommandFailure.told
+        ]
+            + problems.map { "  " + PlainText.line($0) }
     }
 
     /// The volumes that Velero's annotation asks to back up, such as an `emptyDir`.
@@ -140,7 +97,7 @@ struct BackupStatusCommand: LocationCommand {
     }
 
     /// All namespaces, unless one is given or the user may see only its own.
-    private func read(_ session: Session) throws -> (
+    private static func read(_ session: Session) throws -> (
         namespaces: [JSON], report: KeelsonV1.ClaimList
     ) {
         func report(_ suffix: String) throws -> KeelsonV1.ClaimList {

@@ -1,7 +1,5 @@
 internal import BackupPlan
-internal import BackupRestore
 internal import ClusterAccess
-internal import CommandSupport
 internal import Messages
 internal import ObjectHistory
 internal import Primitives
@@ -10,34 +8,23 @@ internal import StoreModel
 
 /// A restore from the cluster's own history. The server writes an administrator's objects
 /// to the store, and a tenant's claims; the tenant's other objects go through the API from here.
-final class ClusterRestore: RestoreDestination {
+final class HistoryWriter: ObjectWriter {
     let state: DatedRevision
     /// False if the history lacks the moment, so that an earlier state stands in for it.
     let isExact: Bool
     var options: RestoreOptions
     var allowsDataLoss: Bool = false
     private(set) var volumes: [KeelsonV1.RestoredVolume] = []
-    private let session: Session
+    private let connection: any RestoreConnection
     private let selection: RestoreSelection
-    private var rest: APIDestination?
+    private var rest: APIWriter?
     private var hasFilters: Bool = false
 
-    init(to moment: Moment, _ selection: RestoreSelection, _ session: Session) throws {
-        var request: ClusterClient.Request = ClusterClient.Request(
-            "GET", HistoryRequests.root + "/moment")
-        request.query = [("at", moment.description)]
-        let found: KeelsonV1.HistoryMoment
-        do {
-            found = try KeelsonV1.HistoryMoment(session.client.json(request))
-        } catch let failure as APIFailure where [403, 404].contains(failure.code) {
-            throw CommandFailure(
-                "this server keeps no history: give --from with a recording or an etcd snapshot")
-        }
-        guard let revision = found.revision,
-            case .time(let time)? = Moment(found.time)
-        else { throw CommandFailure("the server has named no revision for \(moment)") }
-        (self.session, self.selection, isExact) = (session, selection, found.isExact)
-        state = DatedRevision(Revision(revision), milliseconds: time)
+    init(to moment: Moment, _ selection: RestoreSelection, _ connection: any RestoreConnection)
+        throws
+    {
+        (self.connection, self.selection) = (connection, selection)
+        (state, isExact) = try connection.state(at: moment)
         options = RestoreOptions(state)
         if case .time(let asked) = moment { options.milliseconds = asked }
         (options.namespace, options.objects) = (selection.namespace, selection.objects)
@@ -51,13 +38,14 @@ final class ClusterRestore: RestoreDestination {
         var isComplete: Bool = false
         repeat {
             var request: ClusterClient.Request = ClusterClient.Request(
-                "POST", HistoryRequests.root + "/restore")
+                "POST", RecorderLink.historyRoute + "/restore")
             request.body = options.json.encoded
             let page: KeelsonV1.RestoreResponse = try ClaimVolume.plainly {
-                try session.client.json(request)
+                try connection.client.json(request)
             }
             guard options.filter == nil || page.hasFilters else {
-                throw CommandFailure("the server is too old for a restore with filters: upgrade it")
+                throw BackupError(
+                    description: "the server is too old for a restore with filters: upgrade it")
             }
             hasFilters = page.hasFilters
             isComplete = page.isComplete
@@ -69,11 +57,11 @@ final class ClusterRestore: RestoreDestination {
             options.after = page.next
         } while options.after != nil
         guard !isComplete else { return }
-        let rest: APIDestination =
+        let rest: APIWriter =
             try self.rest
-            ?? APIDestination(
+            ?? APIWriter(
                 selection.filter.mapped(objects(at: .revision(options.revision))), selection,
-                api: session)
+                api: connection)
         (self.rest, rest.allowsDataLoss) = (rest, allowsDataLoss)
         rest.restored = Set(claims.values.filter { $0.action == .create }.map(\.name))
         try await rest.run(pass) { planned in
@@ -86,30 +74,28 @@ final class ClusterRestore: RestoreDestination {
     }
 
     func read(_ names: [ObjectName]) async throws -> [ObjectName: Bytes?] {
-        try await APIObjects(session).read(names).mapValues { $0?.encoded }
-    }
-
-    func backUp(_ claim: ObjectName, isRestorePoint: Bool) throws -> String? {
-        try session.backUp(claim, isRestorePoint: isRestorePoint, isQuiet: true)
+        try await APIObjects(connection).read(names).mapValues { $0?.encoded }
     }
 
     /// For a restore point; nil if the server is too old to undo a restore.
     func presentRevision() throws -> Revision? {
         guard hasFilters else { return nil }
         return try KeelsonV1.History(
-            session.client.json(ClusterClient.Request("GET", HistoryRequests.root))
+            connection.client.json(ClusterClient.Request("GET", RecorderLink.historyRoute))
         ).revision.map { Revision($0) }
     }
 
     func pruning() throws -> RestorePruner {
         guard isExact || options.milliseconds != state.milliseconds else {
-            throw CommandFailure(
-                "--prune cannot tell what was created since a revision that no backup has: give a time, or r\(state.revision)"
+            throw BackupError(
+                description:
+                    "--prune cannot tell what was created since a revision that no backup has: give a time, or r\(state.revision)"
             )
         }
         let saved: ObjectList = try objects(at: .revision(options.revision))
         var pruning: RestorePruner = RestorePruner(
-            RestoreOutline(saved, selection).surplus(among: try objects(at: nil)), through: session)
+            RestoreOutline(saved, selection).surplus(among: try objects(at: nil)),
+            through: connection)
         pruning.wasSaved = { saved.entry($0) != nil }
         if !isExact { pruning.newSinceSeconds = options.milliseconds / 1_000 + 1 }
         pruning.recoverableClaims = try keptClaims(needsArchive: true)
@@ -120,7 +106,7 @@ final class ClusterRestore: RestoreDestination {
     /// - Parameter needsArchive: no backup has these claims yet, so only a continuous one will.
     func keptClaims(needsArchive: Bool) throws -> Set<ObjectName> {
         let found: KeelsonV1.ClaimList = try ClaimVolume.list(
-            session.client, in: selection.namespace)
+            connection.client, in: selection.namespace)
         guard found.policy.keepsDeleted != false,
             !needsArchive || found.policy.isContinuous
         else { return [] }
@@ -132,16 +118,20 @@ final class ClusterRestore: RestoreDestination {
 
     private func objects(at moment: Moment?) throws -> ObjectList {
         let place: (String, String) = ("namespace", selection.namespace ?? "")
+        func read(_ query: [(name: String, value: String)]) throws -> [KeelsonV1.HistoryObject] {
+            var request = ClusterClient.Request("GET", RecorderLink.historyRoute + "/objects")
+            request.query = query + [("at", moment?.description ?? "")]
+            return try KeelsonV1.HistoryObjectList(connection.client.json(request)).items
+        }
         guard !selection.objects.isEmpty else {
-            return ObjectList(history: try HistoryRequests.objects([place], at: moment, session))
+            return ObjectList(history: try read([place]))
         }
         return ObjectList(
             history: try selection.objects.flatMap { kind, name -> [KeelsonV1.HistoryObject] in
                 // A kind that is not served has no objects now, and none that the API could take.
-                guard let served = try? session.directory.kind(named: kind) else { return [] }
-                return try HistoryRequests.objects(
-                    (served.isNamespaced ? [place] : []) + [("resource", kind), ("name", name)],
-                    at: moment, session)
+                guard let served = try? connection.directory.kind(named: kind) else { return [] }
+                return try read(
+                    (served.isNamespaced ? [place] : []) + [("resource", kind), ("name", name)])
             })
     }
 }

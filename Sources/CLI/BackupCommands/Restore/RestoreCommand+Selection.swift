@@ -2,33 +2,16 @@ internal import ArgumentParser
 internal import BackupArchive
 internal import BackupCatalog
 internal import BackupPlan
-internal import BackupRestore
-internal import BackupVolumes
 internal import ClusterAccess
 internal import CommandSupport
 internal import HostSystem
 internal import Messages
 internal import ModelKinds
-internal import ObjectHistory
 internal import Primitives
 internal import ResourceModel
-internal import StoreCommands
 
-/// What the flags select, and where it comes from.
+/// What the flags select.
 extension RestoreCommand {
-    struct Source {
-        var destination: any RestoreDestination
-        var state: DatedRevision
-        /// The one that is written to; nil for all.
-        var namespace: String?
-        var pruning: RestorePruner?
-        /// For an undo: the claims whose data goes back, with the seconds of their backups.
-        var volumes: [ObjectName: Int64?] = [:]
-        /// What the plan ends with.
-        var remarks: [String] = []
-        var claims: SavedClaims?
-    }
-
     /// Nil unless `--to` is a name. From a location it lacks its record, which needs the key.
     func namedBackup(_ session: Session) throws -> KeelsonV1.Snapshot? {
         guard let to, NamedBackup.isValid(to) else { return nil }
@@ -36,117 +19,6 @@ extension RestoreCommand {
             (backup.from.map {
                 try Catalog(openBackupStore($0), cluster: backup.fromCluster).named(to)
             } ?? session.backups(named: to)).only(to)
-    }
-
-    func source(
-        _ opened: OpenedBackup?, at moment: Moment?, named: KeelsonV1.Snapshot?,
-        _ selection: RestoreSelection,
-        _ session: Session
-    ) async throws -> Source {
-        var source: Source
-        if let opened, let undo {
-            let point: RestorePoint = try RestorePoint(opened.objects, path: undo)
-            source = try await undoing(point, opened, session)
-            source.volumes = point.volumes.mapValues(Timestamp.seconds)
-        } else if let opened = try opened
-            ?? moment.flatMap({ try recorded(at: $0, selection, session) })
-        {
-            let restore: SavedRestore = try await SavedRestore(
-                opened, selection, toNamespace: toNamespace, session)
-            source = Source(destination: restore.destination, state: opened.state)
-            if prune { source.pruning = try await restore.pruning() }
-            source.claims = try addVolumes(
-                to: restore, of: opened, at: moment, named: named, session)
-            if restore.portability.isMove {
-                source.remarks.append(
-                    "The backup is of another cluster, so that cluster's system objects are skipped."
-                )
-            }
-        } else {
-            guard let moment else {
-                throw CommandFailure("give --to with a moment, or --from with a backup")
-            }
-            let restore: ClusterRestore = try ClusterRestore(to: moment, selection, session)
-            if !restore.isExact {
-                Standard.complain(
-                    "Warning: no continuous backup has \(moment), so the last state before it is used"
-                )
-            }
-            (restore.options.toNamespace, restore.options.overwritesVolumes) = (
-                toNamespace, overwriteVolumes
-            )
-            restore.options.backup = named
-            if case .time(let time)? = named.flatMap({ Moment($0.time) }) {
-                restore.options.milliseconds = time
-            }
-            source = Source(destination: restore, state: restore.state)
-            if prune { source.pruning = try restore.pruning() }
-        }
-        if let named, named.record == nil {
-            source.remarks.append(
-                "The backup \(named.name ?? "") has no record, so whether it is complete is unknown. Volumes get their last backup before it."
-            )
-        }
-        if undo == nil {
-            source.namespace = toNamespace ?? selection.namespace
-            source.pruning?.includesContents = !selection.filter.narrows
-        }
-        source.pruning?.allowsDataLoss = allowDataLoss
-        (source.destination as? APIDestination)?.allowsDataLoss = allowDataLoss
-        (source.destination as? ClusterRestore)?.allowsDataLoss = allowDataLoss
-        return source
-    }
-
-    /// From the cluster's history while that has the point, since it keeps UIDs; otherwise from the file.
-    private func undoing(_ point: RestorePoint, _ opened: OpenedBackup, _ session: Session)
-        async throws -> Source
-    {
-        let (here, server): (String?, String) = (
-            try await session.clusterUID(), session.client.endpoint.place
-        )
-        guard
-            here != nil && point.clusterUID != nil
-                ? here == point.clusterUID : point.server ?? server == server
-        else {
-            throw CommandFailure(
-                "the restore point is of another cluster"
-                    + (point.server.map { ", at " + $0 } ?? ""))
-        }
-        var selection: RestoreSelection = RestoreSelection()
-        (selection.namespace, selection.addedKinds) = (point.namespace, ModelAPI.kinds)
-        selection.filter.names = Set(point.changed)
-        var pruning: RestorePruner = RestorePruner(
-            point.created.reversed().filter { !$0.isNamespaceDefault }, through: session)
-        let state: DatedRevision = DatedRevision(
-            point.revision ?? .zero, milliseconds: point.milliseconds)
-        do {
-            // The names have to fit into one request.
-            if let history = try point.revision.map({
-                try ClusterRestore(to: .revision($0), selection, session)
-            }
-            ),
-                history.isExact, history.options.json.encoded.count < 2 << 20
-            {
-                pruning.recoverableClaims = try history.keptClaims(needsArchive: false)
-                return Source(
-                    destination: history, state: state, namespace: point.namespace, pruning: pruning
-                )
-            }
-        } catch let failure as APIFailure where [404, 410].contains(failure.code) {}
-        // Through the API a deleted claim comes back as a new one, without its data.
-        for name in point.changed where name.kind == ObjectName.claims && point.volumes[name] == nil
-        {
-            guard try await APIObjects(session).findIfPermitted(name) == nil else { continue }
-            session.tell(
-                PlainText.line(
-                    "error: \(name) comes back empty, since the cluster's history does not have that moment. For its data, see keelson volume list -A"
-                ))
-        }
-        let restore: SavedRestore = try await SavedRestore(
-            opened, selection, toNamespace: nil, session)
-        return Source(
-            destination: restore.destination, state: state, namespace: point.namespace,
-            pruning: pruning)
     }
 
     private func filter(_ session: Session) throws -> RestoreFilter {
