@@ -28,8 +28,8 @@ step "the guide"
 with_s3 must guide 'backup install'
 last=$(sql 'select max(id) from orders')
 must test "$last" -gt 0
-must guide 'volume backup'
-must says 'pvc/data-app-0 .* from a snapshot' guide 'backup status'
+must guide 'backup now'
+must says 'pvc/data-app-0 .* from a snapshot' guide 'backup list'
 before=$(now)
 volume=$(volume_of shop)
 must guide 'delete namespace'

@@ -62,7 +62,7 @@ BACKUPS() {
     run 'kind: BackupPolicy' "s|s3://backups/prod|$T/bucket|"
     sleep 3
     run 'keelson history' "s/10m/1s/; s/r4711/1s/; s/ restore / restore --yes /"
-    later 'backup status'
+    later 'backup verify'
 }
 APPLICATIONS() { containers; run 'create deployment'; run 'keelson plan'; }
 CONTAINERS() {
@@ -202,7 +202,7 @@ USERS() {
     eventually grep 'ready to serve' "$T/$guide.log"
     end
 }
-VOLUME-BACKUPS() { up; run 'volume backup'; run 'list-files'; run 'annotate namespace'; }
+VOLUME-BACKUPS() { up; run 'backup now'; run 'list-files'; }
 # These two come last, since they leave the one machine for several.
 FORM-A-CLUSTER() {
     omit 'create --open' 'Packaging/systemd.sh runs it under systemd'
