@@ -27,6 +27,9 @@ final class FakeRuntime: ContainerRuntime, @unchecked Sendable {
     var exit: (Run) -> (after: Duration, code: Int32)? = { _ in nil }
     var failsChecks: Bool = false
     let images: (any ImageStore)? = nil
+    /// By container, the process that has frozen it.
+    var freezers: [String: SimulatedProcess] = [:]
+    var backupFault: BackupFault?
     private let kernel: SimulatedProcess = SimulatedProcess(on: nil)
     private var notify: (String) -> Void = { _ in }
     private var now: Int64 { Scheduler.shared.wallNanoseconds }

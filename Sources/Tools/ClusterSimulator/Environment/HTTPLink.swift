@@ -23,12 +23,20 @@ final class HTTPLink: VirtualConnection {
         onPiece: (Bytes) -> Bool
     ) throws(HTTPFailure) {
         // A probe of a container, which is ready as soon as it runs.
-        if request.address.hasPrefix("http://127.") { return onHead(HTTPHead(status: 200, headers: [])) }
+        if request.address.hasPrefix("http://127.") {
+            return onHead(HTTPHead(status: 200, headers: []))
+        }
+        if let bucket = network.bucket, request.address.hasPrefix(SimulatedBucket.endpoint) {
+            let (head, body): (HTTPHead, Bytes) = try bucket.respond(to: request)
+            onHead(head)
+            guard body.isEmpty || onPiece(body) else { throw .stopped }
+            return
+        }
         let scheduler: Scheduler = .shared
         let deadline: Int64 = scheduler.now + (request.timeout ?? .seconds(86_400)).nanoseconds
         // Without a limit, TCP keep-alives end the wait.
         let stall: Int64 = (request.stallTimeout ?? .seconds(48)).nanoseconds
-        let response: Response = try send(request)
+        let response: Response = try send(network.backupFault?.altered(request) ?? request)
         self.response = response
         defer { response.close() }
         var heard: Int64 = scheduler.now
@@ -44,7 +52,9 @@ final class HTTPLink: VirtualConnection {
             case .status(let status): onHead(HTTPHead(status: status, headers: []))
             case .piece(let bytes):
                 network.census?.received(bytes, for: request.address)
-                if !onPiece(bytes) { throw .stopped }
+                if !onPiece(network.backupFault?.altered(bytes, to: request) ?? bytes) {
+                    throw .stopped
+                }
             case .end: return
             case .reset: throw .lost("connection reset")
             }

@@ -22,6 +22,8 @@ final class Network: @unchecked Sendable {
     var streams: [String: (loop: SeededEventLoop, accept: VirtualEventLoop.Initializer)] = [:]
     var services: [String: Service] = [:]
     var onDial: (_ from: Machine, _ to: Machine) -> Void = { _, _ in }
+    var bucket: SimulatedBucket?
+    var backupFault: BackupFault?
     private var verdicts: [[String]: Bool] = [:]
 
     /// Takes the place of NIO's threads and of libcurl.

@@ -7,6 +7,7 @@ struct SimulateCluster: ParsableCommand {
         commandName: "ClusterSimulator",
         abstract: "Run servers and agents under faults, from a seed and in virtual time.")
 
+    @OptionGroup(title: "Backups") var backups: BackupOptions
     @Option(help: "The first seed.") var seed: UInt32 = 1
     @Option(help: "Run this many seeds and print verdicts, instead of one story.") var seeds:
         UInt32?
@@ -41,6 +42,7 @@ struct SimulateCluster: ParsableCommand {
     }
 
     func run() throws {
+        if backups.isChosen { return try backups.run(self) }
         if sets.isChosen { return try sets.run(self) }
         if child { try trial(0).runHere() }
         let results: [Bool]

@@ -203,6 +203,7 @@ let unsafeFiles: [String] = [
     "Sources/Tools/Benchmarks/Native/MemberBenchmark.swift",
     "Sources/Tools/Benchmarks/Native/Report.swift",
     "Sources/Tools/Benchmarks/Native/TextFile.swift",
+    "Sources/Tools/ClusterSimulator/Backups/BackupTeam.swift",
     "Sources/Tools/ClusterSimulator/Cluster/Cluster.swift",
     "Sources/Tools/ClusterSimulator/Environment/FakeRuntime.swift",
     "Sources/Tools/ClusterSimulator/Environment/HTTPLink.swift",
