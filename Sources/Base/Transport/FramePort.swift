@@ -43,6 +43,11 @@ package final class FramePort: @unchecked Sendable {
             .serverChannelOption(.backlog, value: 128)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+            // A member that cannot dial its peer sends its messages over an accepted connection.
+            .childChannelOption(.tcpOption(.init(rawValue: TCP_USER_TIMEOUT)), value: Self.unacknowledgedMilliseconds)
+            .childChannelOption(
+                .writeBufferWaterMark,
+                value: .init(low: FrameConnection.bufferedBytesMax / 2, high: FrameConnection.bufferedBytesMax))
             .childChannelOption(
                 .recvAllocator,
                 value: AdaptiveRecvByteBufferAllocator(

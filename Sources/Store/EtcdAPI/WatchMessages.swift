@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 package import StoreModel
 package import Wire
 
@@ -97,7 +97,23 @@ extension WatchDelivery {
             writer.write(6, reason)
         case .events(let events, let hasMoreFragments):
             writer.write(7, hasMoreFragments)
-            for event in events { event.encode(11, into: &writer) }
+            if encodedEvents.isEmpty {
+                for event in events { event.encode(Event.responseField, into: &writer) }
+            } else {
+                writer.bytes += encodedEvents
+            }
         }
+    }
+}
+
+extension Event {
+    fileprivate static let responseField: Int = 11
+
+    /// The event as a field of etcdserverpb.WatchResponse.
+    package var encodedForResponse: Bytes {
+        let previousBytes: Int = previous.map { $0.key.count + $0.value.count + 48 } ?? 0
+        var writer = ProtobufWriter(capacity: keyValue.key.count + keyValue.value.count + 64 + previousBytes)
+        encode(Self.responseField, into: &writer)
+        return writer.takeBytes()
     }
 }

@@ -21,7 +21,6 @@ extension StoreNode: MemberServiceDelegate {
             if case .events(let events, _) = delivery.body { metrics.events += events.count }
             sinks[delivery.stream]?.deliver(delivery)
         }
-        while let watch = unsentWatches.popLast() { watch.flush() }
     }
 
     /// Logs and counts what Raft says.
@@ -49,6 +48,10 @@ extension StoreNode: MemberServiceDelegate {
                         "learners": "\(hexList(membership.learners))", "index": "\(index)",
                     ])
             case .removedFromMembership: leaveCluster()
+            case .needlessElection(let peer):
+                log.warning(
+                    "the replaced leader was only slow; for an hour, elections wait for the election timeout",
+                    metadata: ["peer": "\(MemberRecord.hex(peer.rawValue))"])
             case .startedSnapshot(let peer):
                 log.info(
                     "sending snapshot to follower",

@@ -254,6 +254,7 @@ extension StoreNode {
         configuration.quietCommitTicks =
             settings.quietCommitMilliseconds / settings.heartbeatMilliseconds
         configuration.raft.electionTicks = electionTicks
+        configuration.raft.silence = settings.hasDefaultTiming ? .standard : nil
         configuration.raft.termBlock = RaftConfiguration.standardTermBlock
         configuration.raft.snapshotPauseTicksMax = 60_000 / settings.heartbeatMilliseconds
         configuration.limits.transactionOperationsMax = settings.transactionOperationsMax
@@ -262,6 +263,7 @@ extension StoreNode {
         configuration.requestBytesMax = 4 * settings.requestBytesMax
         configuration.quotaBytes = settings.effectiveQuotaBytes
         configuration.defersRanges = true
+        configuration.encodeEvent = { $0.encodedForResponse }
         configuration.segmentBytes = settings.segmentBytes
         let timeout = 5_000 + 2 * settings.electionMilliseconds
         configuration.requestTimeoutTicks = timeout / settings.heartbeatMilliseconds

@@ -76,8 +76,8 @@ package final class StoreNode: @unchecked Sendable {
     /// Whom watch deliveries go to.
     var sinks: [WatchStreamID: any WatchSink] = [:]
     var lastSink: UInt64 = 0
-    /// The clients' watch streams that have deliveries to send.
-    var unsentWatches: [WatchCall] = []
+    /// A timer will bring another turn for the watches that are behind.
+    var isPullScheduled: Bool = false
     /// Checked after each turn; a check that answers true is done with.
     var conditions: [() -> Bool] = []
     /// Clients that wait for hashes of history; the first one's is under way.
@@ -193,7 +193,20 @@ package final class StoreNode: @unchecked Sendable {
             let rest = waiting.filter { !$0() }
             conditions = rest + conditions
         }
-        if member.hasWork { turn.schedule() }
+        if member.hasWork { schedulePull() }
+    }
+
+    /// The loop reads its sockets only when no task is due, so the next turn waits for a timer, which
+    /// is set behind this turn's flush. Requests then come in between, and responses grow.
+    private func schedulePull() {
+        guard !isPullScheduled else { return }
+        isPullScheduled = true
+        loop.assumeIsolated().execute { [self] in
+            loop.assumeIsolated().scheduleTask(in: .microseconds(500)) { [self] in
+                isPullScheduled = false
+                if !hasEnded { turn.schedule() }
+            }
+        }
     }
 }
 

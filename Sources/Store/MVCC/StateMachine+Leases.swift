@@ -25,6 +25,9 @@ extension StateMachine {
         }
     }
 
+    /// The seconds that a lease had left at its checkpoint; zero without one.
+    package func checkpoint(of lease: LeaseID) -> Int64 { leases[lease]?.remainingSeconds ?? 0 }
+
     /// Grants a lease (etcd's lessor refuses identifier zero so).
     mutating func grant(_ id: LeaseID, ttlSeconds: Int64) throws(StoreError) {
         if id == .zero { throw .leaseNotFound }

@@ -161,6 +161,20 @@ struct SnapshotTransfer: Equatable {
     var failureCount = 0
     /// For so many ticks nothing is sent.
     var pauseTicks = 0
+    /// The bytes that the member has stored in the last measured period.
+    private(set) var recentBytes: UInt64 = 0
+    private var periodStart: UInt64 = 0
+    private var periodTicks: Int = 0
+    /// How often sending was taken up again for lack of an answer.
+    var timeoutCount: Int = 0
+
+    /// Measures what the link carries in a period of so many ticks.
+    mutating func measure(periodTicks length: Int) {
+        periodTicks += 1
+        guard periodTicks >= length else { return }
+        recentBytes = storedOffset - min(periodStart, storedOffset)
+        (periodStart, periodTicks) = (storedOffset, 0)
+    }
 
     /// Begins anew with another image at the next tick.
     mutating func restart() {

@@ -9,6 +9,8 @@ public struct RaftConfiguration: Sendable {
     /// Ticks without a leader after which a follower may campaign; each wait is drawn anew from
     /// `electionTicks ..< 2 * electionTicks` (Raft §5.2). More than `heartbeatTicks`.
     public var electionTicks: Int
+    /// When a silent leader is replaced before that timeout; nil for never.
+    package var silence: SilencePolicy?
     /// Bytes of entries in one append message (at least one entry is sent).
     public var appendBytesMax: Int
     /// Append messages in flight to one follower.

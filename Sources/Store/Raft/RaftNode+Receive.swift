@@ -4,6 +4,7 @@ internal import Primitives
 extension RaftNode {
     mutating func receive(_ message: Message) {
         guard message.to == id, message.from != id else { return }
+        if silence.suspect != nil { noteSignOfLife(message) }
         if message.term > term {
             guard admitHigherTerm(message) else { return }
         } else if message.term < term {
@@ -136,6 +137,7 @@ extension RaftNode {
             receiving = nil
         }
         role = .follower
+        if wasLeader, newTerm > oldTerm { announceSurvival() }
         if newTerm > oldTerm || !wasFollower {
             output.events.append(.becameFollower(term: newTerm, leader: newLeader))
         }

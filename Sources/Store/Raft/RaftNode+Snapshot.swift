@@ -2,6 +2,9 @@ package import Primitives
 
 /// Sending an image to a member whose next entry is forgotten (Raft §7).
 extension RaftNode {
+    /// The bytes of an image in flight grow up to so many times the configured amount.
+    private static let snapshotWindowGrowth: UInt64 = 16
+
     mutating func startSnapshot(_ position: Int) {
         let peer = leadership.progress[position].peer
         modifyProgress(position) { $0.becomeSnapshot() }
@@ -12,8 +15,11 @@ extension RaftNode {
     /// Asks for the next bytes, as far as the limits allow.
     private mutating func readChunk(_ position: Int) {
         let bytesMax = configuration.snapshotChunkBytes
-        let ahead = UInt64(bytesMax * configuration.inflightSnapshotChunksMax)
+        let least = UInt64(bytesMax * configuration.inflightSnapshotChunksMax)
         modifyTransfer(position) { transfer, peer in
+            // A distant link gets as much as it carries in half an election timeout, so it stays
+            // busy, and heartbeats wait no longer than that behind the image.
+            let ahead: UInt64 = min(max(least, transfer.recentBytes), Self.snapshotWindowGrowth * least)
             guard transfer.pauseTicks == 0, !transfer.isReading, !transfer.isSentWhole,
                 transfer.nextOffset < transfer.storedOffset + ahead
             else { return nil }
@@ -133,7 +139,10 @@ extension RaftNode {
             } else {
                 transfer.quietTicks += 1
             }
-            if transfer.quietTicks >= configuration.electionTicks {
+            transfer.measure(periodTicks: configuration.electionTicks / 2)
+            // On a link that is only slow, chunks that are sent twice would make it slower still.
+            if transfer.quietTicks >= configuration.electionTicks << min(transfer.timeoutCount, 2) {
+                if transfer.lastIncluded != nil { transfer.timeoutCount += 1 }
                 transfer.quietTicks = 0
                 transfer.nextOffset = transfer.storedOffset
                 transfer.isSentWhole = false

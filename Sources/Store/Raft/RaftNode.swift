@@ -38,6 +38,8 @@ package struct RaftNode: Sendable {
     var electionTimeout: Int
     /// Set from evidence of the leader's end until there is a leader, or the timeout has passed.
     var failover: Failover?
+    /// What this node has learnt about judging a leader by its silence.
+    var silence = SilenceState()
     /// The last pre-vote since the last tick that was ignored because the leader was heard.
     var ignoredPreVote: Message?
     var random: SplitMix64
@@ -107,6 +109,7 @@ package struct RaftNode: Sendable {
         case .compactLog(let through, _): forget(through: through)
         case .peerUnreachable(let peer): lostContact(with: peer)
         case .peerGone(let peer): noteEnd(of: peer)
+        case .distrustSilence: distrustSilence()
         }
         startReadRound()
         emitWrite(isTick: isTick)
@@ -118,6 +121,7 @@ package struct RaftNode: Sendable {
     }
 
     private mutating func tick() {
+        silence.tick(electionTicks: configuration.electionTicks)
         if case .leader = role {
             tickAsLeader()
             return
@@ -132,6 +136,7 @@ package struct RaftNode: Sendable {
             failover = nil
             campaignIfAllowed(isTransfer: false)
         }
+        judgeSilence()
         tickFailover()
     }
 

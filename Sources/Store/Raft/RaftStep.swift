@@ -37,6 +37,8 @@ public enum RaftInput: Sendable {
     case peerUnreachable(PeerID)
     /// The peer's process seems to have ended. Safety does not depend on this being true.
     case peerGone(PeerID)
+    /// This member is in no state to judge a leader's silence, for example since it runs late itself.
+    case distrustSilence
 }
 
 /// Marks a write, so that its completion can be told.
@@ -147,6 +149,8 @@ public enum RaftEvent: Sendable, Equatable {
     case membershipChanged(Membership, at: LogIndex)
     /// A committed membership no longer contains this member.
     case removedFromMembership
+    /// A leader that was replaced for its silence was only slow.
+    case needlessElection(replaced: PeerID)
     case steppedDown(term: Term)
     case startedSnapshot(to: PeerID)
     /// A member no longer has entries that it had acknowledged, up to this index.

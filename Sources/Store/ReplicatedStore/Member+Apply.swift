@@ -76,7 +76,7 @@ extension Member {
         let deferred: [DeferredRange] = store.takeDeferredRanges()
         record(entry, command, outcome)
         if !outcome.events.isEmpty {
-            hub.publish(outcome.events, revision: outcome.revision, into: &output.deliveries)
+            hub.publish(outcome.events, revision: outcome.revision)
         }
         count(outcome, of: command, leaseCount: leaseCount)
         follow(command, outcome)

@@ -36,7 +36,7 @@ extension Member {
     /// Ticks after which a commit that found no room is tried again.
     static let commitRetryTicks: UInt64 = 10
     /// Segments of the log, and as many bytes of memory, up to which it is kept for members that
-    /// were sent an image. One that has not caught up by then needs another.
+    /// were sent the image of a small store. One that has not caught up by then needs another.
     static let segmentsHeldMax = 8
 
     /// Starts a commit when enough waits, or long enough after the last.
@@ -107,7 +107,7 @@ extension Member {
         var through = max(
             LogIndex(entry.index.rawValue - min(kept, entry.index.rawValue)),
             raft.compactionPoint(keeping: configuration.entryBytesKept, before: entry.index))
-        if log.sizeInSegments <= Self.segmentsHeldMax, let needed = raft.neededBehind {
+        if let needed = raft.neededBehind, log.sizeInSegments <= segmentsHeld {
             through = min(through, needed)
         }
         guard through >= raft.firstIndex, let term = raft.term(at: through) else { return }
@@ -122,6 +122,12 @@ extension Member {
         } catch {
             fail(.log(error))
         }
+    }
+
+    /// A large store's image takes long to send. If the link is quicker than the clients write, they
+    /// write less than the image's size meanwhile.
+    private var segmentsHeld: Int {
+        max(Self.segmentsHeldMax, backendSizes.inUseBytes / configuration.segmentBytes + 1)
     }
 
     /// The membership as of the applied index.

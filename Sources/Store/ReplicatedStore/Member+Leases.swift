@@ -9,6 +9,7 @@ extension Member {
     /// one gets its checkpointed or full time from now on.
     mutating func becomePrimary() {
         deadlines.promote(term: raft.term, leases: store.leaseTerms, now: now)
+        if raft.membership.voters.count > 1 { deadlines.resume(leaseClock.secondsLeft) }
     }
 
     /// Another member's clock rules, or nobody's.
@@ -19,15 +20,20 @@ extension Member {
 
     /// Lets the deadlines follow an applied command.
     mutating func follow(_ command: Command, _ outcome: ApplyOutcome) {
-        guard isPrimary, case .success(let response) = outcome.result else { return }
+        if case .leaseCheckpoint(let checkpoints, _, _) = command.bare {
+            for lease in checkpoints.map(\.id) { leaseClock.note(lease, checkpoint: store.checkpoint(of: lease)) }
+        }
+        guard case .success(let response) = outcome.result else { return }
         switch (command.bare, response) {
         case (_, .leaseGrant(let lease, let seconds)):
             deadlines.granted(lease, ttlSeconds: seconds, now: now)
         case (.leaseRevoke(let lease), _):
             deadlines.revoked(lease)
+            leaseClock.note(lease, checkpoint: 0)
         case (.leaseExpire(let leases, _, _), _):
             for lease in leases where !store.hasLease(lease) {
                 deadlines.revoked(lease)
+                leaseClock.note(lease, checkpoint: 0)
             }
         default: break
         }

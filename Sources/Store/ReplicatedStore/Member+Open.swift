@@ -77,8 +77,11 @@ extension Member {
         var watching = WatchConfiguration(mutation: configuration.mutation)
         watching.deliveryBytesMax = configuration.watchDeliveryBytesMax
         watching.progressTicks = configuration.watchProgressTicks
+        watching.ringBytesMax = configuration.watchRingBytesMax
+        watching.encode = configuration.encodeEvent
         hub = WatchHub(configuration: watching)
         deadlines = LeaseDeadlines(checkpointSeconds: configuration.leaseCheckpointSeconds)
+        leaseClock = LeaseCountdown(store.leaseTerms, tickNanoseconds: configuration.tickNanoseconds)
         snapshots = SnapshotProgress()
         var random = SplitMix64(seed: configuration.seed)
         // The upper bits differ at each start, the lower ones count.

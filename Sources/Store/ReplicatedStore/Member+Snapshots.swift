@@ -234,6 +234,7 @@ extension Member {
         }
         let meanwhile = snapshots.committedMeanwhile
         snapshots.committedMeanwhile = []
+        leaseClock = LeaseCountdown(store.leaseTerms, tickNanoseconds: configuration.tickNanoseconds)
         hub.stateReplaced(
             revision: store.revision, compactRevision: store.compactRevision,
             into: &output.deliveries)

@@ -26,10 +26,10 @@ extension Member {
         }
     }
 
-    /// Reads history for watches that lag, a bounded amount in each turn.
-    mutating func catchUpWatchers() {
-        guard hasWork else { return }
-        hub.catchUp(
+    /// Lets the watches pull their events, a bounded amount in each turn.
+    mutating func serveWatches() {
+        guard hasWork else { return hub.trimRing() }
+        hub.pull(
             history: store, eventsMax: configuration.watchCatchUpEventsMax,
             into: &output.deliveries)
     }

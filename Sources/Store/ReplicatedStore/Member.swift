@@ -31,6 +31,8 @@ package struct Member {
     package internal(set) var hub: WatchHub
     /// The leader's clock for leases.
     var deadlines: LeaseDeadlines
+    /// This member's clock for the leases that have a checkpoint.
+    var leaseClock: LeaseCountdown
     /// The write-ahead log.
     var log: SegmentedLog
     /// Disk, folder and backend.
@@ -155,7 +157,7 @@ package struct Member {
             prepareLogFile()
             serveConfirmedReads()
             startCommit()
-            catchUpWatchers()
+            serveWatches()
         }
         hasUnpinnedRanges = false
         output.failure = failure
@@ -198,8 +200,11 @@ package struct Member {
     /// Time passed.
     private mutating func advance(to instant: MonotonicInstant) {
         invariant(instant >= now, "the member's clock went back")
+        let elapsed: Int64 = instant.nanoseconds(since: now)
         now = instant
         tick += 1
+        if isAside || isHeldUp(elapsed) { absorb(raft.step(.distrustSilence)) }
+        if raft.leader != .zero { leaseClock.advance(by: min(elapsed, configuration.tickNanoseconds)) }
         absorb(raft.step(.tick))
         expireRequests()
         expireLeaseQuestions()
@@ -211,6 +216,13 @@ package struct Member {
         manageDisk()
         if tick % 10 == 0 { checkSpace() }
         hub.tick(revision: store.revision, into: &output.deliveries)
+    }
+
+    /// Whether a tick has missed a heartbeat, but no election timeout. What holds up this member for
+    /// so long, a slow disk or a busy processor, may hold up the leader too.
+    private func isHeldUp(_ elapsed: Int64) -> Bool {
+        let ticks: Int64 = elapsed / configuration.tickNanoseconds
+        return ticks >= 2 && ticks < configuration.raft.electionTicks
     }
 
     /// A message of another member.

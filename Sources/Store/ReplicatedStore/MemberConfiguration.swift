@@ -58,6 +58,10 @@ public struct MemberConfiguration: Sendable {
     /// Bytes of events in one watch delivery; a larger revision is fragmented where that is
     /// allowed, else it comes alone.
     public var watchDeliveryBytesMax: Int
+    /// Bytes of recent events that are kept for watches that are behind.
+    package var watchRingBytesMax: Int = 4 << 20
+    /// Encodes an event once for all watches of clients on the network.
+    package var encodeEvent: (@Sendable (Event) -> Bytes)?
     /// Ticks of silence after which a watch that wants it is told of progress (etcd's
     /// `--watch-progress-notify-interval`, 10 minutes).
     public var watchProgressTicks: Int

@@ -33,6 +33,8 @@ public struct WatchRequest: Sendable, Equatable {
     public var filtersDeletes: Bool
     /// Split what is larger than a response may be.
     public var allowsFragments: Bool
+    /// Deliveries also carry their events encoded, for a client on the network.
+    package var wantsEncoding: Bool = false
 
     /// Watches `range` from `startRevision` on.
     public init(_ range: KeyRange, startRevision: Revision = .zero, watchID: Int64 = 0) {
@@ -73,9 +75,15 @@ public struct WatchDelivery: Sendable, Equatable {
     public var revision: Revision
     /// What is said.
     public var body: Body
+    /// The body's events as a response carries them; empty unless the watch wants that.
+    public var encodedEvents: Bytes
 
     /// Makes a delivery.
-    public init(stream: WatchStreamID, watchID: Int64, revision: Revision, body: Body) {
+    public init(
+        stream: WatchStreamID, watchID: Int64, revision: Revision, body: Body,
+        encodedEvents: Bytes = []
+    ) {
+        self.encodedEvents = encodedEvents
         self.stream = stream
         self.watchID = watchID
         self.revision = revision

@@ -33,6 +33,15 @@ struct SlotLinks: Sendable {
         list.count += 1
     }
 
+    /// Puts a slot that is in no list at the front of `list`.
+    mutating func prepend(_ slot: Int, to list: inout SlotList) {
+        before[slot] = nil
+        after[slot] = list.first
+        if let first = list.first { before[first] = slot } else { list.last = slot }
+        list.first = slot
+        list.count += 1
+    }
+
     /// Takes a slot out of `list`, which it is in.
     mutating func remove(_ slot: Int, from list: inout SlotList) {
         if let previous = before[slot] {

@@ -1,17 +1,19 @@
 internal import Primitives
 internal import StoreModel
 
-/// One watch. However far it lags, it remembers only from where on it still needs history.
+/// One watch. However far it lags, it keeps only a cursor.
 struct Watch: Sendable {
-    /// How the watch gets its next events.
+    /// What the watch waits for.
     enum State: Sendable {
         /// Nothing uses this slot.
         case free
-        /// From `publish`: everything published so far was delivered.
+        /// For an event: everything published so far was delivered.
         case synced
-        /// From history; it waits for its turn in `WatchHub.lagging`.
-        case lagging
-        /// From history, once its outlet is writable again; it waits in `WatchStream.blocked`.
+        /// For its turn to pull, in `WatchHub.queue`.
+        case queued
+        /// For the next tick, in `WatchHub.resting`.
+        case resting
+        /// For its outlet to become writable, in `WatchStream.blocked`.
         case blocked
     }
 
@@ -23,22 +25,26 @@ struct Watch: Sendable {
     var request: WatchRequest
     /// The first revision that it reports.
     var start: Revision
-    /// Nothing below is still to come. A synced watch may know better than this: it is not
+    /// The cursor: nothing below is still to come. A synced watch may know better than this: it is not
     /// written for revisions without matching events.
     var next: Revision
+    /// The first revision after its creation. The ring was not told to keep its earlier events.
+    var firstPublished: Revision
     var state: State
     /// When it was last told anything.
     var lastDeliveryTick: UInt64
+    /// What it has used of `WatchConfiguration.crowdResponsesPerTick`, and in which tick.
+    var share: (tick: UInt64, spent: Int) = (0, 0)
 
     /// What a free slot holds.
     static var free: Watch {
         Watch(
             id: 0, stream: 0, request: WatchRequest(KeyRange(key: [])), start: .zero, next: .zero,
-            state: .free, lastDeliveryTick: 0)
+            firstPublished: .zero, state: .free, lastDeliveryTick: 0)
     }
 
-    /// Whether it needs history.
-    var isUnsynced: Bool { state == .lagging || state == .blocked }
+    /// Whether it has something to pull.
+    var isUnsynced: Bool { state != .free && state != .synced }
 
     /// Whether an event of one of its keys is for it.
     func accepts(_ event: Event) -> Bool {
@@ -60,7 +66,7 @@ struct WatchStream: Sendable {
     var watches: [Int64: Int] = [:]
     /// The next identifier to choose; not used twice, as in etcd.
     var nextID: Int64 = 0
-    /// Watches that need history.
+    /// Watches that have something to pull.
     var unsyncedCount = 0
     /// Those of them that wait for the outlet.
     var blocked = SlotList()

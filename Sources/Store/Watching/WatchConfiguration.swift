@@ -1,4 +1,5 @@
 package import Primitives
+package import StoreModel
 
 /// Bounds and times of a member's watches.
 package struct WatchConfiguration: Sendable {
@@ -11,8 +12,19 @@ package struct WatchConfiguration: Sendable {
     /// Bytes of events read from history for lagging watches at once; a larger revision is read
     /// all the same.
     package var catchUpBytesMax: Int
-    /// Lagging watches looked at in one call of `catchUp`; at least 1.
+    /// Watches looked at in one call of `pull`; at least 1.
     package var catchUpWatchesMax: Int
+    /// Bytes of events that the ring keeps for watches that are behind. Their encodings come on top.
+    package var ringBytesMax: Int = 4 << 20
+    /// One call of `pull` serves no further watch from a source once it has delivered so many bytes.
+    package var turnBytesMax: Int = 4 << 20
+    /// The watches that share an event get about so many responses in a tick together, and each at least one.
+    /// A client pays far more for a response than for an event, so they gain by waiting for larger responses.
+    package var crowdResponsesPerTick: Int = 1_024
+    /// Fewer watches of an event than this never wait.
+    package var crowdMin: Int = 32
+    /// Encodes an event for the watches that want it so.
+    package var encode: (@Sendable (Event) -> Bytes)?
     /// Watches on all streams together; more are refused.
     package var watchesMax: Int
     /// A deliberate bug; only simulator builds honour it.

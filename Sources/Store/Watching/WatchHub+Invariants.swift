@@ -21,16 +21,19 @@ extension WatchHub {
         invariant(
             used == watchCount && used == index.count,
             "\(used) watches, but \(watchCount) are counted and \(index.count) indexed")
+        invariant(unsynced == behindCount, "\(unsynced) watches lag, but \(behindCount) are counted")
         checkLists(unsynced: unsynced)
     }
 
     private func checkLists(unsynced: Int) {
-        let queued = links.slots(of: lagging)
+        let queued = links.slots(of: queue)
         invariant(
-            queued.count == lagging.count
-                && queued.allSatisfy { watches[$0].state == .lagging },
+            queued.count == queue.count
+                && queued.allSatisfy { watches[$0].state == .queued },
             "the queue holds watches that don't lag")
-        var listed = queued.count
+        let rested = links.slots(of: resting)
+        invariant(rested.allSatisfy { watches[$0].state == .resting }, "a watch rests by mistake")
+        var listed = queued.count + rested.count
         for stream in streams {
             let blocked = links.slots(of: stream.blocked)
             invariant(

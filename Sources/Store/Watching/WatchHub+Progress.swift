@@ -18,6 +18,8 @@ extension WatchHub {
         if !answerProgress(streamSlot, into: &deliveries) {
             streams[streamSlot].isProgressRequested = true
             progressRequests.append(streamSlot)
+            // Its watches need not wait for the next tick.
+            if !resting.isEmpty { hasReadyProgress = true }
         }
     }
 
@@ -29,6 +31,10 @@ extension WatchHub {
     ) {
         self.revision = max(self.revision, revision)
         tickCount += 1
+        while let slot = resting.first {
+            links.remove(slot, from: &resting)
+            enqueue(slot)
+        }
         answerProgressRequests(into: &deliveries)
         let ticks = max(1, configuration.progressTicks / 16)
         for _ in 0..<(watches.count + ticks - 1) / ticks {

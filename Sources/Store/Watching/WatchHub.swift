@@ -3,11 +3,10 @@ package import StoreModel
 
 /// All watches of a member, served from its own applied state.
 ///
-/// A *synced* watch gets its events from `publish`, as they are applied. A watch that starts in
-/// the past, or whose outlet was not writable when an event of its came, is *unsynced*: it only
-/// remembers the revision from which on it needs history, and `catchUp` reads that in slices
-/// until it is synced again. So nothing is ever dropped, and memory does not grow with what a
-/// stalled client misses.
+/// A watch is a cursor. `publish` puts events into one ring and wakes the watches that want them.
+/// `pull` moves the cursors of those whose outlets are writable, within a budget for each turn, so
+/// responses grow under load. A cursor behind the ring reads from the history. So nothing is ever
+/// dropped, and memory does not grow with what a stalled client misses.
 ///
 /// What holds for each watch, whatever happens to outlets, history and snapshots (W1–W6 of
 /// RELIABILITY): its matching events come in order, each once, whole revisions at a time, from
@@ -33,8 +32,13 @@ package struct WatchHub: Sendable {
     /// Finds the watches of a key, synced or not.
     var index = WatchIndex()
     var links = SlotLinks()
-    /// Unsynced watches that wait for their turn to read history.
-    var lagging = SlotList()
+    var ring = EventRing()
+    /// Unsynced watches that wait for their turn to pull.
+    var queue = SlotList()
+    /// Unsynced watches that have had their share of this tick.
+    var resting = SlotList()
+    /// Unsynced watches, in any list.
+    var behindCount: Int = 0
     /// Slots of streams whose clients wait for progress.
     var progressRequests: [Int] = []
     /// An outlet with such a request became writable.
@@ -52,13 +56,19 @@ package struct WatchHub: Sendable {
     /// How many watches there are.
     package var watchCount: Int { watches.count - freeSlots.count }
 
-    /// How many of them need history (etcd's slow watchers).
+    /// How many of them wait for their outlets or need history (etcd's slow watchers).
     package var unsyncedCount: Int {
-        streams.reduce(0) { $0 + $1.unsyncedCount }
+        guard behindCount > 0 else { return 0 }
+        return watches.indices.count {
+            watches[$0].state == .blocked || (watches[$0].state == .queued && !isInRing($0))
+        }
     }
 
-    /// Whether `catchUp` has something to do.
-    package var hasWork: Bool { !lagging.isEmpty || hasReadyProgress }
+    /// The size of the events in the ring.
+    package var ringBytes: Int { ring.bytes }
+
+    /// Whether `pull` has something to do.
+    package var hasWork: Bool { !queue.isEmpty || hasReadyProgress }
 
     /// Whether any watch wants previous versions, so that published events should have them.
     package var wantsPreviousVersions: Bool { previousWantedCount > 0 }
@@ -93,7 +103,7 @@ package struct WatchHub: Sendable {
         add(
             Watch(
                 id: id, stream: streamSlot, request: request, start: start, next: start,
-                state: .synced, lastDeliveryTick: tickCount))
+                firstPublished: self.revision.next, state: .synced, lastDeliveryTick: tickCount))
     }
 
     /// Ends a watch and says so; nothing for one that does not exist.
@@ -132,8 +142,7 @@ package struct WatchHub: Sendable {
         guard isWritable else { return }
         while let slot = streams[streamSlot].blocked.first {
             links.remove(slot, from: &streams[streamSlot].blocked)
-            links.append(slot, to: &lagging)
-            watches[slot].state = .lagging
+            enqueue(slot)
         }
         if streams[streamSlot].isProgressRequested { hasReadyProgress = true }
     }
@@ -192,36 +201,60 @@ extension WatchHub {
         if watch.request.wantsPrevious { previousWantedCount += 1 }
         streams[watch.stream].watches[watch.id] = slot
         streams[watch.stream].latestStart = max(streams[watch.stream].latestStart, watch.start)
-        if watch.next <= revision { fallBehind(slot, at: watch.next) }
+        if watch.next <= revision { wake(slot, at: watch.next) }
     }
 
-    /// A synced watch needs history from `next` on.
-    mutating func fallBehind(_ slot: Int, at next: Revision) {
-        let stream = watches[slot].stream
+    /// A synced watch has something to pull from `next` on.
+    /// - Parameter crowd: How many watches share the event.
+    mutating func wake(_ slot: Int, at next: Revision, crowd: Int = 1) {
         watches[slot].next = next
-        streams[stream].unsyncedCount += 1
-        if streams[stream].isWritable {
-            watches[slot].state = .lagging
-            links.append(slot, to: &lagging)
-        } else {
-            watches[slot].state = .blocked
-            links.append(slot, to: &streams[stream].blocked)
+        streams[watches[slot].stream].unsyncedCount += 1
+        behindCount += 1
+        guard crowd >= configuration.crowdMin else { return enqueue(slot) }
+        let spent: Int = watches[slot].share.tick == tickCount ? watches[slot].share.spent : 0
+        guard spent > 0, spent + crowd > configuration.crowdResponsesPerTick else {
+            watches[slot].share = (tickCount, spent + crowd)
+            return enqueue(slot)
         }
+        // The response that it gets at the next tick counts for that one.
+        watches[slot].share = (tickCount + 1, crowd)
+        watches[slot].state = .resting
+        links.append(slot, to: &resting)
     }
+
+    /// Puts an unsynced watch that is in no list where it has to wait. An idle one is served first.
+    mutating func enqueue(_ slot: Int) {
+        guard isWritable(slot) else {
+            watches[slot].state = .blocked
+            return links.append(slot, to: &streams[watches[slot].stream].blocked)
+        }
+        watches[slot].state = .queued
+        if isIdle(slot) { links.prepend(slot, to: &queue) } else { links.append(slot, to: &queue) }
+    }
+
+    /// Whether the watch has been told nothing for a whole tick.
+    func isIdle(_ slot: Int) -> Bool { watches[slot].lastDeliveryTick + 1 < tickCount }
+
+    /// Whether the watch's outlet takes deliveries.
+    func isWritable(_ slot: Int) -> Bool { streams[watches[slot].stream].isWritable }
 
     /// Forgets a watch, wherever it waits.
     mutating func remove(_ slot: Int) {
         let watch = watches[slot]
         switch watch.state {
         case .free, .synced: break
-        case .lagging: links.remove(slot, from: &lagging)
+        case .queued: links.remove(slot, from: &queue)
+        case .resting: links.remove(slot, from: &resting)
         case .blocked: links.remove(slot, from: &streams[watch.stream].blocked)
         }
         watches[slot] = .free
         freeSlots.append(slot)
         index.remove(slot, watch.request.range)
         if watch.request.wantsPrevious { previousWantedCount -= 1 }
-        if watch.isUnsynced { streams[watch.stream].unsyncedCount -= 1 }
+        if watch.isUnsynced {
+            streams[watch.stream].unsyncedCount -= 1
+            behindCount -= 1
+        }
         streams[watch.stream].watches[watch.id] = nil
         if watch.start == streams[watch.stream].latestStart, watch.start > revision.next {
             let starts = streams[watch.stream].watches.values.map { watches[$0].start }

@@ -101,6 +101,9 @@ extension Simulation {
             }
         }
         configuration.raft.electionTicks = knobs.electionTicks
+        if plan.ingredients.contains(.hints) {
+            configuration.raft.silence = SilencePolicy(ticks: 4, distrustTicks: 5, backOffTicks: 30)
+        }
         // Terms that count by one collide more often, which planted bugs need. Earlier releases count so too.
         let drawsTerms: Bool =
             plan.request.mutation == nil && plan.request.seed.isMultiple(of: 2) && !seed.isMultiple(of: 4)
@@ -125,6 +128,7 @@ extension Simulation {
         configuration.compactionSliceMax = knobs.compactionSliceMax
         configuration.watchCatchUpEventsMax = knobs.watchCatchUpEventsMax
         configuration.watchDeliveryBytesMax = knobs.watchDeliveryBytesMax
+        configuration.watchRingBytesMax = 4 * knobs.watchDeliveryBytesMax
         configuration.watchProgressTicks = knobs.watchProgressTicks
         configuration.leaseCheckpointSeconds = knobs.leaseCheckpointSeconds
         configuration.quotaBytes = knobs.quotaBytes

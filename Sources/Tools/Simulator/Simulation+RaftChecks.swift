@@ -113,7 +113,7 @@ extension Simulation {
         case .lostEntries(let peer, let index): try observeLoss(of: peer, through: index, slot)
         case .becameCandidate: try observeCampaign(of: slot)
         case .becameFollower, .becamePreCandidate, .leaderChanged,
-            .truncatedLog, .transferStarted:
+            .needlessElection, .truncatedLog, .transferStarted:
             break
         }
     }

@@ -144,6 +144,9 @@ final class TestCluster {
         }
     }
 
+    /// Time passes while no member runs.
+    func stall(ticks: Int64) { nanoseconds += ticks * 100_000_000 }
+
     /// Lets time pass until a leader is there.
     func elect(within ticks: Int = 200) -> PeerID {
         for _ in 0..<ticks {

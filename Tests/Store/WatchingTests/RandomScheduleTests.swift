@@ -18,6 +18,10 @@ struct RandomSchedule {
             configuration.deliveryBytesMax = 100 + random.below(400)
             configuration.catchUpBytesMax = 1 + random.below(40)
             configuration.catchUpWatchesMax = 1 + random.below(8)
+            configuration.ringBytesMax = random.below(1_500)
+            configuration.turnBytesMax = 1 + random.below(2_000)
+            configuration.crowdResponsesPerTick = random.below(20)
+            configuration.crowdMin = 1 + random.below(4)
         }
         self.random = random
     }
@@ -32,7 +36,8 @@ struct RandomSchedule {
 
     private mutating func step() {
         switch random.below(100) {
-        case 0..<40: judge.take(store.apply(changes()), store.history)
+        case 0..<15: store.publish(changes())
+        case 15..<40: judge.take(store.apply(changes()), store.history)
         case 40..<52: create()
         case 52..<55: judge.take(store.cancel(stream: stream(), id: anyID()), store.history)
         case 55..<67: store.setWritable(random.chance(0.5), stream: stream())
@@ -52,6 +57,7 @@ struct RandomSchedule {
     private mutating func finish() {
         guard judge.violations.isEmpty else { return }
         for stream in UInt64(1)..<4 { store.setWritable(true, stream: stream) }
+        judge.take(store.tick(), store.history)
         judge.take(store.drain(eventsMax: eventsMax), store.history)
         judge.finish(store.history)
     }

@@ -107,37 +107,21 @@ import Watching
     }
 
     // RELIABILITY B46: stalled clients cost a bounded amount of memory, not what they miss.
-    @Test func `ten thousand stalled watches keep nothing of what they miss`() {
-        var hub = WatchHub(configuration: WatchConfiguration())
-        var history = ToyHistory()
-        var deliveries: [WatchDelivery] = []
-        for number in UInt64(0)..<10_000 {
-            hub.create(
-                WatchStreamID(number), WatchRequest(allKeys), revision: history.revision,
-                compactRevision: .zero, into: &deliveries)
-            hub.setWritable(WatchStreamID(number), false)
+    @Test func `ten thousand stalled watches keep no more than the ring`() {
+        var store = WatchedStore { $0.ringBytesMax = 5_000 }
+        store.call { hub, history, new in
+            for number in UInt64(0)..<10_000 {
+                hub.create(
+                    WatchStreamID(number), WatchRequest(allKeys), revision: history.revision,
+                    compactRevision: .zero, into: &new)
+                hub.setWritable(WatchStreamID(number), false)
+            }
         }
-        deliveries = []
-        var sent = 0
         for _ in 0..<20 {
-            let events = history.apply([put("a", String(repeating: "v", count: 1_000))])
-            sent += eventCount(in: events)
-            hub.publish(events, revision: history.revision, into: &deliveries)
+            #expect(store.apply(put("a", String(repeating: "v", count: 1_000))).isEmpty)
         }
-        #expect(sent == 20)
-        #expect(deliveries.isEmpty)
-        #expect(hub.unsyncedCount == 10_000)
-        #expect(!hub.hasWork)
-        #expect(eventCount(in: hub) == 0)
-        hub.checkInvariants()
-    }
-
-    /// How many events are stored anywhere in the hub.
-    private func eventCount(in value: Any, depth: Int = 0) -> Int {
-        if value is Event { return 1 }
-        if value is WatchRequest || depth > 6 { return 0 }
-        return Mirror(reflecting: value).children.reduce(0) {
-            $0 + eventCount(in: $1.value, depth: depth + 1)
-        }
+        #expect(store.hub.unsyncedCount == 10_000)
+        #expect(!store.hub.hasWork)
+        #expect(store.hub.ringBytes == 4 * 1_065)
     }
 }

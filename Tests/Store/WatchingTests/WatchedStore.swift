@@ -38,15 +38,19 @@ struct WatchedStore {
     @discardableResult
     mutating func apply(_ changes: Change...) -> [WatchDelivery] { apply(changes) }
 
+    /// Publishes, and ends the turn without reading any history.
     @discardableResult
     mutating func apply(_ changes: [Change]) -> [WatchDelivery] {
+        publish(changes)
+        return catchUp(eventsMax: 0)
+    }
+
+    mutating func publish(_ changes: [Change]) {
         var events = history.apply(changes)
         if !hub.wantsPreviousVersions {
             for index in events.indices { events[index].previous = nil }
         }
-        return call { hub, history, new in
-            hub.publish(events, revision: history.revision, into: &new)
-        }
+        call { hub, history, _ in hub.publish(events, revision: history.revision) }
     }
 
     @discardableResult
@@ -85,7 +89,7 @@ struct WatchedStore {
     @discardableResult
     mutating func catchUp(eventsMax: Int = 1_000) -> [WatchDelivery] {
         call { hub, history, new in
-            hub.catchUp(history: history, eventsMax: eventsMax, into: &new)
+            hub.pull(history: history, eventsMax: eventsMax, into: &new)
         }
     }
 

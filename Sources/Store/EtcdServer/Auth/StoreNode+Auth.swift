@@ -66,8 +66,8 @@ extension StoreNode {
     }
 
     private func registerQuestions() {
+        // As from etcd 3.7 on, anybody may ask whether credentials are needed.
         method("AuthStatus") { node, call, _ in
-            try node.rights(of: call).checkRoot()
             node.answerNow(call) { writer in
                 writer.write(2, node.isAuthEnabled)
                 writer.write(3, node.member.auth.revision)

@@ -17,7 +17,12 @@ struct PeerGreeting: Equatable {
         case members = 2
         /// The hash of history as of the greeter's `appliedIndex` and `revision`, once.
         case hash = 3
+        /// Messages to the greeter, from a member that cannot connect to it. That member greets in turn.
+        case reverse = 4
     }
+
+    /// Among a greeting's URLs, it says that the greeter understands `PeerAnswer.welcomeWithReverse`.
+    static let reverseFeature: String = "feature:reverse"
 
     var purpose: Purpose
     /// Zero where the greeter does not know it yet.
@@ -90,6 +95,8 @@ enum PeerAnswer: Equatable {
     case welcome
     /// Messages and history probes may come.
     case welcomeWithProbes
+    /// The same, and the greeter may offer a connection for the other direction.
+    case welcomeWithReverse
     case refused(PeerRefusal)
     case members(clusterID: UInt64, [MemberDescription])
     case hash(HistoryDigest)
@@ -101,6 +108,7 @@ enum PeerAnswer: Equatable {
         switch self {
         case .welcome: writer.write(UInt8(1))
         case .welcomeWithProbes: writer.write(UInt8(5))
+        case .welcomeWithReverse: writer.write(UInt8(6))
         case .refused(let refusal):
             writer.write(UInt8(2))
             writer.write(refusal.reason.rawValue)
@@ -128,6 +136,7 @@ enum PeerAnswer: Equatable {
             switch try reader.read(UInt8.self) {
             case 1: self = .welcome
             case 5: self = .welcomeWithProbes
+            case 6: self = .welcomeWithReverse
             case 2:
                 guard let reason = PeerRefusal.Reason(rawValue: try reader.read()) else {
                     throw DecodingError.invalid(field: "reason", offset: start + 1)

@@ -30,6 +30,12 @@ final class PeerLink {
     var retiresAt: MonotonicInstant?
     private unowned let owner: PeerLinks
     private var state: State
+    /// Counts the connections, so that the end of a replaced one is ignored.
+    private var generation: Int = 0
+    /// Whether the connection is one that the peer has made.
+    private var isReversed: Bool = false
+    /// Whether the peer takes a connection from this member for its own messages.
+    private(set) var acceptsReverse: Bool = false
     private var failures = 0
     private var nextURL = 0
     private var lastURL: ServerURL?
@@ -143,27 +149,55 @@ final class PeerLink {
         }
     }
 
-    /// The URL of the working connection; nil without one.
-    var openURL: ServerURL? { openSince == nil ? nil : lastURL }
+    /// The URL of the working connection; nil without one, or if the peer has made it.
+    var openURL: ServerURL? { openSince == nil || isReversed ? nil : lastURL }
+
+    /// Goes on over a connection that the peer has made, because it hears nothing from this member.
+    func adopt(_ connection: FrameConnection) {
+        let old: State = state
+        guard let url = lastURL, openSince.map({ $0.adding(seconds: 1) <= owner.now }) ?? true else {
+            return connection.close("connection not needed")
+        }
+        generation += 1
+        switch old {
+        case .greeting(let replaced, _), .open(let replaced, _): replaced.close("replaced")
+        case .waiting, .connecting: break
+        case .ended: return connection.close("ended")
+        }
+        (state, isReversed, hasLost, history) = (.connecting, true, true, HistoryExchange())
+        attend(connection, url, generation: generation)
+        greet(connection)
+    }
+
+    private func attend(_ connection: FrameConnection, _ url: ServerURL, generation: Int) {
+        connection.closed = { [weak self] reason in
+            if self?.generation == generation { self?.closed(reason, url) }
+        }
+        connection.received = { [weak self, weak connection] body in
+            guard let self, let connection, self.generation == generation else { return }
+            self.answered(body, connection, url)
+        }
+    }
 
     private func connect() {
         guard !urls.isEmpty else { return }
         let url = urls[nextURL % urls.count]
         nextURL += 1
         lastURL = url
+        isReversed = false
         state = .connecting
         let attempt = owner.port.connect(
             host: url.host, port: url.port, usesTLS: url.isSecure,
             timeoutSeconds: Self.connectSeconds, unixPath: url.socketPath
-        ) { [weak self] connection in
-            connection.closed = { [weak self] reason in self?.closed(reason, url) }
-            connection.received = { [weak self, weak connection] body in
-                guard let self, let connection else { return }
-                self.answered(body, connection, url)
-            }
+        ) { [weak self, generation] connection in
+            self?.attend(connection, url, generation: generation)
         }
-        attempt.assumeIsolated().whenComplete { [weak self] result in
+        attempt.assumeIsolated().whenComplete { [weak self, generation] result in
             guard let self else { return }
+            guard self.generation == generation else {
+                if case .success(let connection) = result { connection.close("connection no longer needed") }
+                return
+            }
             switch result {
             case .success(let connection): self.greet(connection)
             case .failure(let error):
@@ -195,13 +229,14 @@ final class PeerLink {
         do throws(PeerRefusal) {
             let answer = try PeerAnswer(decoding: body)
             switch answer {
-            case .welcome, .welcomeWithProbes:
-                history = HistoryExchange(isSupported: answer == .welcomeWithProbes)
+            case .welcome, .welcomeWithProbes, .welcomeWithReverse:
+                history = HistoryExchange(isSupported: answer != .welcome)
+                acceptsReverse = answer == .welcomeWithReverse
                 state = .open(connection, since: owner.now)
                 failures = 0
                 lastProblem = ""
                 owner.log.info(
-                    "established connection to peer",
+                    isReversed ? "cannot connect to peer, and sends over its connection" : "established connection to peer",
                     metadata: ["peer": "\(owner.hex(peer))", "url": "\(url)"])
                 probeIfDue()
             case .refused(let refusal): throw refusal

@@ -68,6 +68,7 @@ final class PeerLinks {
     private(set) var claims = MemberClaims()
     /// Addresses that members gave in greetings, where the store knows none that works.
     private var told: [PeerID: [ServerURL]] = [:]
+    private let reverse = ReverseOffers()
     private var problems: [String] = []
     private(set) var now: MonotonicInstant
     /// Bytes sent to and received from other members.
@@ -126,6 +127,7 @@ final class PeerLinks {
         }
         links.removeAll { $0.retiresAt ?? MonotonicInstant(nanoseconds: .max) <= now }
         for link in links { link.tick(now) }
+        for link in links where speaking[link.peer] == nil { reverse.offerIfDue(on: link, by: self) }
     }
 
     private func follow(_ peer: PeerID, _ urls: [ServerURL]) {
@@ -159,7 +161,7 @@ final class PeerLinks {
         return PeerGreeting(
             purpose: .messages, clusterID: facts.clusterID, from: facts.id, to: peer,
             appliedIndex: facts.isMember ? facts.appliedIndex : .zero,
-            peerURLs: facts.peerURLs + [HistoryProbe.feature]
+            peerURLs: facts.peerURLs + [HistoryProbe.feature, PeerGreeting.reverseFeature]
                 + [facts.origin?.rawValue].compactMap(\.self))
     }
 
@@ -200,7 +202,8 @@ final class PeerLinks {
 
 /// Connections that others opened.
 extension PeerLinks {
-    private func accept(_ connection: FrameConnection) {
+    /// Waits for a greeting. The certificate of a member that this one has dialled is checked already.
+    func accept(_ connection: FrameConnection, isDialled: Bool = false) {
         let key = ObjectIdentifier(connection)
         incoming[key] = connection
         let patience = loop.assumeIsolated().scheduleTask(in: .seconds(Self.greetingSeconds)) {
@@ -217,6 +220,7 @@ extension PeerLinks {
         connection.received = { [weak self, weak connection] body in
             guard let self, let connection else { return }
             patience.cancel()
+            guard !isDialled else { return self.greeted(body, connection) }
             self.checkAddress(of: connection) { [weak self] in self?.greeted(body, connection) }
         }
     }
@@ -261,6 +265,15 @@ extension PeerLinks {
                 connection.received = { [weak connection] _ in connection?.close("unexpected frame")
                 }
                 owner.sendHash(for: greeting, to: connection)
+            case .reverse:
+                try Self.check(greeting, facts)
+                // Only the machine that speaks for the member may also listen for it.
+                guard let link = links.first(where: { $0.peer == greeting.from }),
+                    speaking[greeting.from]?.connection.remoteIP == connection.remoteIP,
+                    speaking[greeting.from] != nil
+                else { return connection.close("the member has no connection for its own messages") }
+                incoming[ObjectIdentifier(connection)] = nil
+                link.adopt(connection)
             case .messages:
                 guard !MemberOrigin.conflicts(greeting, facts) else {
                     if facts.origin == .empty { owner.metMigratedMember(at: greeting.peerURLs[0]) }
@@ -278,7 +291,9 @@ extension PeerLinks {
                 learn(greeting)
                 listen(to: greeting.from, facts.id, connection)
                 let probes: Bool = greeting.peerURLs.contains(HistoryProbe.feature)
-                connection.send((probes ? PeerAnswer.welcomeWithProbes : .welcome).encoded)
+                let reverses: Bool = greeting.peerURLs.contains(PeerGreeting.reverseFeature)
+                let welcome: PeerAnswer = reverses ? .welcomeWithReverse : probes ? .welcomeWithProbes : .welcome
+                connection.send(welcome.encoded)
                 connection.flush()
             }
         } catch {

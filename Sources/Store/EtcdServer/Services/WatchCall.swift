@@ -12,8 +12,6 @@ final class WatchCall: StreamHandler, WatchSink {
     /// Requests behind one that waits for this member to catch up; nil while none waits.
     private var held: [ProtobufReader]?
     private static let heldMax: Int = 10_000
-    /// What the present turn has for the client.
-    private var unsent: [WatchDelivery] = []
 
     override init(_ node: StoreNode, _ call: GRPCCall) {
         id = node.nextSink()
@@ -32,6 +30,7 @@ final class WatchCall: StreamHandler, WatchSink {
             case .create(var request):
                 // An empty key means from the beginning (etcd).
                 if request.range.key.isEmpty { request.range.key = [0] }
+                request.wantsEncoding = true
                 create(request, isCurrent: false)
             case .cancel(let watchID): node.member.receive(.cancelWatch(id, watchID: watchID))
             case .progress: node.member.receive(.requestProgress(id))
@@ -71,19 +70,10 @@ final class WatchCall: StreamHandler, WatchSink {
     }
 
     func deliver(_ delivery: WatchDelivery) {
-        if unsent.isEmpty { node.unsentWatches.append(self) }
-        unsent.append(delivery)
-    }
-
-    /// Sends what was delivered since the last call.
-    func flush() {
-        let deliveries: [WatchDelivery] = WatchDelivery.merged(unsent)
-        unsent = []
-        for delivery in deliveries where !call.isOver {
-            var writer = GRPCCall.messageWriter(capacity: delivery.estimatedBytes)
-            delivery.encode(node.header, into: &writer)
-            call.send(writer)
-        }
+        guard !call.isOver else { return }
+        var writer: ProtobufWriter = GRPCCall.messageWriter(capacity: 64 + delivery.encodedEvents.count)
+        delivery.encode(node.header, into: &writer)
+        call.send(writer)
         if !call.isOver, !call.isWritable, !isBlocked {
             isBlocked = true
             node.member.receive(.watchOutlet(id, isWritable: false))

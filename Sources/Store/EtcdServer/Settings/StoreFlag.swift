@@ -128,9 +128,11 @@ package struct StoreFlag: Sendable {
         text("initial-cluster-token", "token that distinguishes clusters") { $0.clusterToken = $1 },
         number("heartbeat-interval", "heartbeat interval in milliseconds") {
             $0.heartbeatMilliseconds = $1
+            $0.hasDefaultTiming = false
         },
         number("election-timeout", "election timeout in milliseconds") {
             $0.electionMilliseconds = $1
+            $0.hasDefaultTiming = false
         },
         switches("force-new-cluster", "force a new cluster with this member only") {
             $0.forcesNewCluster = $1

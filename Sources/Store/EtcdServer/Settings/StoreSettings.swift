@@ -35,6 +35,8 @@ package struct StoreSettings: Sendable, Equatable {
     package var heartbeatMilliseconds = 100
     /// How long a follower waits for its leader.
     package var electionMilliseconds = 1_000
+    /// Neither of the two was given, so a silent leader is replaced before the timeout.
+    package var hasDefaultTiming: Bool = true
     /// Entries kept in the log for followers that lag.
     package var catchUpEntries: UInt64 = 5_000
     /// How long a few small writes may stay in the log alone. Not of etcd.

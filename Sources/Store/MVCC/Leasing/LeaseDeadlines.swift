@@ -6,8 +6,8 @@ package import StoreModel
 /// that has applied the first entry of its term. On all other members it is empty.
 ///
 /// What it promises (L1 of RELIABILITY): a lease is not named by `expired` before its time has
-/// passed on this clock since the primary began, since the grant, and since the last renewal
-/// that was acknowledged. The clock is read once a tick, so what happens between two readings
+/// passed on this clock since the grant, and since the last renewal that was acknowledged.
+/// The clock is read once a tick, so what happens between two readings
 /// counts from the second one: a lease lives up to a tick too long and never too short, even
 /// after a pause of the process.
 ///
@@ -28,6 +28,8 @@ package struct LeaseDeadlines: Sendable {
         var isCheckpointed = false
         /// The checkpoint is being taken back.
         var isClearing = false
+        /// It was taken over from another primary and not renewed since, and has its first checkpoint before it.
+        var isInherited: Bool = false
     }
 
     /// The term in which this member is the primary; nil if it isn't.
@@ -78,6 +80,17 @@ package struct LeaseDeadlines: Sendable {
         }
     }
 
+    /// To be called after `promote` where another member may lead next. Leases go on with the seconds that
+    /// this member knows them to have left, and all get a checkpoint at once. Otherwise leaders that
+    /// change more often than a TTL would keep a lease alive for ever.
+    package mutating func resume(_ secondsLeft: [LeaseID: Int64]) {
+        for slot in starting {
+            leases[slot].isInherited = true
+            guard leases[slot].isCheckpointed, let seconds = secondsLeft[leases[slot].id] else { continue }
+            leases[slot].startingSeconds = leases[slot].startingSeconds.map { min($0, seconds) }
+        }
+    }
+
     /// This member's clock no longer counts.
     package mutating func demote() {
         term = nil
@@ -116,6 +129,7 @@ package struct LeaseDeadlines: Sendable {
         guard let slot = slots[lease], !leases[slot].isExpiring else { return nil }
         leases[slot].isCheckpointed = false
         leases[slot].isClearing = false
+        leases[slot].isInherited = false
         start(slot, seconds: leases[slot].ttlSeconds, now: now)
         return leases[slot].ttlSeconds
     }
@@ -152,6 +166,7 @@ package struct LeaseDeadlines: Sendable {
         while due.count < max, let (slot, time) = checkpoints.first, time <= now.nanoseconds {
             let remaining = remainingNanoseconds(slot, now)
             let seconds = remaining / 1_000_000_000 + (remaining % 1_000_000_000 > 0 ? 1 : 0)
+            checkpoints.remove(slot)
             scheduleCheckpoint(slot, now)
             // A lease that expires now needs none; zero would mean its whole TTL.
             guard seconds > 0 else { continue }
@@ -224,6 +239,7 @@ extension LeaseDeadlines {
             leases[slot].startingSeconds = nil
             expiries.set(slot, to: Self.time(now, after: seconds))
             scheduleCheckpoint(slot, now)
+            if leases[slot].isInherited, !leases[slot].isClearing { checkpoints.set(slot, to: now.nanoseconds) }
         }
         starting.removeAll(keepingCapacity: true)
     }

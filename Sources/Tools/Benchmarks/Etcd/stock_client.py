@@ -4,6 +4,7 @@ Every run has a new data directory. The figures are medians of the rounds.
 """
 import argparse
 import contextlib
+import itertools
 import os
 import re
 import shlex
@@ -23,6 +24,7 @@ PUT: str = "put --key-size 8 --sequential-keys --key-space-size 1000000"
 MANY: str = "--conns 10 --clients 100"
 USER: str = "--user=app:secret"
 WRITERS: str = f"{PUT} --val-size 256 {MANY}"
+GROUPS: Iterator[int] = itertools.count(60_000)
 Figures = dict[str, float]
 
 
@@ -74,9 +76,14 @@ class Store:
              f"--initial-cluster={cluster}", "--bcrypt-cost=4"]
             for number, (url, peer) in enumerate(zip(self.urls, peers, strict=True))]
         self.processes: list[subprocess.Popen[bytes]] = []
+        # As root, each member gets a group ID of its own, by which a firewall can tell its packets.
+        self.groups: list[int] = [next(GROUPS) if os.geteuid() == 0 else os.getegid() for _ in range(members)]
+
+    def launch(self, member: int) -> subprocess.Popen[bytes]:
+        return subprocess.Popen(self.commands[member], stderr=subprocess.DEVNULL, group=self.groups[member])
 
     def start(self) -> None:
-        self.processes = [subprocess.Popen(command, stderr=subprocess.DEVNULL) for command in self.commands]
+        self.processes = [self.launch(member) for member in range(len(self.commands))]
         for url in self.urls:
             put_first_key(url)
 

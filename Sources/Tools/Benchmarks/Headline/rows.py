@@ -47,12 +47,15 @@ def benchmarks(keelson: str, etcd: str, generator: str, tools: str) -> list[Benc
             Row("gets, 100 clients", "get, 100 clients: per second", "a second"),
             Row("p99 of a put, 100 clients", "put, 100 clients: p99, ms", "ms"),
             Row("events to 1,000 watchers of one key", "events to 1,000 watchers of one key: per second", "a second"),
+            Row("CPU per event to 1,000 watchers", "events to 1,000 watchers of one key" + cpu, "µs", is_charted=True),
             Row("memory with 300,000 keys", "300,000 keys: memory, MiB", "MiB", is_charted=True),
             Row("restart with 300,000 keys", "300,000 keys: restart, s", "s"),
         ]),
         Benchmark("Failover", "etcd", python("Etcd/failover.py", *stores), [
             Row("writes resume, three members", "3 members", "ms", is_charted=True),
             Row("writes resume, five members", "5 members", "ms"),
+            Row("writes resume after SIGSTOP of the leader", "SIGSTOP", "ms", is_charted=True),
+            Row("writes resume after the leader's link is cut", "cut link", "ms"),
         ]),
         Benchmark("Failover", "Kubernetes", ["bash", str(BENCHMARKS / "API/takeover.sh"), keelson], [
             Row("a scale-up", "the new pod exists", "s", is_charted=True),

@@ -146,7 +146,7 @@ final class PaxosMember {
             }
         }
         if hub.hasWork {
-            hub.catchUp(
+            hub.pull(
                 history: store, eventsMax: configuration.watchCatchUpEventsMax,
                 into: &turn.common.deliveries)
         }
@@ -212,7 +212,7 @@ final class PaxosMember {
         while store.isCompacting, store.compactSlice(recordsMax: 10_000) {}
         turn.applied.append((id, bytes, proposal.command, outcome))
         if !outcome.events.isEmpty {
-            hub.publish(outcome.events, revision: outcome.revision, into: &turn.common.deliveries)
+            hub.publish(outcome.events, revision: outcome.revision)
         }
         for write in take(where: { $0.bytes == bytes }) {
             respond(write.id, outcome.result.map { .command($0) }.mapError { .store($0) })

@@ -70,7 +70,7 @@ class Permissions(Case):
         for names, prefix in [
             ("add remove update promote", "cluster/member/"),
             ("defragment hash hashkv snapshot transfer-leadership downgrade", "maintenance/"),
-            ("enable disable status user/add user/list user/delete user/changepw user/grant "
+            ("enable disable user/add user/list user/delete user/changepw user/grant "
              "user/revoke role/add role/list role/delete role/grant role/revoke", "auth/")]:
             for_root.update({prefix + name: {} for name in names.split()})
         for table, refusal in (for_users, None), (for_root, DENIED):
@@ -80,6 +80,7 @@ class Permissions(Case):
                     self.assertEqual(error(self.store.call(path, body, "forged")), INVALID)
                     self.assertEqual(error(self.store.call(path, body, self.ann)), refusal)
         self.assertEqual(self.store.get("/health")[0], 200)
+        self.assertTrue(self.store.call("auth/status", {})["enabled"])
 
     def test_bypasses(self):
         self.store.call("lease/grant", {"ID": 7, "TTL": 600}, self.admin)

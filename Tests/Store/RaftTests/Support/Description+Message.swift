@@ -137,6 +137,7 @@ extension RaftEvent {
         case .membershipChanged(let membership, let index):
             return "is in membership \(membership.line) since \(index)"
         case .removedFromMembership: return "is no member any more"
+        case .needlessElection(let replaced): return "finds that \(replaced) was only slow"
         case .steppedDown(let term): return "steps down, term \(term)"
         case .startedSnapshot(let peer): return "starts an image for \(peer)"
         case .lostEntries(let peer, let index):
