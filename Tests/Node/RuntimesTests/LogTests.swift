@@ -63,6 +63,21 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        (".12345678Z", ".123456780Z"), ("Z", ".000000000Z"), (".5+02:00", ".500000000+02:00"), (".123456789Z", ".123456789Z"),
+    ])
+    func `a time has nine digits, so that times sort as text`(stored: String, printed: String) async throws {
+        try await Workshop.open { shop in
+            let path = shop.folder + "/log"
+            try "2027-01-01T00:00:02\(stored) stdout F a\n".write(toFile: path, atomically: false, encoding: .utf8)
+            var query = LogQuery()
+            query.hasTimestamps = true
+            var (reader, said) = (try LogReader(path, query), "")
+            try await reader.read(isOver: { true }) { said += String(decoding: $0, as: UTF8.self) }
+            #expect(said == "2027-01-01T00:00:02\(printed) a\n")
+        }
+    }
+
     @Test func `times are told and asked for, bytes are bounded`() async throws {
         try await Workshop.open { shop in
             let time = "1970-01-01T00:00:02"

@@ -33,8 +33,11 @@ def serve_names():
             code, records = 3, []
             with contextlib.suppress(OSError):
                 if labels[2:] == ["svc"]:
-                    service = json.load(compare.send("GET", f"/api/v1/namespaces/{labels[1]}/services/{labels[0]}"))
-                    record = bytes.fromhex("c00c00010001000000010004") + socket.inet_aton(service["spec"]["clusterIP"])
+                    address = json.load(compare.send("GET", f"/api/v1/namespaces/{labels[1]}/services/{labels[0]}"))["spec"]["clusterIP"]
+                    if address == "None":
+                        subsets = json.load(compare.send("GET", f"/api/v1/namespaces/{labels[1]}/endpoints/{labels[0]}")).get("subsets", [])
+                        address = next((one["ip"] for subset in subsets for one in subset.get("addresses", [])), "")
+                    record = bytes.fromhex("c00c00010001000000010004") + socket.inet_aton(address)
                     code, records = 0, [record] * (query[end + 2] == 1)
             head = query[:2] + bytes([0x81, 0x80 | code, 0, 1, 0, len(records), 0, 0, 0, 0])
             server.sendto(head + query[12:end + 5] + b"".join(records), client)

@@ -23,6 +23,16 @@ struct LogLine: Equatable {
         text = parts[3]
     }
 
+    /// The time with nine digits after the point, as the kubelet prints it. containerd leaves out zeros at the end,
+    /// and clients compare these times as text.
+    var fixedTime: Bytes {
+        let head: ArraySlice<UInt8> = time.prefix(19)
+        let rest: ArraySlice<UInt8> = time.dropFirst(time.dropFirst(19).first == UInt8(ascii: ".") ? 20 : 19)
+        let digits: ArraySlice<UInt8> = rest.prefix { (0x30...0x39).contains($0) }
+        let zeros = Bytes(repeating: 0x30, count: max(0, 9 - digits.count))
+        return Bytes([head, [UInt8(ascii: ".")], digits.prefix(9), zeros[...], rest.dropFirst(digits.count)].joined())
+    }
+
     /// Nanoseconds since 1970; nil if it is no time.
     var nanoseconds: Int64? {
         let text = String(decoding: time, as: UTF8.self)

@@ -109,7 +109,7 @@ package struct LogReader {
             return
         }
         if query.hasTimestamps && !isWithinLine {
-            piece += line.time
+            piece += line.fixedTime
             piece.append(UInt8(ascii: " "))
         }
         piece += line.text
