@@ -114,6 +114,14 @@ struct Keelson: ParsableCommand {
             let options: Substring = sections.remove(at: own)
             sections.insert(options.hasSuffix("\n") ? options.dropLast() : options, at: shared)
         }
+        // Most commands have the same seventeen, which would fill half of the page.
+        if let index = sections.firstIndex(where: { $0.hasPrefix("CONNECTION:") }), !CommandLine.arguments.contains("--help-hidden") {
+            sections[index] = """
+                CONNECTION:
+                  -n, --namespace, --context, --kubeconfig, and kubectl's other flags for the
+                  connection. --help-hidden describes them.\(sections[index].hasSuffix("\n") ? "\n" : "")
+                """
+        }
         print(sections.joined(separator: "\n\n"))
         exit()
     }

@@ -20,6 +20,12 @@ import Testing
             "keelson create tenant shop --user joe --quota pods=7", "namespace/shop created",
             at: plane)
         try expect(
+            "kubectl create namespace old && keelson create tenant old --user joe && kubectl get namespace old --show-labels",
+            "enforce=restricted", at: plane)
+        try expect(
+            "keelson create tenant old --user joe; keelson get quota -n old -w --request-timeout 1s && echo ended",
+            "ended", at: plane)
+        try expect(
             "keelson create kubeconfig --user joe --ttl 1h -n shop > joe; echo $?", "0\n", at: plane
         )
         let joe = "kubectl --kubeconfig joe "

@@ -47,6 +47,7 @@ package final class CollectionWatch {
         var isDone = false
         var isExpired = false
         var awaySince: ContinuousClock.Instant?
+        var failure: (any Error)?
         try CallerThread.run { [self] in
             try await WatchLoop(retry: WatchRetry(longestDelay: .milliseconds(300))).run {
                 guard deadline.map({ clock.now < $0 }) ?? true else { return nil }
@@ -60,7 +61,7 @@ package final class CollectionWatch {
                 // No time at all would mean for ever.
                 let rest = deadline.map { max($0 - clock.now, .milliseconds(1)) }
                 let events: ObjectWatch = try await session.client.watch(request, timeout: rest)
-                awaySince = nil
+                (awaySince, failure) = (nil, nil)
                 return events
             } handle: { event in
                 func pass(_ type: String, _ object: JSON) throws {
@@ -80,10 +81,13 @@ package final class CollectionWatch {
                 let patience = session.client.requestTimeout ?? Self.patience
                 let since = awaySince ?? clock.now
                 awaySince = since
+                // The deadline itself ends a request with a timeout.
+                if deadline.map({ clock.now < $0 }) ?? true { failure = error }
                 guard Self.mayPass(error), isPatient || clock.now - since < patience else { throw error }
                 return step.delay
             }
         }
+        if let failure, !isDone, !isPatient { throw failure }
         return isDone
     }
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ClusterAccess
 internal import CommandSupport
+internal import Objects
 internal import ResourceModel
 
 /// `keelson create tenant`. Its `--user` gets the namespace, and is not who asks.
@@ -39,30 +40,62 @@ struct CreateTenantCommand: ClusterCommand {
             for index in objects.indices { ClientSideApply.noteDown(&objects[index]) }
         }
         let places: [ObjectPlace] = try objects.map { try session.place(of: $0) }
+        var isAdopted: Bool = false
         if draft.change.dryRun != .client {
             let role: JSON = Draft.object(
                 "rbac.authorization.k8s.io/v1", "ClusterRole", clusterrole)
             _ = try session.get(session.place(of: role))
-            try create(&objects, at: places, session)
+            isAdopted = try session.client.callIfFound("GET", places[0].path("")) != nil
+            try create(&objects, at: places, adopting: isAdopted, session)
         }
         for (place, object) in zip(places, objects) {
-            try draft.change.say("created", place, object, session)
+            let isNamespace: Bool = place.namespace.isEmpty
+            try draft.change.say(
+                isAdopted && isNamespace ? "configured" : "created", place, object, session)
         }
     }
 
-    /// Creates all or nothing. A dry run has no namespace in which to try the rest.
-    private func create(_ objects: inout [JSON], at places: [ObjectPlace], _ session: Session)
-        throws
-    {
-        for index in objects.indices where index == 0 || draft.change.dryRun == .none {
-            do {
+    /// Creates all or nothing. A dry run of a new tenant has no namespace in which to try the rest.
+    /// - Parameter adopting: Whether the namespace exists. It gets its label before anyone is let in, and keeps all that it holds.
+    private func create(
+        _ objects: inout [JSON], at places: [ObjectPlace], adopting: Bool, _ session: Session
+    ) throws {
+        let isDryRun: Bool = draft.change.dryRun != .none
+        let manager: String = draft.change.manager("create")
+        let labels: JSON = Resource(objects[0]).labels ?? [:]
+        var created: [ObjectPlace] = []
+        var earlierLabels: JSON?
+        do {
+            for index in objects.indices.dropFirst(adopting ? 1 : 0)
+            where index == 0 || adopting || !isDryRun {
+                if adopting, index == objects.count - 1 {
+                    let present: JSON? = Resource(try session.get(places[0])).labels
+                    objects[0] = try session.patch(
+                        places[0], ["metadata": ["labels": labels]], type: .merge, manager: manager,
+                        isDryRun: isDryRun)
+                    var earlier: JSON = .emptyObject
+                    for member in labels.objectValue?.members ?? [] {
+                        earlier[member.name] = .some(present[member.name] ?? JSON.null)
+                    }
+                    earlierLabels = earlier
+                }
                 objects[index] = try Creation.create(
-                    objects[index], places[index], manager: draft.change.manager("create"),
-                    validation: draft.validate, dryRun: draft.change.dryRun, session)
-            } catch {
-                if index > 0 { session.attempt { try session.delete(places[0]) } }
-                throw error
+                    objects[index], places[index], manager: manager, validation: draft.validate,
+                    dryRun: draft.change.dryRun, session)
+                created.append(places[index])
             }
+        } catch  where !isDryRun {
+            for place in adopting ? created : Array(created.prefix(1)) {
+                session.attempt { try session.delete(place) }
+            }
+            if let earlierLabels {
+                session.attempt {
+                    _ = try session.patch(
+                        places[0], ["metadata": ["labels": earlierLabels]], type: .merge,
+                        manager: manager)
+                }
+            }
+            throw error
         }
     }
 }

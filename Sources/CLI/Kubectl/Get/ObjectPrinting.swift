@@ -106,7 +106,7 @@ struct ObjectPrinting {
         }
     }
 
-    /// Shows what happens to a kind's objects, or to one of them, after a version, for ever.
+    /// Shows what happens to a kind's objects, or to one of them, after a version, for ever or until `--request-timeout`.
     static func watch(
         _ part: GetQuery.Part, _ command: GetCommand, _ session: Session, accept: String,
         known: [JSON], version: String,
@@ -117,7 +117,7 @@ struct ObjectPrinting {
             session, part.kind, namespace: part.namespace, labels: command.selectors.labels,
             fields: name ?? command.selectors.fields, accept: accept, known: known,
             version: version)
-        _ = try watch.run { type, object in
+        _ = try watch.run(until: session.client.requestTimeout.map { .now + $0 }) { type, object in
             try show(type, object)
             return true
         }

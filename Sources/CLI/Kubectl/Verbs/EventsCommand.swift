@@ -52,7 +52,7 @@ package struct EventsCommand: ClusterCommand {
         guard watch else { return }
         let following = CollectionWatch(
             session, kind, namespace: namespace, fields: fields, known: items, version: version)
-        _ = try following.run { type, object in
+        _ = try following.run(until: session.client.requestTimeout.map { .now + $0 }) { type, object in
             guard type == "ADDED" || type == "MODIFIED", isWanted(object) else { return true }
             Standard.say(table([EventLine(object)]).lines(&widths, hasNames: false))
             return true

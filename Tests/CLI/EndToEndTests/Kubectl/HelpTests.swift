@@ -37,6 +37,15 @@ import Testing
         }
     }
 
+    @Test func `the connection flags are described only on request`() throws {
+        #expect(
+            try !ChildProcess.run([Programs.keelson, "get", "--help"]).output.contains(
+                "--client-key"))
+        #expect(
+            try ChildProcess.run([Programs.keelson, "get", "--help-hidden"]).output.contains(
+                "--client-key"))
+    }
+
     @Test(arguments: [("undo", "restore"), ("diagnose", "status")])
     func `a synonym gets a suggestion`(word: String, meant: String) throws {
         #expect(try ChildProcess.run([Programs.keelson, word]).errors.contains("\t" + meant))

@@ -120,7 +120,7 @@ import Testing
     @Test func `a watch gives up when the server stays away, and who waits does not`() throws {
         let plane = try ControlPlane()
         try plane("create", "configmap", "a")
-        let limit = "--request-timeout=10s"
+        let limit = "--request-timeout=30s"
         let watch = try plane.startKeelson(["get", "configmaps", "--watch", limit])
         let waits = try ["-1s", "1h"].map {
             try plane.startKeelson(
