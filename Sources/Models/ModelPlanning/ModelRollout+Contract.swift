@@ -25,7 +25,14 @@ extension ModelRollout {
         return isEdited || presentContract.isAbsent ? stated : presentContract
     }
 
-    func isUndo(to name: String) -> Bool { deployment.spec.rollback.to == name }
+    /// `spec.rollback` stays after an undo. It is over once a later revision has served.
+    func isUndo(to name: String) -> Bool {
+        let rollback: ModelsV1alpha1.ModelRollback = deployment.spec.rollback
+        guard rollback.to == name else { return false }
+        let order: [String] = deployment.history(in: observed).map(\.name)
+        guard let undone = order.firstIndex(of: rollback.from) else { return rollback.from.isEmpty }
+        return stable == name || !order[(undone + 1)...].contains { $0 == stable }
+    }
 
     /// - Returns: whether a ConfigMap is being changed, after which the deployment is planned again.
     mutating func updateReturningRevisions() -> Bool {
