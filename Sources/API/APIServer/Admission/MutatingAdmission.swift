@@ -19,6 +19,9 @@ struct MutatingAdmission: Sendable {
         let isNewIngress: Bool =
             old == nil && call.kind.kind == "Ingress" && !call.resource.isCustom
         let given: JSON = isNewIngress ? try await withDefaultClass(sent, call) : sent
+        if call.kind.kind == "Ingress", !call.resource.isCustom, call.address.subresource == nil {
+            try await warnOfMissingClass(of: given, old: old, call)
+        }
         let mutators: [AdmissionState.Mutator] = external.hooks(for: call).mutating
         let isPod: Bool = call.isOfPods && call.address.subresource == nil
         guard isPod || !mutators.isEmpty else { return given }
@@ -47,6 +50,28 @@ struct MutatingAdmission: Sendable {
         object = request.object ?? given
         // A webhook cannot give a new object a status either.
         return old == nil ? ObjectAdmission.defaulted(new: object, call.resource) : object
+    }
+
+    /// Charts often name `nginx` or `traefik`. No controller would serve such an Ingress, or say so.
+    private func warnOfMissingClass(of ingress: JSON, old: JSON?, _ call: ResourceCall)
+        async throws(APIFailure)
+    {
+        func className(_ object: JSON) -> String? {
+            let view = NetworkingV1.Ingress(object)
+            return view.spec.ingressClassName
+                ?? view.metadata.annotations["kubernetes.io/ingress.class"]
+        }
+        guard let builtIn = builtInIngressClass(), let name = className(ingress), name != builtIn,
+            name != old.flatMap(className)
+        else { return }
+        let keys = RegistryKeys(
+            group: "networking.k8s.io", resource: "ingressclasses", isNamespaced: false)
+        guard try await call.store.object(keys.key(namespace: nil, name: name)) == nil else {
+            return
+        }
+        call.warnings.add([
+            "The IngressClass \(GoText.quoted(name)) does not exist, so nothing serves this Ingress. For the built-in Ingress, use the class \(builtIn)"
+        ])
     }
 
     /// Of several default classes the newest counts.
