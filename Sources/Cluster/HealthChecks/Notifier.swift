@@ -28,6 +28,8 @@ struct Notifier: Sendable {
     private var pool: HTTPConnectionPool?
 
     private var format: ProblemMessage.Format? { ProblemMessage.Format(rawValue: settings.format) }
+    /// Alertmanager groups alerts itself, and routes by their reasons.
+    var foldsCauses: Bool { format != .alertmanager }
     var maySend: Bool { url != nil && .now >= nextMessage }
     var needsRepetition: Bool { format == .alertmanager && .now >= nextRepetition }
 

@@ -140,8 +140,8 @@ package struct ProblemController: Sendable {
         planner.silences = PlannedSilences(
             ClusterSettings(settings ?? .null).spec.silences, nodes: snapshot.all(Node.self))
         planner.observe(
-            findings.joined().filter { namespaces.contains($0.problemNamespace) }, stored: stored,
-            at: now)
+            findings.joined().filter { namespaces.contains($0.problemNamespace) },
+            working: snapshot.workingHosts, stored: stored, at: now)
         for test in all where test.spec.test { await answer(test, at: now) }
         // Steps that were planned before a message's own writes would conflict with them.
         if await announce(stored, at: now) { return }
@@ -167,6 +167,15 @@ package struct ProblemController: Sendable {
         for step in steps where mayWrite() {
             switch step {
             case .open(let problem, let finding): await open(problem, finding, last)
+            case .explain(var problem, let outage, let cause):
+                let isNew: Bool = problem.uid.isEmpty
+                let detailed: Finding? = await details(of: cause.confined, last)
+                problem.record(outage, cause: detailed ?? cause.confined)
+                // Without the details, nothing has been masked.
+                if detailed == nil { problem.status.log = [] }
+                let saved: Problem? = await records.save(problem)
+                if isNew { await tell(.warning, "ProblemOpened", about: saved) }
+            case .change(let problem): await records.save(problem)
             case .end(let problem):
                 let saved: Problem? = await records.save(problem)
                 await tell(.normal, "ProblemEnded", about: saved)
@@ -175,17 +184,14 @@ package struct ProblemController: Sendable {
         }
     }
 
-    private mutating func open(_ given: Problem, _ finding: Finding, _ last: ClusterDiagnosis) async
-    {
-        var details = FindingDetails(transport)
-        // Looking further back would unpack a backup for every problem.
-        details.windowsSeconds = [240]
-        var visible: Finding = finding.confined
+    /// The finding with its log and its undo line; nil if they cannot be read in time.
+    private func details(of finding: Finding, _ last: ClusterDiagnosis) async -> Finding? {
+        var visible: Finding = finding
         if !readsLogs { visible.logSource = nil }
-        let (reader, confined): (FindingDetails, Finding) = (details, visible)
-        let detailed: Finding? = await withTaskGroup(of: Finding?.self) { group in
+        let (reader, wanted): (FindingDetails, Finding) = (FindingDetails(transport), visible)
+        return await withTaskGroup(of: Finding?.self) { group in
             defer { group.cancelAll() }
-            group.addTask { await reader.adding(to: [confined], of: last).findings.first }
+            group.addTask { await reader.adding(to: [wanted], of: last).findings.first }
             group.addTask {
                 // A node that hangs never sends the log.
                 await Clockwork.ofMachine.pause(milliseconds: 12_000)
@@ -193,6 +199,12 @@ package struct ProblemController: Sendable {
             }
             return await group.next() ?? nil
         }
+    }
+
+    private mutating func open(_ given: Problem, _ finding: Finding, _ last: ClusterDiagnosis) async
+    {
+        let confined: Finding = finding.confined
+        let detailed: Finding? = await details(of: confined, last)
         var problem: Problem = given
         problem.record(detailed ?? confined)
         problem.recordHosts(
@@ -209,7 +221,8 @@ package struct ProblemController: Sendable {
     /// - Returns: Whether a Problem has changed.
     private mutating func announce(_ stored: [Problem], at now: WallTime) async -> Bool {
         guard notifier.maySend else { return false }
-        let due: [Problem] = planner.announcements(stored: stored, at: now)
+        let due: [Problem] = planner.announcements(
+            stored: stored, foldsCauses: notifier.foldsCauses, at: now)
         let repeated: [Problem] =
             notifier.needsRepetition
             ? stored.filter { $0.isOpen && $0.notification == .opened && !$0.isSilenced(at: now) }

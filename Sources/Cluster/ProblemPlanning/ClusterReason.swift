@@ -14,6 +14,7 @@ package enum ClusterReason: String, Sendable {
     case snapshotFailed = "SnapshotFailed"
     case volumeAtRisk = "VolumeAtRisk"
 
+    case awaitsSuccess = "AwaitsSuccess"
     case heartbeatFailing = "HeartbeatFailing"
     case receiverFailing = "ReceiverFailing"
 }

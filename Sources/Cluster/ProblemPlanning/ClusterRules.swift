@@ -1,3 +1,4 @@
+internal import ClusterPlanning
 package import Diagnosis
 internal import Kinds
 internal import ModelPlanning
@@ -9,13 +10,15 @@ extension DiagnosisRules {
     /// - Parameter repeatsWorkloads: Whether a set is reported for the trouble of its workloads.
     package static func all(repeatsWorkloads: Bool = false) -> DiagnosisRules {
         var rules: DiagnosisRules = ModelFindings.rules
-        rules.kinds.append(.manifestSet)
+        rules.kinds += [.manifestSet, .problem]
+        rules.dismissals = { OutagePlanner.dismissals(among: $0.all(Problem.self)) }
         rules.findings = { snapshot in
             let ofSets: [Finding] = snapshot.all(ManifestSet.self).flatMap {
                 $0.findings(at: snapshot.now)
             }
             .filter { repeatsWorkloads || $0.reason != SyncFailure.Reason.unhealthy.rawValue }
             return MachineFindings.all(in: snapshot) + ModelFindings.all(in: snapshot) + ofSets
+                + OutagePlanner.findings(awaitingSuccess: snapshot.all(Problem.self))
         }
         return rules
     }

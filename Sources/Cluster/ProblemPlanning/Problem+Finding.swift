@@ -16,6 +16,8 @@ extension Problem {
     /// Holds the problems of cluster-scoped objects, servers and backups, and the receiver's Secret.
     package static let systemNamespace: String = "kube-system"
     private static let linesMax: Int = 8
+    /// A finding can lag so long behind the requests, as while the last pods start.
+    private static let settlingSeconds: Int64 = 45
 
     package var subject: ObjectID {
         ObjectID(status.object.kind, status.object.namespace, status.object.name)
@@ -29,6 +31,8 @@ extension Problem {
                     ? $0 : "\($0) in \(subject.namespace)"
             }
     }
+    /// Whether it is the outage of a host, as opposed to a finding about an object.
+    package var isOfHost: Bool { status.object.kind == "Host" }
     package var isOpen: Bool { status.endTime == nil }
     package var start: WallTime { status.startTime ?? creation }
     package var severity: Finding.Severity { Finding.Severity(rawValue: status.severity) ?? .note }
@@ -39,6 +43,19 @@ extension Problem {
 
     package func isSilenced(at now: WallTime) -> Bool {
         spec.silenced || now < spec.silencedUntil ?? now
+    }
+
+    /// Whether the messages about this outage tell what is to be told of another problem.
+    func stands(for cause: Problem, at now: WallTime) -> Bool {
+        guard !cause.isOfHost, cause.severity == .outage, cause.namespace == namespace,
+            cause.identity == status.causeKey || cause.status.hosts.contains(subject.name)
+        else { return false }
+        guard let end = status.endTime else { return cause.status.endTime ?? start >= start }
+        // A cause that outlasts the outage is told by itself.
+        return cause.status.endTime.map {
+            $0 >= start && $0.seconds(since: end) <= Self.settlingSeconds
+        }
+            ?? (now.seconds(since: end) <= Self.settlingSeconds)
     }
 
     init(opening finding: Finding, at start: WallTime) {
@@ -63,10 +80,29 @@ extension Problem {
     package mutating func recordHosts(of finding: Finding, among ingresses: [NetworkingV1.Ingress])
     {
         let affected = Set([finding.object] + finding.affects)
-        let hosts: [String] = ingresses.filter { affected.contains(ObjectID($0)) }.flatMap {
-            $0.spec.rules.map(\.host).filter { !$0.isEmpty }
-        }
+        let hosts: [String] =
+            ingresses.filter { affected.contains(ObjectID($0)) }.flatMap {
+                $0.spec.rules.map(\.host).filter { !$0.isEmpty }
+            } + finding.outages.map(\.id.name)
         if !hosts.isEmpty { status.hosts = Array(Set(hosts).sorted().prefix(Self.linesMax)) }
+    }
+
+    /// Takes the facts of an outage, and those of its cause that a tenant of its namespace may read.
+    package mutating func record(_ outage: Outage, cause: Finding) {
+        (status.changes, status.log, status.undo) = ([], [], "")
+        let isOwn: Bool = subject.namespace.isEmpty || cause.object.namespace == subject.namespace
+        if isOwn { record(cause) }
+        status.cause =
+            !isOwn
+            ? "something outside this namespace"
+            : cause.object.kind != "Host"
+                ? status.message : cause.evidence.isEmpty ? "" : "its Ingress or namespace is gone"
+        // The outage has one start.
+        status.cause = status.cause.replacing(
+            " since " + (cause.since ?? outage.since).text, with: "")
+        (status.causeKey, status.severity) = (cause.key, Finding.Severity.outage.rawValue)
+        (status.message, status.hosts) = (String(outage.symptom.prefix(500)), [subject.name])
+        (status.affects, status.awaitsSuccess) = ([], false)
     }
 
     /// Takes the facts of a finding, each cut to a bound. Details that it lacks stay as they were.
@@ -126,6 +162,7 @@ extension Finding {
         finding.evidence.removeAll { line in
             outsideEvidence.contains(line) || foreign.contains { line.contains($0) }
         }
+        finding.outages.removeAll { $0.service.namespace != home }
         finding.affects.removeAll { $0.namespace != home }
         finding.path.removeAll { $0.namespace != home }
         finding.suspects.removeAll { $0.object.namespace != home }

@@ -72,18 +72,36 @@ package struct ProblemMessage: Sendable {
         -> [String]
     {
         let status: ClusterV1alpha1.ProblemStatus = problem.status
-        var lines: [String] = [("Hosts", status.hosts), ("Affects", status.affects)].filter {
-            !$1.isEmpty
-        }.map { "\($0): " + $1.joined(separator: ", ") }
+        let lists: [(name: String, items: [String])] = [
+            ("Cause", status.cause.isEmpty ? [] : [status.cause]),
+            ("Hosts", problem.isOfHost ? [] : status.hosts),
+            ("Affects", status.affects),
+        ]
+        var lines: [String] = lists.filter { !$0.items.isEmpty }.map {
+            "\($0.name): " + $0.items.joined(separator: ", ")
+        }
         lines += status.changes.map { "Changed before: " + $0 }
         if !status.undo.isEmpty { lines.append("Undo: " + status.undo) }
         return lines + (settings.includeLogs ? status.log.map { "Log: " + $0 } : [])
     }
 
-    private static func duration(of problem: Problem) -> String {
-        problem.status.endTime.map {
-            ", after \(HumanDuration.text(seconds: max(0, $0.seconds(since: problem.start)))). The problem was"
-        } ?? ""
+    private static func headline(of problem: Problem) -> String {
+        let (start, message): (WallTime, String) = (problem.start, problem.status.message)
+        guard let end = problem.status.endTime else {
+            guard problem.isOfHost else { return problem.period + ": " + message }
+            return
+                "\(problem.status.updates > 0 ? "Update" : "Outage"): \(message) since \(start.text)"
+        }
+        let duration: String = HumanDuration.text(seconds: max(0, end.seconds(since: start)))
+        guard problem.isOfHost else {
+            return "\(problem.period), after \(duration). The problem was: \(message)"
+        }
+        let host: String =
+            problem.subject.name
+            + (problem.subject.namespace.isEmpty ? "" : " in " + problem.subject.namespace)
+        return problem.spec.dismissedAt == nil
+            ? "Ended: \(host) works again. It was down for \(duration), from \(start.text) to \(end.text)."
+            : "Dismissed: the outage of \(host), which began at \(start.text)."
     }
 
     private static func text(_ problems: [Problem], _ settings: ClusterV1alpha1.Notifications)
@@ -96,10 +114,7 @@ package struct ProblemMessage: Sendable {
         }
         for (index, problem) in ordered.enumerated() {
             let lines: [String] =
-                [
-                    problem.period + duration(of: problem) + ": "
-                        + problem.status.message
-                ]
+                [headline(of: problem)]
                 + (problem.isOpen ? details(of: problem, settings).map { "  " + $0 } : [])
             guard text.utf8.count + lines[0].utf8.count < textBytesMax else {
                 return text + "And \(problems.count - index) more: keelson status --since 1h\n"

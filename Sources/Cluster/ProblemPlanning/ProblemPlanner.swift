@@ -8,6 +8,9 @@ package struct ProblemPlanner: Sendable {
     package enum Step: Sendable {
         /// Record the finding in the Problem, which is new, has returned or has become more severe.
         case open(Problem, Finding)
+        /// Record a host's outage and its cause.
+        case explain(Problem, Outage, cause: Finding)
+        case change(Problem)
         case end(Problem)
         case delete(Problem)
     }
@@ -21,19 +24,29 @@ package struct ProblemPlanner: Sendable {
     private static let quietSeconds: Int64 = 20
     /// A message waits this long, for the problem to pass or for related ones to open.
     private static let announcementSeconds: Int64 = 20
+    /// The message about a pod that may only be slow to start waits this long.
+    private static let startSeconds: Int64 = 150
 
     /// When the findings were first and last seen, by key. A new controller starts without them.
     private var sightings: [String: (first: WallTime, last: WallTime)] = [:]
     private var present: [Finding] = []
+    private var outages = OutagePlanner()
     package var silences = PlannedSilences()
 
     package init() {}
 
-    package mutating func observe(_ findings: [Finding], stored: [Problem], at now: WallTime) {
+    /// - Parameter working: When each host began to work again.
+    package mutating func observe(
+        _ findings: [Finding], working: [String: WallTime] = [:], stored all: [Problem],
+        at now: WallTime
+    ) {
+        outages.observe(findings, working: working, stored: all, at: now)
+        let stored: [Problem] = all.filter { !$0.isOfHost }
         var indices: [String: Int] = [:]
         present = []
         // No object can have a longer name, and a Problem's size is bounded.
-        for finding in findings where finding.key.utf8.count <= 1_000 {
+        for finding in findings
+        where finding.key.utf8.count <= 1_000 && finding.object.kind != "Host" {
             if let index = indices[finding.key] {
                 present[index].evidence.append(finding.message)
             } else {
@@ -67,7 +80,8 @@ package struct ProblemPlanner: Sendable {
         var removable: [Problem] = stored.filter {
             !$0.isOpen && !($0.isSilenced(at: now) && latest[$0.identity]?.name == $0.name)
         }.sorted { $0.status.endTime ?? now < $1.status.endTime ?? now }
-        var steps: [Step] = endings(stored, at: now)
+        var steps: [Step] =
+            outages.steps(stored: stored, silences: silences, at: now) + endings(stored, at: now)
         for finding in present where steps.count < Self.stepsMax {
             guard let first = sightings[finding.key]?.first,
                 now.seconds(since: first) >= Self.delay(of: finding)
@@ -143,19 +157,37 @@ package struct ProblemPlanner: Sendable {
     }
 
     /// The problems of the next message, or none if no message is due.
-    package func announcements(stored: [Problem], at now: WallTime) -> [Problem] {
+    /// - Parameter foldsCauses: Whether the message about a host's outage stands for those about its causes.
+    package func announcements(stored: [Problem], foldsCauses: Bool = true, at now: WallTime)
+        -> [Problem]
+    {
         let seen = Set(present.map(\.key))
+        let hosts: [Problem] = foldsCauses ? stored.filter(\.isOfHost) : []
+        let silenced = Set(stored.filter { $0.isSilenced(at: now) }.map(\.identity))
         let untold: [Problem] = stored.filter { problem in
+            if hosts.contains(where: { $0.stands(for: problem, at: now) }) { return false }
             if let end = problem.status.endTime, problem.notification == .opened {
                 return !problem.isSilenced(at: end)
             }
-            guard problem.severity != .note, !problem.isSilenced(at: now) else { return false }
+            guard problem.severity != .note, !problem.isSilenced(at: now),
+                !silenced.contains(problem.status.causeKey)
+            else { return false }
             return problem.notification == .pending
-                || problem.notification == nil && problem.isOpen && seen.contains(problem.identity)
+                || problem.notification == nil && problem.isOpen
+                    && (problem.isOfHost || seen.contains(problem.identity))
         }
-        let due: [Problem] = untold.filter {
+        // A cause waits for the outage that is about to open.
+        let awaited = Set(present.filter { foldsCauses && !$0.outages.isEmpty }.map(\.key))
+        let starting = Set(present.filter(\.mayBeStarting).map(\.key))
+        let ready: [Problem] = untold.filter {
+            !starting.contains($0.identity) || now.seconds(since: $0.start) >= Self.startSeconds
+        }.filter {
+            !awaited.contains($0.identity)
+                || now.seconds(since: $0.start) >= 2 * Self.announcementSeconds
+        }
+        let due: [Problem] = ready.filter {
             !$0.isOpen || now.seconds(since: $0.start) >= Self.announcementSeconds
         }
-        return due.contains(where: \.isOpen) ? untold : due
+        return due.contains(where: \.isOpen) ? ready : due
     }
 }

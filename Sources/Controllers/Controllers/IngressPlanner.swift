@@ -9,9 +9,13 @@ struct IngressPlanner: Planner {
     static let name: String = "ingress-controller"
     static let reads: [GroupVersionKind] = [
         IngressContract.ingress, IngressContract.ingressClass, .service, .coreNamespace,
+        .leaseResource,
     ]
 
     private static let managerLabel: String = "app.kubernetes.io/managed-by"
+    /// When the last Ingress was deleted.
+    private static let unusedAnnotation: String = "keelson.dev/unused-since"
+    private static let lingerSeconds: Int64 = 90
     private static let className: String = IngressContract.builtInClass
     private static let entry: ObjectReference = ObjectReference(
         .service, IngressContract.service.namespace, IngressContract.service.name)
@@ -21,8 +25,11 @@ struct IngressPlanner: Planner {
 
     func keys(affectedBy object: Resource, in observed: Observed) -> [ObjectReference] {
         if object.kind == IngressContract.ingress { return [object.reference, Self.entry] }
-        guard object.kind != .coreNamespace || object.holdsSettings else { return [] }
-        guard object.kind != .service || object.key == IngressContract.service else { return [] }
+        guard object.kind != .leaseResource, object.kind != .coreNamespace || object.holdsSettings
+        else { return [] }
+        guard object.kind != .service || object.key == IngressContract.service else {
+            return Self.wantsWebPorts(object) ? [Self.entry] : []
+        }
         return observed[IngressContract.ingress].all.map(\.reference) + [Self.entry]
     }
 
@@ -44,8 +51,14 @@ struct IngressPlanner: Planner {
             if !isNeeded, let service, !service.isTerminating,
                 service.labels[Self.managerLabel].stringValue == Self.name
             {
-                plan.append(.delete(service.reference, uid: service.uid, .background))
+                return Self.release(service, in: observed, at: now, after: plan)
             } else if let service, IngressContract.isEntry(service) {
+                if service.annotation(Self.unusedAnnotation) != nil {
+                    plan.append(
+                        .patch(
+                            service.reference,
+                            ["metadata": ["annotations": [Self.unusedAnnotation: .null]]]))
+                }
                 let record: String = IngressHosts(ours, entry: service).record
                 if service.annotation(IngressHosts.ownersAnnotation) ?? "{}" != record {
                     let annotations: JSON = [IngressHosts.ownersAnnotation: .string(record)]
@@ -85,6 +98,45 @@ struct IngressPlanner: Planner {
                 reference, status: ["loadBalancer": balancer],
                 resourceVersion: ingress.resourceVersion))
         return plan
+    }
+
+    /// Where a host has had visitors, the gateway stays a little, to see whether they miss it. It yields at once
+    /// to another controller.
+    private static func release(
+        _ service: Resource, in observed: Observed, at now: WallTime, after given: Plan
+    ) -> Plan {
+        var plan: Plan = given
+        let since: WallTime? = service.annotation(unusedAnnotation).flatMap {
+            WallTime(.string($0))
+        }
+        let left: Int64 = lingerSeconds - now.seconds(since: since ?? now)
+        let wasVisited: Bool =
+            since != nil
+            || !observed[.leaseResource].all {
+                $0.namespace == service.namespace
+                    && !TrafficReport($0, at: now).workingSince.isEmpty
+            }.isEmpty
+        let hasRival: Bool =
+            !observed[IngressContract.ingress].all.isEmpty
+            || !observed[.service].all { $0.key != service.key && wantsWebPorts($0) }.isEmpty
+        guard wasVisited, !hasRival, (1...lingerSeconds).contains(left) else {
+            plan.append(.delete(service.reference, uid: service.uid, .background))
+            return plan
+        }
+        if since == nil {
+            // No host has an owner any more.
+            let annotations: JSON = [
+                unusedAnnotation: now.json, IngressHosts.ownersAnnotation: "{}",
+            ]
+            plan.append(.patch(service.reference, ["metadata": ["annotations": annotations]]))
+        }
+        plan.append(.requeue(afterSeconds: left))
+        return plan
+    }
+
+    private static func wantsWebPorts(_ service: Resource) -> Bool {
+        let spec: CoreV1.ServiceSpec = CoreV1.Service(service.json).spec
+        return spec.type == "LoadBalancer" && spec.ports.contains { [80, 443].contains($0.port) }
     }
 
     /// The Ingresses lose their address first, since without the class it is unknown which ones were served.

@@ -22,8 +22,8 @@ package struct DiagnosisReport: Sendable {
         analyzer.checkIngresses()
         analyzer.checkServices()
         analyzer.checkFailingBackends()
-        analyzer.checkDeletedIngresses()
-        analyzer.checkRefusingHosts()
+        let outages: [Outage] = snapshot.outages
+        analyzer.check(outages)
         analyzer.checkAutoscalers()
         analyzer.checkBudgets()
         analyzer.checkAPIExtensions()
@@ -31,7 +31,8 @@ package struct DiagnosisReport: Sendable {
         analyzer.checkDisabledParts()
         graph = analyzer.graph
         queries = analyzer.queries
-        findings = Self.causes(among: snapshot.reported + analyzer.findings, analyzer.graph)
+        findings = analyzer.attributing(
+            outages, to: Self.causes(among: snapshot.reported + analyzer.findings, analyzer.graph))
         let namespace: String = snapshot.namespace
         defer {
             notes = findings.filter(\.isNote)

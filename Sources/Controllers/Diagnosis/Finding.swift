@@ -58,6 +58,8 @@ package struct Finding: Sendable {
     package var explainedBy: [ObjectID] = []
     /// Whether a healthy cluster can look like this for an instant, between two controllers' writes.
     package var mayBeTransient: Bool = false
+    /// Whether it may be only a slow start, of a new workload or beside pods that serve.
+    package var mayBeStarting: Bool = false
     /// Whether everything still runs, and only a later restart, drain or rise in load will fail.
     package var isLatent: Bool = false
     /// Whether something has failed while users are still served, as in a rollout that old pods outlast.
@@ -72,6 +74,8 @@ package struct Finding: Sendable {
     package var needsSubject: Bool = true
     /// When a request last succeeded, for a finding about failing requests.
     package var lastSuccess: WallTime?
+    /// The hosts that fail because of it.
+    package var outages: [Outage] = []
     package var logSource: LogSource?
     /// A workload whose owner is still waiting for it, so that its readiness probes are expected to fail.
     package var startingWorkload: ObjectID?
@@ -139,6 +143,7 @@ package struct Finding: Sendable {
         json[items: "affects"] = affects.map(\.json)
         json[items: "path"] = path.map(\.json)
         json[items: "pods"] = pods.map(\.json)
+        json[strings: "outages"] = outages.map { "\($0.symptom) since \($0.since.text)" }
         json["since"] = since?.json
         json["change"] = change?.json
         return json

@@ -5,56 +5,50 @@ internal import Messages
 internal import Objects
 internal import ResourceModel
 
-/// Reads the history that `UndoPath` needs to find the last good state of a finding's path.
+/// Reads the history that `Undo` needs to find the last good state before a finding.
 struct ChangeSearch {
     /// How many past states are diagnosed for one finding.
     private static let statesMax: Int = 20
+    /// A backup is slow to read, so a day of history is read in growing steps.
+    private static let stepsSeconds: [Int64] = [120, 3_600, 86_400]
+    private static let pagesMax: Int = 20
 
     let client: ObjectClient
     let history: ObjectClient
     let diagnosis: ClusterDiagnosis
-    /// How far before the finding to look, in turn.
-    let windowsSeconds: [Int64]
-    let flags: UndoPath.Flags
+    let flags: Undo.Flags
     let deadline: ContinuousClock.Instant
 
     func change(before finding: Finding) async throws(APIFailure) -> PrecedingChange? {
         guard !finding.suspects.isEmpty else { return nil }
         let snapshot: ClusterSnapshot = diagnosis.reader.snapshot
-        let onset: Int64 = min(finding.since ?? snapshot.now, snapshot.now).seconds
+        let undo = Undo(finding, in: diagnosis.report, of: snapshot)
         guard let newest = try await get("", [:])["revision"].integerValue else {
-            return await lastManager(of: finding, until: onset + 2)
+            return await lastManager(of: finding, until: undo.onset.seconds + 2)
         }
-        let path = UndoPath(finding, in: diagnosis.report, of: snapshot)
         var writes: [HistoricWrite] = []
         var latest: PrecedingChange?
-        for window in windowsSeconds {
+        search: for step in Self.stepsSeconds {
             let known: Int = writes.count
-            writes = try await self.writes(on: path, after: onset - window)
+            writes = try await self.writes(for: undo, after: undo.onset.seconds - step)
             guard writes.count > known,
-                let now = try await state(of: path, at: "r\(newest)", snapshot.now.seconds, writes)
+                let now = try await state(for: undo, at: "r\(newest)", snapshot.now.seconds, writes)
             else { continue }
-            for moment in path.candidates(writes).prefix(Self.statesMax) {
+            for moment in undo.candidates(writes, now: now).prefix(Self.statesMax) {
                 guard .now < deadline else {
-                    throw .serviceUnavailable("it takes too long; name one object")
+                    throw .serviceUnavailable("the search timed out; run keelson status TYPE/NAME")
                 }
                 let point: String =
                     moment.revision.map { "r\($0)" } ?? Timestamp.text(seconds: moment.seconds)
-                guard let past = try await state(of: path, at: point, moment.seconds, writes) else {
-                    break
-                }
-                let change: PrecedingChange? = path.change(
+                guard let past = try await state(for: undo, at: point, moment.seconds, writes)
+                else { break }
+                let change: PrecedingChange? = undo.change(
                     from: past, to: now, writes, flags: flags)
                 latest = latest ?? change
-                guard path.isGood(past, writes) else { continue }
-                if let change {
-                    let whole: PrecedingChange? = path.change(
-                        from: past, to: now, writes,
-                        beside: try await self.writes(in: path, after: past),
-                        flags: flags)
-                    return await addingCommit(to: whole ?? change)
-                }
-                if path.mayFailUnchanged { break }
+                if undo.predates(past) { break search }
+                guard undo.isGood(past, writes) else { continue }
+                if let change { return await addingCommit(to: change) }
+                if undo.mayFailUnchanged { break search }
             }
         }
         // Without a good state, the last change is still worth knowing.
@@ -62,35 +56,32 @@ struct ChangeSearch {
         return latest
     }
 
-    private func writes(on path: UndoPath, after seconds: Int64) async throws(APIFailure)
+    /// The writes of people and tools to the namespace, and to the suspects outside it. The latest is first.
+    private func writes(for undo: Undo, after seconds: Int64) async throws(APIFailure)
         -> [HistoricWrite]
     {
-        var writes: [Int64: HistoricWrite] = [:]
-        for id in path.objects {
-            guard var query = scope(of: id) else { continue }
+        let apart: [ObjectID] = undo.suspects.sorted().filter {
+            !undo.coversNamespace || $0.namespace != undo.namespace
+        }
+        var writes: [HistoricWrite] = []
+        for var query in (undo.coversNamespace ? [["namespace": undo.namespace]] : [])
+            + apart.compactMap(scope)
+        {
             query["after"] = Timestamp.text(seconds: seconds)
             query["limit"] = "1000"
-            for item in KeelsonV1.ChangeList(try await get("/changes", query) ?? .null).items
-            where !item.byController {
-                writes[item.revision] = Self.write(
-                    item, to: ObjectID(id.kind, id.namespace, item.name))
+            for _ in 0..<Self.pagesMax where .now < deadline {
+                let page = KeelsonV1.ChangeList(try await get("/changes", query) ?? .null)
+                for item in page.items where !item.byController {
+                    let id = ObjectID(item.kind, item.namespace ?? "", item.name)
+                    // A custom kind may have the name of a built-in one.
+                    guard scope(of: id)?["resource"] ?? item.resource == item.resource,
+                        undo.isSuspect(id) || !Undo.untouchedKinds.contains(id.kind)
+                    else { continue }
+                    writes.append(Self.write(item, to: id))
+                }
+                guard let next = page.next else { break }
+                query["until"] = next
             }
-        }
-        return writes.values.sorted { $0.revision > $1.revision }
-    }
-
-    /// The writes of people and tools to the kinds of a release, in the whole namespace. The latest is first.
-    private func writes(in path: UndoPath, after good: PastState) async throws(APIFailure)
-        -> [HistoricWrite]
-    {
-        var writes: [HistoricWrite] = []
-        for kind in UndoPath.releaseKinds.sorted() where !path.namespace.isEmpty {
-            guard var query = scope(of: ObjectID(kind, path.namespace, "")) else { continue }
-            query["after"] = "r\(good.revision)"
-            query["limit"] = "1000"
-            writes += KeelsonV1.ChangeList(try await get("/changes", query) ?? .null).items
-                .filter { !$0.byController }
-                .map { Self.write($0, to: ObjectID(kind, path.namespace, $0.name)) }
         }
         return writes.sorted { $0.revision > $1.revision }
     }
@@ -106,13 +97,13 @@ struct ChangeSearch {
 
     /// Nil if history does not reach that far.
     private func state(
-        of path: UndoPath, at point: String, _ seconds: Int64, _ writes: [HistoricWrite]
+        for undo: Undo, at point: String, _ seconds: Int64, _ writes: [HistoricWrite]
     ) async throws(APIFailure) -> PastState? {
         let outside: Set<ObjectID> = Set(
-            writes.map(\.object).filter { $0.namespace.isEmpty || $0.namespace != path.namespace })
+            writes.map(\.object).filter { $0.namespace.isEmpty || $0.namespace != undo.namespace })
         var objects: [Resource] = []
         var revision: Int64 = 0
-        for var query in (path.namespace.isEmpty ? [] : [["namespace": path.namespace]])
+        for var query in (undo.namespace.isEmpty ? [] : [["namespace": undo.namespace]])
             + outside.compactMap(scope)
         {
             query["at"] = point
@@ -120,7 +111,7 @@ struct ChangeSearch {
             revision = list["revision"].integerValue ?? 0
             // A custom kind may have the name of a built-in one.
             objects += KeelsonV1.HistoryObjectList(list).items.map { Resource($0.object.json) }
-                .filter { kind(named: $0.kind.kind)?.group == $0.kind.group }
+                .filter { kind(named: $0.kind.kind)?.group ?? $0.kind.group == $0.kind.group }
         }
         var state = PastState(
             revision: revision, time: WallTime(seconds: seconds), objects: objects)

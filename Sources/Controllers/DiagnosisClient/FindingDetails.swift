@@ -11,9 +11,7 @@ package struct FindingDetails: Sendable {
     private static let logLineCount: Int = 5
     private static let timeMax: Duration = .seconds(10)
 
-    /// The store answers for the last minutes at once. A backup is read only if that finds nothing.
-    package var windowsSeconds: [Int64] = [240, 86_400]
-    package var flags = UndoPath.Flags()
+    package var flags = Undo.Flags()
     private let client: ObjectClient
     private let history: ObjectClient
 
@@ -30,12 +28,12 @@ package struct FindingDetails: Sendable {
         var findings: [Finding] = given
         var omissions: [String: String] = [:]
         let search = ChangeSearch(
-            client: client, history: history, diagnosis: diagnosis, windowsSeconds: windowsSeconds,
-            flags: flags, deadline: .now + Self.timeMax)
+            client: client, history: history, diagnosis: diagnosis, flags: flags,
+            deadline: .now + Self.timeMax)
         for index in findings.indices.prefix(Self.findingsMax) {
             guard .now < search.deadline else {
                 omissions["logs and history of later problems"] =
-                    "it takes too long; name one object"
+                    "the search timed out; run keelson status TYPE/NAME"
                 break
             }
             let secrets: [String] = await secretValues(of: Set(given[index].secrets).sorted())

@@ -60,8 +60,8 @@ package struct RequestOrigin {
     /// The room of its body.
     package let body: BodyBudget.Share
     var backend: IngressBackend?
-    /// Whether a visitor has sent it to the Ingress.
-    var isVisit: Bool = false
+    /// Set if a visitor has sent it to the Ingress.
+    var host: HostCounter?
 
     /// False if there are no NetworkPolicies, which spares a request the copy of its route.
     var hasPolicy: Bool { clients.policy != nil }

@@ -367,12 +367,12 @@ package final class Exchange {
         if counts { route.changeActive(by: -1, at: now) }
         filter?.end()
         route.responses[min(max(0, (status ?? 0) / 100), 5)] += 1
-        if outcome == .serverError { route.lastErrorStatus = status }
-        if let status, request.origin?.isVisit == true {
-            route.hosts?.note(status, for: request, from: route)
-        }
-        if status == nil, records, now - start > .seconds(1) {
-            route.abandoned = (route.abandoned ?? 0) + 1
+        if let host = request.origin?.host, status != nil || records && now - start > .seconds(1) {
+            // A response that broke off, or ended with an error of gRPC, has failed whatever its status.
+            let isBroken: Bool = outcome == .serverError && status ?? 0 < 500
+            host.note(
+                isBroken ? 502 : status ?? 0, for: request, from: route,
+                microseconds: (now - arrival).nanoseconds / 1_000)
         }
         if route.logsRequests, request.origin?.ingressPort != nil {
             IngressTraffic.log(

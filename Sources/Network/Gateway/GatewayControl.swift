@@ -15,7 +15,9 @@ package struct GatewayStatus: Codable, Equatable, Sendable {
     package var addressesInUse: Set<String> = []
     /// Why a listener cannot be bound, by `ADDRESS:PORT`.
     package var problems: [String: String] = [:]
-    package var refusingHosts: [RefusingHost]?
+    package var failingHosts: [FailingHost]?
+    /// When each host began to work here, in seconds since 1970.
+    package var workingHosts: [String: Int64]?
 }
 
 /// What a node agent tells its gateway.

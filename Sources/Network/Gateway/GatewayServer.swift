@@ -43,7 +43,7 @@ final class GatewayServer: @unchecked Sendable {
     private let clients: ClientPolicyEnforcer = ClientPolicyEnforcer()
     private let budget: BodyBudget = BodyBudget()
     private let ingress: IngressRouter
-    private let hosts = HostCounter()
+    private let hosts = HostCounters()
     private var isDraining: Bool = false
 
     init(loop: any EventLoop, extend: (Peers) -> any GatewayExtension) {
@@ -67,6 +67,7 @@ final class GatewayServer: @unchecked Sendable {
     func apply(_ new: GatewayConfiguration) {
         if new.ingress?.certificates != configuration.ingress?.certificates { contexts = [:] }
         ingress.update(new.ingress ?? IngressTable())
+        hosts.update(new.ingress ?? IngressTable())
         configuration = new
         clients.policy = new.clients
         peers.network = new.peers
@@ -86,7 +87,10 @@ final class GatewayServer: @unchecked Sendable {
                 live.observer = added.observer(of: live)
                 live.handler = added.handler(of: live)
             }
-            live.hosts = hosts
+            let earlier = Set(live.balancer.route.replicas.map(\.address))
+            if !route.replicas.isEmpty, earlier.isDisjoint(with: route.replicas.map(\.address)) {
+                for host in hosts.all { host.noteNewPods(of: route) }
+            }
             live.logsRequests = new.logsRequests == true
             live.update(route)
         }
@@ -139,9 +143,7 @@ final class GatewayServer: @unchecked Sendable {
         status.routes = routes.mapValues { $0.report(wallSeconds: seconds) }
         status.addressesInUse = addressesInUse
         status.problems = ports.compactMapValues(\.problem)
-        if case let refusing = hosts.traffic.refusing, !refusing.isEmpty {
-            status.refusingHosts = refusing
-        }
+        hosts.report(in: &status)
         return status
     }
 
@@ -149,6 +151,7 @@ final class GatewayServer: @unchecked Sendable {
         let all: [LiveRoute] = routes.sorted { $0.key < $1.key }.map(\.value)
         return added.metrics(of: all.filter { $0.observer != nil })
             + IngressTraffic.metrics(of: all.filter { $0.observer == nil })
+            + IngressTraffic.metrics(of: hosts.all)
     }
 
     private var addressesInUse: Set<String> {
@@ -261,6 +264,7 @@ final class GatewayServer: @unchecked Sendable {
 
     private func context(for host: String) throws -> TLSContext {
         guard let path = configuration.ingress?.certificate(for: host) else {
+            hosts.counter(for: host)?.noteMissingCertificate()
             throw ChannelError.operationUnsupported
         }
         if let known = contexts[path] { return known }
@@ -317,7 +321,8 @@ final class GatewayServer: @unchecked Sendable {
             }
             let origin: RequestOrigin = RequestOrigin(
                 address: peer, ingressPort: ingressPort, clients: clients,
-                body: BodyBudget.Share(of: budget), isVisit: ingressPort != nil)
+                body: BodyBudget.Share(of: budget),
+                host: ingressPort == nil ? nil : hosts.counter(for: host))
             request.origin = origin
             guard let ruleWithOptions, let sender else {
                 return try forward(request, of: origin, on: client, to: target)
@@ -327,12 +332,15 @@ final class GatewayServer: @unchecked Sendable {
                 do throws(Refusal) {
                     try self.forward(request, of: origin, on: client, to: target)
                 } catch {
+                    origin.host?.note(error.status, for: request, from: nil)
                     client.refuse(request, status: error.status, error.message)
                 }
             }
         } catch {
             guard let location = error.location else {
-                if case .ingress = entry { hosts.note(error.status, for: head, from: nil) }
+                if case .ingress = entry {
+                    hosts.counter(for: head["host"] ?? "")?.note(error.status, for: head, from: nil)
+                }
                 return client.refuse(request, status: error.status, error.message)
             }
             client.respond(

@@ -76,14 +76,20 @@ enum ListenerHandover {
     }
 
     private static func place(of descriptor: Int32) -> String {
-        var address: sockaddr_in = sockaddr_in()
-        var length: socklen_t = socklen_t(MemoryLayout<sockaddr_in>.size)
+        var address: sockaddr_in6 = sockaddr_in6()
+        var length: socklen_t = socklen_t(MemoryLayout<sockaddr_in6>.size)
         unsafe withUnsafeMutablePointer(to: &address) {
             unsafe $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
                 _ = unsafe getsockname(descriptor, $0, &length)
             }
         }
-        let bound: SocketAddress = SocketAddress(address)
+        let bound: SocketAddress =
+            address.sin6_family == AF_INET6
+            ? SocketAddress(address)
+            : SocketAddress(
+                unsafe withUnsafeBytes(of: address) {
+                    unsafe $0.loadUnaligned(as: sockaddr_in.self)
+                })
         return "\(bound.ipAddress ?? ""):\(bound.port ?? 0)"
     }
 }

@@ -7,10 +7,6 @@ package final class LiveRoute {
     var refused: Int = 0
     /// Finished requests by the first digit of their status. Those without a response come first.
     var responses: [Int] = Array(repeating: 0, count: 6)
-    /// Requests whose client left after it had waited a second for the response.
-    var abandoned: Int?
-    var lastErrorStatus: Int?
-    var hosts: HostCounter?
     var logsRequests: Bool = false
     package internal(set) var observer: (any RouteObserver)?
     package internal(set) var handler: (any RouteHandler)?
@@ -126,10 +122,6 @@ package final class LiveRoute {
         report.inFlight = (average * 10).rounded() / 10
         report.queued = queue.count
         report.refused = refused
-        if observer == nil {
-            report.abandoned = abandoned
-            report.lastErrorStatus = lastErrorStatus
-        }
         report.lastActive = lastActive
         report.findings = observer?.findings
         report.measures = handler?.measures

@@ -1,98 +1,181 @@
-/// A host whose visitors are turned away.
-package struct RefusingHost: Codable, Equatable, Sendable {
+/// A host, or one route of it, whose requests fail. Times are in seconds since 1970.
+package struct FailingHost: Codable, Equatable, Sendable {
+    /// As an Ingress rule names it, and `*` for a rule without a host.
     package let host: String
-    /// The Service that last served it.
-    package let namespace: String
-    package let service: String
-    /// That of the last response.
+    /// As in `POST /checkout`; nil for the whole host.
+    package let route: String?
+    /// The Service that was last asked.
+    package var namespace: String
+    package var service: String
+    /// That of the last response; 0 if there was none.
     package var status: Int
-    /// Since 1970.
     package let sinceSeconds: Int64
     package var lastSeconds: Int64
-    package let lastSuccessSeconds: Int64
+    /// Nil if this gateway has never seen the host work.
+    package let lastSuccessSeconds: Int64?
 }
 
-/// Notices when a host refuses the requests that it served before, as after a typo in its Ingress. A scanner's requests
-/// never succeeded, and so do not count. It keeps digests of paths, and no request.
+/// Notices when requests like those that a host has served no longer succeed. A scanner's requests never succeeded,
+/// and so do not count.
 package struct HostTraffic: Sendable {
-    private struct Host: Sendable {
-        var namespace: String = ""
-        var service: String = ""
-        var lastSuccessSeconds: Int64 = 0
-        /// How often each path has succeeded, up to `successesMin`.
-        var paths: [Int: Int] = [:]
-        /// The refusals of such paths since the last success.
-        var refusal: RefusingHost?
-        var refusals: Int = 0
+    /// The Service that a request went to.
+    package typealias Backend = (namespace: String, service: String)
+
+    private struct Known: Sendable {
+        var successes: Int = 0
+        var lastSeconds: Int64 = 0
     }
 
-    private static let hostsMax: Int = 2_000
-    private static let pathsMax: Int = 64
+    private static let digestsMax: Int = 256
+    private static let failingRoutesMax: Int = 16
     private static let successesMin: Int = 3
-    private static let refusalsMin: Int = 5
-    private static let refusalSecondsMin: Int64 = 10
-    /// A host that has been gone for so long was meant to go.
-    private static let memorySeconds: Int64 = 86_400
-    /// Of a busy gateway's successes, only so many a second are looked at.
-    private static let samplesMax: Int = 100
+    /// Of a busy host's successes, only so many a second are looked at.
+    private static let samplesMax: Int = 50
+    private static let hostGapSeconds: Int64 = 600
+    /// A route is busy if its requests are at most this far apart.
+    private static let routeGapSeconds: Int64 = 15
+    /// A success after so long may be the end of an outage that another gateway has seen.
+    private static let silenceSeconds: Int64 = 300
 
-    private var hosts: [String: Host] = [:]
+    package let host: String
+    package private(set) var lastSuccessSeconds: Int64?
+    /// When the host began to work here: for the first time, after a silence, or after an outage. Nil while it fails.
+    package private(set) var worksSinceSeconds: Int64?
+    /// The pages and routes that have succeeded, by digest.
+    private var known: [Int: Known] = [:]
+    private var backend: Backend = ("", "")
+    private var whole: FailureStreak?
+    private var routes: [Int: FailureStreak] = [:]
     private var samples: Int = 0
-    /// Whether some host has been refusing since the last tick, so that no success may be missed.
-    private var hasRefusals: Bool = false
+    private var successes: Int = 0
 
-    package init() {}
+    package init(host: String) { self.host = host }
 
     /// False if `noteSuccess` may be left out.
-    package var wantsSuccesses: Bool { hasRefusals || samples < Self.samplesMax }
-
-    package mutating func noteSuccess(
-        host name: String, path: Int, namespace: String, service: String, atSeconds now: Int64
-    ) {
-        samples += 1
-        guard
-            var host = hosts.removeValue(forKey: name)
-                ?? (hosts.count < Self.hostsMax ? Host() : nil)
-        else { return }
-        (host.namespace, host.service, host.lastSuccessSeconds) = (namespace, service, now)
-        (host.refusal, host.refusals) = (nil, 0)
-        if host.paths[path] == nil, host.paths.count >= Self.pathsMax {
-            host.paths = host.paths.filter { $0.value >= Self.successesMin }
-            if host.paths.count >= Self.pathsMax { host.paths = [:] }
-        }
-        host.paths[path] = min(host.paths[path, default: 0] + 1, Self.successesMin)
-        hosts[name] = host
+    package var wantsSuccesses: Bool {
+        samples < Self.samplesMax || whole != nil || !routes.isEmpty
     }
 
-    package mutating func noteRefusal(
-        host name: String, path: Int, status: Int, atSeconds now: Int64
+    package mutating func noteSuccess(
+        _ request: VisitorRequest, at served: Backend, atSeconds now: Int64
     ) {
-        guard hosts[name]?.paths[path] == Self.successesMin,
-            var host = hosts.removeValue(forKey: name)
-        else { return }
-        var refusal: RefusingHost =
-            host.refusal
-            ?? RefusingHost(
-                host: name, namespace: host.namespace, service: host.service, status: status,
-                sinceSeconds: now, lastSeconds: now, lastSuccessSeconds: host.lastSuccessSeconds)
-        (refusal.status, refusal.lastSeconds) = (status, now)
-        (host.refusal, host.refusals) = (refusal, host.refusals + 1)
-        hosts[name] = host
-        hasRefusals = true
+        if now - (lastSuccessSeconds ?? .min / 2) > Self.silenceSeconds { worksSinceSeconds = now }
+        (samples, backend, lastSuccessSeconds) = (samples + 1, served, now)
+        successes += 1
+        whole?.noteSuccess()
+        routes[request.route]?.noteSuccess()
+        if known.count >= Self.digestsMax, known[request.page] == nil {
+            // What was used most, and then most recently, stays.
+            let kept: ArraySlice<(key: Int, value: Known)> = known.sorted {
+                ($0.value.successes, $0.value.lastSeconds) > (
+                    $1.value.successes, $1.value.lastSeconds
+                )
+            }.prefix(Self.digestsMax / 2)
+            known = Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
+        }
+        for digest in [request.page, request.route] {
+            known[digest] = Known(
+                successes: min((known[digest]?.successes ?? 0) + 1, 1_000), lastSeconds: now)
+        }
+    }
+
+    /// - Parameters:
+    ///   - status: 0 if the client gave up.
+    ///   - asked: Nil if the gateway has responded itself.
+    ///   - routeName: As in `POST /checkout`.
+    package mutating func noteFailure(
+        _ request: VisitorRequest, status: Int, at asked: Backend?, routeName: () -> String,
+        atSeconds now: Int64
+    ) {
+        guard counts(request, status: status, isOfBackend: asked != nil) else { return }
+        noteFailure(status: status, at: asked, atSeconds: now)
+        guard let route = known[request.route], route.successes >= Self.successesMin else { return }
+        if routes[request.route] == nil, routes.count < Self.failingRoutesMax {
+            routes[request.route] = streak(
+                route: routeName(), lastSuccess: route.lastSeconds, at: asked, now)
+        }
+        routes[request.route]?.noteFailure(status: status, atSeconds: now)
+    }
+
+    /// A TLS handshake has failed for want of the host's certificate.
+    package mutating func noteMissingCertificate(atSeconds now: Int64) {
+        if lastSuccessSeconds != nil { noteFailure(status: 0, at: nil, atSeconds: now) }
+    }
+
+    /// Earlier failures do not count against new pods. If those fail too, the outage has gone on since its start.
+    package mutating func noteNewPods(of replaced: Backend) {
+        func isAffected(_ streak: FailureStreak) -> Bool {
+            (streak.failure.namespace, streak.failure.service) == replaced
+        }
+        if whole.map(isAffected) == true { whole?.forgetSamples() }
+        for (key, streak) in routes where isAffected(streak) { routes[key]?.forgetSamples() }
     }
 
     /// Called every second.
     package mutating func tick(atSeconds now: Int64) {
-        (samples, hasRefusals) = (0, false)
-        for (name, host) in hosts {
-            if now - host.lastSuccessSeconds > Self.memorySeconds { hosts[name] = nil }
-            if let refusal = host.refusal, now - refusal.lastSeconds < 120 { hasRefusals = true }
+        samples = 0
+        guard whole != nil || !routes.isEmpty else { return }
+        let wasOpen: Bool = isOpen
+        if whole?.tick(atSeconds: now, gapSeconds: Self.hostGapSeconds) == false {
+            // The routes that failed with the whole host have recovered with it, unless they fail again.
+            if whole?.isOpen == true {
+                routes = routes.filter { $0.value.failure.lastSeconds >= now - 1 }
+            }
+            whole = nil
+        }
+        for key in routes.keys
+        where routes[key]?.tick(atSeconds: now, gapSeconds: Self.routeGapSeconds) == false {
+            routes[key] = nil
+        }
+        if isOpen { worksSinceSeconds = nil } else if wasOpen { worksSinceSeconds = now }
+    }
+
+    /// The failure of the whole host, or else that of its route which has failed longest.
+    package var failure: FailingHost? {
+        if let whole, whole.isFailing { return whole.failure }
+        let failing: [FailingHost] = routes.values.filter(\.isFailing).map(\.failure)
+        let latest: Int64 = failing.map(\.lastSeconds).max() ?? 0
+        return failing.filter { latest - $0.lastSeconds <= Self.routeGapSeconds }.min {
+            ($0.sinceSeconds, $0.route ?? "") < ($1.sinceSeconds, $1.route ?? "")
         }
     }
 
-    package var refusing: [RefusingHost] {
-        hosts.values.filter { $0.refusals >= Self.refusalsMin }.compactMap(\.refusal)
-            .filter { $0.lastSeconds - $0.sinceSeconds >= Self.refusalSecondsMin }
-            .sorted { $0.host < $1.host }
+    private var isOpen: Bool { whole?.isOpen == true || routes.values.contains(where: \.isOpen) }
+
+    private func counts(_ request: VisitorRequest, status: Int, isOfBackend: Bool) -> Bool {
+        func isKnown(_ digest: Int) -> Bool { known[digest]?.successes ?? 0 >= Self.successesMin }
+        guard (400..<500).contains(status) else {
+            // A gateway that has just started knows no route yet.
+            return isKnown(request.route)
+                || successes < Self.successesMin && request.isRead && !request.hasQuery
+                    && isOfBackend
+        }
+        // These say that one client has a wrong password, sends too much, or is too quick.
+        guard status != 401 || !request.hasCredentials, ![408, 413, 416, 429].contains(status)
+        else { return false }
+        guard isOfBackend else { return status != 400 && isKnown(request.route) }
+        // An application refuses a wrong identifier, query or body while it works.
+        return request.isRead && isKnown(request.page)
+            && (!request.hasQuery || [401, 403, 404].contains(status))
+    }
+
+    private mutating func noteFailure(status: Int, at asked: Backend?, atSeconds now: Int64) {
+        if whole == nil {
+            whole = streak(route: nil, lastSuccess: lastSuccessSeconds, at: asked, now)
+        }
+        whole?.noteFailure(status: status, atSeconds: now)
+        guard let asked else { return }
+        whole?.failure.namespace = asked.namespace
+        whole?.failure.service = asked.service
+    }
+
+    private func streak(route: String?, lastSuccess: Int64?, at asked: Backend?, _ now: Int64)
+        -> FailureStreak
+    {
+        FailureStreak(
+            FailingHost(
+                host: host, route: route, namespace: (asked ?? backend).namespace,
+                service: (asked ?? backend).service,
+                status: 0, sinceSeconds: now, lastSeconds: now, lastSuccessSeconds: lastSuccess))
     }
 }

@@ -63,9 +63,6 @@ package struct RouteReport: Codable, Equatable, Sendable {
     package var queued: Int = 0
     /// Requests that the gateway answered with 503 because no replica could take them.
     package var refused: Int = 0
-    /// Of an Ingress backend: the requests whose client gave up, and the status of the last error.
-    package var abandoned: Int?
-    package var lastErrorStatus: Int?
     /// When a request was last in flight, in seconds since 1970.
     package var lastActive: Int64 = 0
     /// What the route's observer has found.
@@ -74,7 +71,7 @@ package struct RouteReport: Codable, Equatable, Sendable {
     package var measures: CodableJSON?
 
     private enum CodingKeys: String, CodingKey {
-        case revisions, inFlight, queued, refused, lastActive, measures, abandoned, lastErrorStatus
+        case revisions, inFlight, queued, refused, lastActive, measures
         case findings = "trial"
     }
 

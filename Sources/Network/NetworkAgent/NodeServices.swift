@@ -84,13 +84,34 @@ struct NodeServices {
         return wanted
     }
 
+    /// The TCP ports of the LoadBalancers that this node serves, each led to its ClusterIP. A relay hides its client, so
+    /// it leaves out the Services that ask to know or to choose theirs. The gateway serves the Ingress itself.
+    func ipv6Relays(on node: NodeNetwork) -> [ServiceRecord] {
+        all.values.compactMap { service in
+            guard case .virtual(let address) = service.form, !service.endpoints.isEmpty,
+                ObjectKey(service.namespace, service.name) != IngressContract.service,
+                isBalancer(of: service, node),
+                service.exposure.sourceRanges == nil, !service.exposure.isExternalLocal
+            else { return nil }
+            let ports: [ServicePort] = service.ports.filter { $0.protocol == .tcp }
+            let numbers = Dictionary(ports.map { ($0.name, $0.number) }) { first, _ in first }
+            return ServiceRecord(
+                namespace: service.namespace, name: service.name, form: service.form, ports: ports,
+                endpoints: [Endpoint(address: address, ports: numbers)])
+        }
+    }
+
+    private func isBalancer(of service: ServiceRecord, _ node: NodeNetwork) -> Bool {
+        service.exposure.loadBalancerIPs.contains {
+            $0 == node.address || behindNAT[$0]?.contains(node.address) == true
+        }
+    }
+
     /// For a tunnel or a proxy in front of the Ingress. No other Service may take a port of the machine's loopback.
     private func servesOnLoopback(_ service: ServiceRecord, on node: NodeNetwork) -> Bool {
         ObjectKey(service.namespace, service.name) == IngressContract.service
             && node.balancerRanges.contains { $0.contains(.localhost) }
             && service.exposure.sourceRanges?.contains { $0.contains(.localhost) } != false
-            && service.exposure.loadBalancerIPs.contains {
-                $0 == node.address || behindNAT[$0]?.contains(node.address) == true
-            }
+            && isBalancer(of: service, node)
     }
 }

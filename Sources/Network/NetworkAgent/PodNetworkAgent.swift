@@ -44,7 +44,9 @@ actor PodNetworkAgent {
     /// Routes written before that would lift the encryption.
     private var knowsRouting: Bool = false
     private var disabled: Set<BuiltInPart> = []
-    private var balancerRanges: [IPv4Range] = []
+    private var balancerRanges: [String] = []
+    private(set) var ipv6Addresses: [String] = []
+    private let ipv6Relays: IPv6Relays
     private var dnsAdditions: JSON = .emptyObject
     private let router: PeerRouter
     private var routes = PeerRouter.Inputs()
@@ -72,6 +74,7 @@ actor PodNetworkAgent {
         rules = RuleInstaller(host: host, clockwork: clockwork)
         router = PeerRouter(host: host, clockwork: clockwork, log: log)
         self.proxy = proxy
+        ipv6Relays = IPv6Relays(beside: proxy)
         names = DNSSupervisor(settings, clockwork: clockwork, log: log)
         self.clockwork = clockwork
         self.log = log
@@ -130,7 +133,7 @@ actor PodNetworkAgent {
 
     func follow(routing: PodRouting?, _ published: PublishedSettings) {
         (disabled, dnsAdditions) = (published.disabled, published.dns ?? .emptyObject)
-        balancerRanges = published.loadBalancerAddresses.compactMap(IPv4Range.init(addressOrCIDR:))
+        balancerRanges = published.loadBalancerAddresses
         (routes.routing, knowsRouting) = (routing, true)
         wake.yield()
     }
@@ -294,7 +297,7 @@ actor PodNetworkAgent {
             (routed, fingerprint) = (nil, nil)
             next.filtersBridge = try await runBlocking { [next] in try host.prepare(next) }
         }
-        next.balancerRanges = balancerRanges
+        next.balancerRanges = balancerRanges.compactMap(IPv4Range.init(addressOrCIDR:))
         let node: NodeNetwork = next
         var isolation: PodIsolation? = node.hasExternalCNI ? nil : self.isolation
         if isolation != nil, !node.filtersBridge {
@@ -328,6 +331,12 @@ actor PodNetworkAgent {
         }
         prepared = node
         await relay(services.relays(on: node))
+        ipv6Addresses = IPv6Addresses.ofMachine(in: balancerRanges)
+        // A relay's connections are the node's own, which no NetworkPolicy would stop.
+        let relayed: [ServiceRecord] = self.isolation == nil ? services.ipv6Relays(on: node) : []
+        for problem in await ipv6Relays.serve(relayed, at: ipv6Addresses.filter { $0 != "::1" }) {
+            report(problem)
+        }
         await serveHealthChecks(services.all, node)
         if routed != routes {
             // First, so that a call of `reroute` meanwhile is not lost.

@@ -69,6 +69,11 @@ package actor ServiceAgent {
 
     /// The address at which pods and the machine reach this node; nil in loopback mode, and until
     /// the bridge is up.
+    /// The machine's addresses on which the Ingress answers.
+    var ipv6Addresses: [String] {
+        get async { await podNetwork?.ipv6Addresses ?? [] }
+    }
+
     package var bridgeAddress: IPv4Address? {
         get async { await podNetwork?.bridgeAddress }
     }

@@ -40,12 +40,21 @@ package final class TrafficProxy: @unchecked Sendable {
     /// Updates are made one after the other.
     private var settled: EventLoopFuture<Void>
 
+    /// Replaces the services' own addresses.
+    private let listenAddress: String?
+
     /// A proxy without services.
-    package init(loop: any EventLoop, limits: Limits = Limits()) {
+    package init(loop: any EventLoop, limits: Limits = Limits(), listenAddress: String? = nil) {
+        self.listenAddress = listenAddress
         self.loop = loop
         self.limits = limits
         budget = ConnectionBudget(limits.connectionsMax)
         settled = loop.makeSucceededVoidFuture()
+    }
+
+    /// Another proxy on the same event loop, whose services all listen at one address, which may be of IPv6.
+    package func sibling(listeningAt address: String) -> TrafficProxy {
+        TrafficProxy(loop: loop, limits: limits, listenAddress: address)
     }
 
     /// Serves a service as it is described now. Headless and external ones need no proxy and get
@@ -106,6 +115,7 @@ package final class TrafficProxy: @unchecked Sendable {
             let virtual =
                 present[place]
                 ?? VirtualPort(place: place, loop: loop, limits: limits, budget: budget)
+            virtual.replacedAddress = listenAddress.flatMap { try? SocketAddress(ipAddress: $0, port: Int(port.number)) }
             present[place] = virtual
             return virtual.update(service, portName: port.name)
         }

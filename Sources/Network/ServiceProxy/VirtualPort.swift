@@ -20,6 +20,8 @@ final class VirtualPort: @unchecked Sendable {
 
     /// Where it listens.
     let place: Target
+    /// Where it listens in place of that.
+    var replacedAddress: SocketAddress?
     let limits: TrafficProxy.Limits
     private let loop: any EventLoop
     private let budget: ConnectionBudget
@@ -159,7 +161,7 @@ final class VirtualPort: @unchecked Sendable {
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try self.accept(channel) }
             }
-            .bind(to: place.socketAddress)
+            .bind(to: replacedAddress ?? place.socketAddress)
             .map { channel -> PortProblem? in
                 self.listener = channel
                 self.retryTime = Self.firstRetryTime

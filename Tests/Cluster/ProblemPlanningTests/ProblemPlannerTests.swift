@@ -11,45 +11,6 @@ private func finding(
     Finding(ObjectID("Deployment", namespace, name), .crashLoop, message)
 }
 
-/// Performs a planner's steps and messages every two seconds, as the controller does.
-private struct Cluster {
-    var planner = ProblemPlanner()
-    var stored: [Problem] = []
-    var messages: [[String]] = []
-    var writes = 0
-    var receives = true
-    var now = WallTime(seconds: 1_000)
-
-    mutating func run(_ findings: [Finding], for seconds: Int) {
-        for _ in 0..<seconds / 2 {
-            now = WallTime(seconds: now.seconds + 2)
-            planner.observe(findings, stored: stored, at: now)
-            let due = planner.announcements(stored: stored, at: now)
-            if receives, !due.isEmpty {
-                messages.append(due.map { ($0.isOpen ? "+" : "-") + $0.subject.name }.sorted())
-            }
-            for var problem in due where receives || problem.notification == nil {
-                problem.notification = !receives ? .pending : problem.isOpen ? .opened : .ended
-                save(problem)
-            }
-            for step in planner.steps(stored: stored, at: now) {
-                switch step {
-                case .open(var problem, let finding):
-                    problem.record(finding)
-                    save(problem)
-                case .end(let problem): save(problem)
-                case .delete(let problem): stored.removeAll { $0.name == problem.name }
-                }
-            }
-        }
-    }
-
-    private mutating func save(_ problem: Problem) {
-        writes += 1
-        stored = stored.filter { $0.name != problem.name } + [problem]
-    }
-}
-
 @Suite struct ProblemPlannerTests {
     @Test(
         arguments: [
@@ -105,6 +66,15 @@ private struct Cluster {
         #expect(cluster.messages.joined().sorted() == ["+db", "+other", "+web", "-other"])
         cluster.run([], for: 60)
         #expect(cluster.messages.suffix(1) == [["-db", "-web"]])
+    }
+
+    @Test(arguments: [(120, 0), (200, 2)])
+    func `a slow start is sent only if it lasts`(seconds: Int, messages: Int) {
+        var (cluster, slow) = (Cluster(), finding())
+        slow.mayBeStarting = true
+        cluster.run([slow], for: seconds)
+        cluster.run([], for: 60)
+        #expect(cluster.messages.count == messages)
     }
 
     @Test func `a new text and a new leader write nothing`() {

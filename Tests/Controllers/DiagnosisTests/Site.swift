@@ -69,7 +69,8 @@ struct Site {
         (objects.objectValue?.members ?? []).map { member in
             let words = member.name.split(separator: "/").map(String.init)
             let isGlobal =
-                ["Node", "PersistentVolume"].contains(words[0]) || words[0].hasSuffix("Class")
+                ["Namespace", "Node", "PersistentVolume"].contains(words[0])
+                || words[0].hasSuffix("Class")
                 || words[0].hasSuffix("Configuration")
             let metadata: JSON = [
                 "name": .string(words[1]), "namespace": isGlobal ? "" : "shop",

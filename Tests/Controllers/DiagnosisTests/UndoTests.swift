@@ -21,6 +21,14 @@ private let requestsFail = """
       '{"status": 500, "since": "1970-01-01T00:59:50Z", "lastFailure": "1970-01-01T00:59:58Z"}'}}}
     """
 
+private func refusal(_ status: Int) -> String {
+    """
+    Lease/web: {metadata: {labels: {keelson.dev/ingress-backend: web}, annotations: {keelson.dev/backend-failure:
+      '{"hosts": [{"host": "*", "formerIngress": "shop", "status": \(status), "since": "1970-01-01T00:59:40Z", "lastFailure": "1970-01-01T00:59:58Z", "lastSuccess": "1970-01-01T00:59:39Z"}]}'}}}
+    Namespace/shop: {}
+    """
+}
+
 private func selector(_ app: String) -> String { "Service/web: {spec: {selector: {app: \(app)}}}" }
 
 /// The first object of each edit is a user's write, at the revisions 10, 20 and so on.
@@ -61,7 +69,7 @@ private let stories: [([String], String?)] = [
                 objects: sites[count].all)
         }
         let report = sites[edits.count].diagnose()
-        let path = UndoPath(
+        let path = Undo(
             try #require(report.findings.first), in: report, of: sites[edits.count].snapshot)
         let writes: [HistoricWrite] = edits.enumerated().map { index, edit in
             let words = edit.split { "/:".contains($0) }.map(String.init)
@@ -70,9 +78,9 @@ private let stories: [([String], String?)] = [
                 id, state(index).objects[id] == nil ? .created : .changed,
                 revision: Int64(index * 10 + 10),
                 time: WallTime(seconds: Int64(index * 100 + 100)).text)
-        }.filter { path.contains($0.object) }.reversed()
-        let states: [PastState] = path.candidates(writes).map {
-            state(Int($0.revision.map { $0 / 10 } ?? $0.seconds / 100))
+        }.filter { $0.object.kind != "Node" }.reversed()
+        let states: [PastState] = path.candidates(writes, now: state(edits.count)).map {
+            state(Int($0.revision.map { $0 / 10 } ?? Int64(edits.count - 1)))
         }
         let good = try #require(states.first { path.isGood($0, writes) })
         #expect(
@@ -90,7 +98,7 @@ private let stories: [([String], String?)] = [
         let finding = try #require(report.findings.first { $0.object.kind == "Deployment" })
         let past = PastState(
             revision: 9, time: WallTime(seconds: 3_600), objects: try Site([owned, secured]).all)
-        #expect(UndoPath(finding, in: report, of: now.snapshot).isGood(past, []) == isBack)
+        #expect(Undo(finding, in: report, of: now.snapshot).isGood(past, []) == isBack)
     }
 
     @Test func `the undo takes back the whole release, and leaves a neighbour alone`() throws {
@@ -105,7 +113,7 @@ private let stories: [([String], String?)] = [
         ]
         let (good, now) = (try Site([owned, before]), try Site([owned, before] + edits))
         let report = now.diagnose()
-        let path = UndoPath(try #require(report.findings.first), in: report, of: now.snapshot)
+        let path = Undo(try #require(report.findings.first), in: report, of: now.snapshot)
         let writes: [HistoricWrite] = edits.enumerated().map { index, edit in
             let words = edit.split { "/:".contains($0) }.map(String.init)
             return HistoricWrite(
@@ -116,16 +124,60 @@ private let stories: [([String], String?)] = [
         let change = path.change(
             from: PastState(revision: 9, time: time, objects: good.all),
             to: PastState(revision: 19, time: time, objects: now.all),
-            writes.filter { path.contains($0.object) }, beside: writes, flags: .init())
+            writes, flags: .init())
         #expect(
             change?.undo
                 == "keelson restore configmap/old deployment/web statefulset/db -n shop --to r9")
     }
 
+    @Test(
+        arguments: [
+            (
+                "Deployment/api: {spec: {template: {spec: {hostname: other}}}}",
+                "restore deployment/api"
+            ),
+            ("Service/api: null", "restore service/api"),
+            ("Deployment/api: {spec: {replicas: 0}}", "restore deployment/api"),
+            ("Widget/api: {spec: {size: 2}}", "restore widget/api"), ("Job/migrate: null", nil),
+            ("Deployment/blog: {spec: {template: {spec: {hostname: other}}}}", nil),
+            ("RoleBinding/ann: null", nil),
+        ] as [(String, String?)])
+    func `the undo of an outage includes what is behind a proxy`(edit: String, command: String?)
+        throws
+    {
+        let before = """
+            ConfigMap/nginx: {data: {conf: "proxy_pass http://api:8000;"}}
+            Deployment/web: {spec: {template: {spec: {volumes: [{name: v, configMap: {name: nginx}}], initContainers: [{name: i, volumeMounts: [{name: v}]}]}}}}
+            Service/api: {spec: {selector: {app: api}}}
+            Deployment/api: {status: {readyReplicas: 1}, spec: {template: {metadata: {labels: {app: api}}}}}
+            Deployment/blog: {status: {readyReplicas: 1}, spec: {template: {metadata: {labels: {app: blog}}}}}
+            Widget/api: {spec: {size: 1}}
+            Job/migrate: {spec: {suspend: true}}
+            RoleBinding/ann: {subjects: [{kind: User, name: ann}]}
+            """
+        let (good, now) = (
+            try Site([owned, before]), try Site([owned, before, edit, refusal(404)])
+        )
+        let report = now.diagnose()
+        let undo = Undo(
+            try #require(report.findings.first { !$0.outages.isEmpty }), in: report,
+            of: now.snapshot)
+        let words = edit.split { "/:".contains($0) }.map(String.init)
+        let write = HistoricWrite(
+            ObjectID(words[0], "shop", words[1]), edit.hasSuffix("null") ? .deleted : .changed,
+            revision: 10,
+            time: "1970-01-01T00:59:39Z")
+        let time = WallTime(seconds: 3_600)
+        let change = undo.change(
+            from: PastState(revision: 9, time: time, objects: good.all),
+            to: PastState(revision: 19, time: time, objects: now.all), [write], flags: .init())
+        #expect(change?.undo == command.map { "keelson \($0) -n shop --to r9" })
+    }
+
     @Test func `a new object is credited to its creation, not to a later edit`() throws {
         let (before, after) = (try Site([owned]), try Site([owned, quota + isRefused]))
         let report = after.diagnose()
-        let path = UndoPath(try #require(report.findings.first), in: report, of: after.snapshot)
+        let path = Undo(try #require(report.findings.first), in: report, of: after.snapshot)
         let id = ObjectID("ResourceQuota", "shop", "q")
         let writes = [
             HistoricWrite(id, .changed, revision: 20, time: "1970-01-01T00:20:00Z"),
@@ -159,13 +211,26 @@ private let stories: [([String], String?)] = [
     }
 
     @Test(arguments: [
-        ("Ingress/shop: null", ["DeletedInUse"]), ("{}", []),
-        ("{Ingress/shop: null, Ingress/new: {spec: {rules: [{host: shop.test}]}}}", []),
+        ("{}", "Ingress/shop/shop/RequestsFail"),
+        ("Ingress/shop: null", "Ingress/shop/shop/DeletedInUse"),
+        ("{Ingress/shop: null, Service/web: null}", "Host/shop/*/RequestsFail"),
+        ("Service/web: null", "Service/shop/web/NotFound"),
+        ("Namespace/shop: null", "Host//*/RequestsFail"),
     ])
-    func `an Ingress that had traffic is missed`(edit: String, reasons: [String]) throws {
-        let lease =
-            "Lease/web: {metadata: {labels: {keelson.dev/ingress-backend: web}, annotations: {keelson.dev/deleted-ingress: shop shop.test}}}"
-        #expect(try Site([lease, edit]).diagnose().findings.map(\.reason) == reasons)
+    func `every outage has one cause`(edit: String, key: String) throws {
+        let site = try Site([refusal(404), edit])
+        let findings = site.diagnose().findings
+        #expect(findings.map(\.key) == [key])
+        #expect(findings.flatMap(\.outages).map(\.symptom) == ["* in shop answers 404"])
+        var snapshot = site.snapshot
+        snapshot.dismissals[try #require(findings.first?.outages.first?.id)] = snapshot.now
+        #expect(DiagnosisReport(snapshot).findings.allSatisfy { $0.hasReason(.notFound) })
+    }
+
+    @Test func `a new site that has not worked yet is a note`() throws {
+        let report = try Site(["Service/web: {metadata: {creationTimestamp: NEW}}", requestsFail])
+            .diagnose()
+        #expect(report.findings.isEmpty && report.notes.map(\.reason) == ["RequestsFail"])
     }
 
     @Test(arguments: [("True", true), ("False", false)])
@@ -181,16 +246,6 @@ private let stories: [([String], String?)] = [
             """,
         ]).diagnose()
         #expect((isNote ? report.notes : report.findings).map(\.reason) == ["ReadinessProbe"])
-    }
-
-    @Test func `a host that refuses its visitors is an outage of its Ingress`() throws {
-        let lease = """
-            Lease/web: {metadata: {labels: {keelson.dev/ingress-backend: web}, annotations: {keelson.dev/refusing-hosts:
-              '[{"host": "shop.test", "status": 404, "since": "1970-01-01T00:59:40Z", "lastFailure": "1970-01-01T00:59:58Z"}]'}}}
-            """
-        let findings = try Site([lease]).diagnose().findings
-        #expect(findings.map(\.key) == ["Ingress/shop/shop/RequestsFail"])
-        #expect(findings.map(\.severity) == [.outage])
     }
 
     @Test func `a Job that is being retried is no outage`() throws {

@@ -26,13 +26,23 @@ eventually k patch clustersettings default --type merge -p '{"spec": {"ingress":
 step "annotations and ACME"
 as_tenant team run_python public_site || fail "the site is not served as it should be"
 
+must says 'IngressClass "nginx" does not exist' k create ingress other --class nginx --rule 'other.test/*=web:8000' --dry-run=server
+
 step "the Ingress answers on the machine's other addresses, until the setting narrows that"
 must on a1 ip address add 10.9.1.50/32 dev lo
 eventually $CURL -H 'Host: main.test' http://10.9.1.50/
 eventually on a1 $CURL -H 'Host: main.test' http://127.0.0.1/
-must fails_with 'no IPv6' k patch clustersettings default --type merge -p '{"spec": {"loadBalancer": {"addresses": ["::/0"]}}}'
+must k create -n team deployment hello --image localhost/hello:1
+must k expose -n team deployment hello --type LoadBalancer --port 8088 --target-port 8080
+must ip address add fd00:9::254/64 dev link1 nodad
+must on a1 ip address add fd00:9::1/64 dev eth0 nodad
+eventually $CURL -H 'Host: main.test' 'http://[fd00:9::1]/'
+eventually $CURL 'http://[fd00:9::1]:8088/'
+must fails_with 'must be an address' k patch clustersettings default --type merge -p '{"spec": {"loadBalancer": {"addresses": ["::/129"]}}}'
 must k patch clustersettings default --type merge -p '{"spec": {"loadBalancer": {"addresses": ["10.9.1.64/26"]}}}'
 eventually fails_with connect $CURL -H 'Host: main.test' http://10.9.1.50/
+eventually fails_with connect $CURL -H 'Host: main.test' 'http://[fd00:9::1]/'
+eventually fails_with connect $CURL 'http://[fd00:9::1]:8088/'
 eventually fails_with connect on a1 $CURL -H 'Host: main.test' http://127.0.0.1/
 
 step "the agent and its gateway restart without a server"

@@ -15,7 +15,10 @@ struct DiagnosisScenarioTests {
 
 @Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullDiagnosisScenarioTests {
-    @Test(arguments: ["Diagnosis/run", "Diagnosis/drain", "Diagnosis/commands", "Diagnosis/alerts"])
+    @Test(arguments: [
+        "Diagnosis/run", "Diagnosis/drain", "Diagnosis/commands", "Diagnosis/alerts",
+        "Shop/outages",
+    ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(

@@ -147,7 +147,7 @@ struct ClusterStatus {
     /// Whether the diagnosis has looked for a recorded problem, and no longer finds it.
     func isGone(_ problem: Problem) -> Bool {
         guard let diagnosis, diagnosis.reader.failures.isEmpty, !problem.subject.namespace.isEmpty,
-            problem.status.reason != ClusterReason.volumeAtRisk.rawValue
+            problem.status.reason != ClusterReason.volumeAtRisk.rawValue, !problem.isOfHost
         else { return false }
         return !(findings + diagnosis.report.notes).contains { $0.key == problem.identity }
     }

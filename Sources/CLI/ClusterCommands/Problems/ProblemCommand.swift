@@ -11,9 +11,10 @@ internal import ResourceModel
 /// `keelson problem`.
 package struct ProblemCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "problem", abstract: "Send problems to a webhook, or silence one.",
+        commandName: "problem", abstract: "Send problems to a webhook, or silence or dismiss one.",
         subcommands: [
             ProblemNotifyCommand.self, ProblemTestCommand.self, ProblemSilenceCommand.self,
+            ProblemDismissCommand.self,
         ])
 
     package init() {}

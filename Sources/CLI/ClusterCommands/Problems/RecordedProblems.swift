@@ -61,6 +61,7 @@ enum RecordedProblems {
     private static func lines(_ problem: Problem, _ period: String) -> [String] {
         let status: ClusterV1alpha1.ProblemStatus = problem.status
         var lines: [String] = ["\(period): \(status.message)"]
+        if !status.cause.isEmpty { lines.append("  Cause: " + status.cause) }
         if !status.affects.isEmpty {
             lines.append("  Affects: " + status.affects.joined(separator: ", "))
         }

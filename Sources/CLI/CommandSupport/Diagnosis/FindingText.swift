@@ -22,6 +22,9 @@ package enum FindingText {
         }
         var lines: [String] =
             affected.isEmpty ? [] : ["Affects: " + shortened(affected).joined(separator: ", ")]
+        if finding.object.kind != "Host" {
+            lines += shortened(finding.outages.map(\.symptom)).map { "Visitors: " + $0 }
+        }
         lines += shortened(finding.evidence).map { "Evidence: " + $0 }
         lines += finding.logLines.map { "Log: " + $0 }
         for change in finding.change.map({ [$0] + $0.others }) ?? [] {

@@ -193,7 +193,7 @@ final class SettingsController: Sendable {
             written = .with { $0.metadata.name = ClusterKinds.objectName }
             // An existing cluster never listens on more addresses after an upgrade.
             if isNewCluster, stored.uid.isEmpty, !wanted.spec.network.isAbsent {
-                wanted.spec.loadBalancer.addresses = ["0.0.0.0/0"]
+                wanted.spec.loadBalancer.addresses = ["0.0.0.0/0", "::/0"]
             }
             written.spec = wanted.spec
             written = ClusterSettings(

@@ -225,6 +225,8 @@ package enum ClusterV1alpha1 {
         package var silencedUntil: WallTime? { get { json[time: "silencedUntil"] } set { json[time: "silencedUntil"] = newValue } }
         /// Asks for a test message.
         package var test: Bool { get { json[bool: "test"] } set { json[bool: "test"] = newValue } }
+        /// Ends the outage of a host that is meant to be gone.
+        package var dismissedAt: WallTime? { get { json[time: "dismissedAt"] } set { json[time: "dismissedAt"] = newValue } }
     }
 
     package struct ProblemStatus: JSONView {
@@ -260,6 +262,14 @@ package enum ClusterV1alpha1 {
         package var notification: String { get { json[string: "notification"] } set { json[string: "notification"] = newValue } }
         /// The hosts of the Ingresses that it affects.
         package var hosts: [String] { get { json[strings: "hosts"] } set { json[strings: "hosts"] = newValue } }
+        /// The finding that explains the outage of a host.
+        package var cause: String { get { json[string: "cause"] } set { json[string: "cause"] = newValue } }
+        /// The kind, namespace, name and reason of that finding.
+        package var causeKey: String { get { json[string: "causeKey"] } set { json[string: "causeKey"] = newValue } }
+        /// How often a message has told of a new cause.
+        package var updates: Int { get { json[int: "updates"] } set { json[int: "updates"] = newValue } }
+        /// Whether the host's requests have stopped before any succeeded.
+        package var awaitsSuccess: Bool { get { json[bool: "awaitsSuccess"] } set { json[bool: "awaitsSuccess"] = newValue } }
     }
 
     package struct ReleaseFile: JSONView {

@@ -42,6 +42,9 @@ private enum ProblemSchema {
                 2, "silencedUntil", .time(isMicro: false),
                 "Sends no message about it before this time."),
             Field(3, "test", .boolean, "Asks for a test message."),
+            Field(
+                4, "dismissedAt", .time(isMicro: false),
+                "Ends the outage of a host that is meant to be gone."),
         ])
 
     private static let status = ObjectSchema(
@@ -69,6 +72,12 @@ private enum ProblemSchema {
                 14, "notification", .oneOf("Pending", "Opened", "Ended"),
                 "What the receiver has been told."),
             Field(15, "hosts", .list(.text), "The hosts of the Ingresses that it affects."),
+            Field(16, "cause", .text, "The finding that explains the outage of a host."),
+            Field(17, "causeKey", .text, "The kind, namespace, name and reason of that finding."),
+            Field(18, "updates", .int32, "How often a message has told of a new cause."),
+            Field(
+                19, "awaitsSuccess", .boolean,
+                "Whether the host's requests have stopped before any succeeded."),
         ])
 
     private static let object = ObjectSchema(

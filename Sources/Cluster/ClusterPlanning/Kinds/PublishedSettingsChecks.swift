@@ -20,9 +20,14 @@ extension Findings {
         }
         for (index, text) in spec.loadBalancer.addresses.enumerated()
         where IPv4Range(addressOrCIDR: text) == nil {
+            let parts: [Substring] = text.split(
+                separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+            if IPAddress.isV6(String(parts[0])), parts.count == 1 || UInt8(parts[1]) ?? 255 <= 128 {
+                continue
+            }
             invalid(
                 "spec.loadBalancer.addresses[\(index)]", .string(text),
-                "must be an IPv4 address or range, such as 0.0.0.0/0; Services have no IPv6")
+                "must be an address or a range, such as 0.0.0.0/0 or ::/0")
         }
         records(spec.dns.records)
         resolvers(spec.dns.resolvers, in: spec.network)

@@ -157,6 +157,9 @@ extension Analyzer {
         let attempts: Int = max(5, probe.failureThreshold * probe.periodSeconds.count)
         guard wasReady || probed > (isMisdirected ? attempts : max(attempts, Grace.readiness))
         else { return nil }
+        finding.mayBeStarting =
+            !wasReady && !isMisdirected
+            && (workload.isServing() || age(workload.object.creation) < Self.startSeconds)
         // A standby declines on purpose, beside a ready pod of the same template.
         let version: String = "controller-revision-hash"
         finding.isNote =

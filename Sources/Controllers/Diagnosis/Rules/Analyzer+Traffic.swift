@@ -4,12 +4,17 @@ internal import ResourceModel
 
 /// Requests through an Ingress that fail, whatever the pods' probes say.
 extension Analyzer {
+    /// An object counts as new for so long.
+    static let startSeconds: Int = 300
+
     func readFailingBackends() -> [ObjectID: Finding] {
         var found: [ObjectID: Finding] = [:]
         for lease in snapshot.backendReports {
             let id = ObjectID(
                 "Service", lease.namespace, lease.labels[BackendFailure.label].stringValue ?? "")
+            let hosts: [HostOutage] = TrafficReport(lease, at: snapshot.now).outages
             guard let failure = BackendFailure(lease, at: snapshot.now), isRouted(id),
+                hosts.isEmpty || !hosts.allSatisfy(snapshot.isDismissed),
                 failure.since <= found[id]?.since ?? failure.since
             else { continue }
             let outcome: String =
@@ -22,6 +27,10 @@ extension Analyzer {
             finding.since = failure.since
             finding.lastSuccess = failure.lastSuccess
             finding.explainedBy = [id]
+            // A new site that has not worked yet may still be starting.
+            finding.isNote =
+                failure.lastSuccess == nil
+                && object(id).map { age($0.creation) < Self.startSeconds } == true
             found[id] = finding
         }
         return found
@@ -34,69 +43,84 @@ extension Analyzer {
         }
     }
 
-    /// An Ingress that had traffic is missed while its backend runs, and no other Ingress has taken its place.
-    func checkDeletedIngresses() {
-        for lease in snapshot.backendReports {
-            let service = ObjectID(
-                "Service", lease.namespace, lease.labels[BackendFailure.label].stringValue ?? "")
-            guard let (name, hosts) = BackendFailure.deletedIngress(in: lease),
-                isMissing(service.sibling("Ingress", name)),
-                !isRouted(service), !Self.readyPods(backends(ofService: service)).isEmpty
-            else { continue }
-            let rules: [NetworkingV1.IngressRule] = snapshot.all(NetworkingV1.Ingress.self).flatMap
-            { $0.spec.rules }
-            guard !rules.contains(where: { hosts.contains($0.host) }) else { continue }
-            var finding = Finding(
-                service.sibling("Ingress", name), .deletedInUse,
-                "was deleted while it had traffic, and \(service.shortName) still runs")
-            finding.evidence = [
-                "if that was intended, run: keelson delete leases -l \((BackendFailure.label + "=" + service.name).shellQuoted)\(service.namespaceFlag)"
-            ]
-            finding.nextCommand = "keelson history " + finding.object.arguments
-            finding.mayBeTransient = true
+    /// The Ingresses that name an outage's host, and then those that lead to its Service.
+    func ingresses(of outage: Outage) -> [ObjectID] {
+        let all: [Resource] = objects("Ingress", in: outage.service.namespace)
+        let leading: [Resource] = all.filter {
+            NetworkingV1.Ingress($0.json).backendServices.contains(outage.service.name)
+        }
+        let naming: [Resource] = all.filter(outage.isNamed)
+        return
+            (naming.isEmpty
+            ? leading : naming.filter(leading.contains) + naming.filter { !leading.contains($0) })
+            .map { ObjectID($0) }
+    }
+
+    /// Outages in which the backend does not fail. The change of an Ingress is suspected first, and then that of the backend.
+    func check(_ outages: [Outage]) {
+        for outage in outages
+        where failingBackends[outage.service] == nil && !outage.id.namespace.isEmpty {
+            let service: ObjectID = outage.service
+            var finding: Finding
+            if let ingress = ingresses(of: outage).first {
+                finding = Finding(
+                    ingress, .requestsFail,
+                    "requests to \(outage.id.name) that it has served before \(outage.status == 0 ? "get no response" : "get \(outage.status)") since \(outage.since.text)"
+                )
+                finding.suspects =
+                    [Suspect(ingress, ["spec", "annotations"]), Suspect(service)]
+                    + backends(ofService: service).prefix(1).map { Suspect($0.workload.id) }
+                finding.explainedBy = [ingress]
+            } else if let name = outage.formerIngress, isMissing(service.sibling("Ingress", name)),
+                !Self.readyPods(backends(ofService: service)).isEmpty
+            {
+                finding = Finding(
+                    service.sibling("Ingress", name), .deletedInUse,
+                    "was deleted while it had traffic, and \(service.shortName) still runs")
+                finding.evidence = ["if that was intended, run: " + outage.dismissal]
+                finding.nextCommand = "keelson history " + finding.object.arguments
+            } else {
+                continue
+            }
+            (finding.since, finding.lastSuccess) = (outage.since, outage.lastSuccess)
             report(finding)
         }
     }
 
-    /// Hosts that refuse their visitors. The change of an Ingress is suspected first, and then that of the backend.
-    func checkRefusingHosts() {
-        var reported: Set<String> = []
-        for lease in snapshot.backendReports {
-            let service = ObjectID(
-                "Service", lease.namespace, lease.labels[BackendFailure.label].stringValue ?? "")
-            let isEntry: Bool =
-                ObjectKey(service.namespace, service.name) == IngressContract.service
-            let ingress: Resource? = objects("Ingress", in: service.namespace).first {
-                NetworkingV1.Ingress($0.json).backendServices.contains(service.name)
+    /// Gives each outage to the findings on its way. One without any becomes a finding itself.
+    func attributing(_ outages: [Outage], to given: [Finding]) -> [Finding] {
+        var findings: [Finding] = given
+        for outage in outages {
+            let former: [ObjectID] =
+                outage.formerIngress.map { [outage.service.sibling("Ingress", $0)] } ?? []
+            let way = Set(ingresses(of: outage) + former + [outage.service])
+            let causes: [Int] = findings.indices.filter {
+                findings[$0].severity == .outage
+                    && !way.isDisjoint(with: [findings[$0].object] + findings[$0].affects)
             }
-            // `checkDeletedIngresses` has the Services that have lost their Ingress.
-            for refusal in HostRefusal.all(in: lease, at: snapshot.now)
-            where (isEntry || ingress != nil) && reported.insert(refusal.host).inserted {
-                let outcome: String =
-                    "\(refusal.host) has refused its visitors with \(refusal.failure.status) since \(refusal.failure.since.text)"
-                var finding: Finding
-                if let ingress, !isEntry {
-                    finding = Finding(ObjectID(ingress), .requestsFail, outcome)
-                    finding.suspects =
-                        [
-                            Suspect(finding.object, ["rules", "annotations", "defaultBackend"]),
-                            Suspect(service),
-                        ]
-                        + backends(ofService: service).prefix(1).map { Suspect($0.workload.id) }
-                    finding.explainedBy = [finding.object]
-                } else {
-                    finding = Finding(
-                        ObjectID("Host", "", refusal.host), .requestsFail,
-                        outcome + ", and the Service that served it in \(refusal.namespace) is gone"
-                    )
-                    finding.suspects = []
-                    finding.nextCommand = "keelson history -n " + refusal.namespace.shellQuoted
-                }
-                finding.since = refusal.failure.since
-                finding.lastSuccess = refusal.failure.lastSuccess
-                report(finding)
+            guard causes.isEmpty || outage.id.namespace.isEmpty else {
+                for index in causes { findings[index].outages.append(outage) }
+                continue
             }
+            let gone: String =
+                outage.id.namespace.isEmpty
+                ? ", and its namespace is gone"
+                : ingresses(of: outage).isEmpty ? ", and its Ingress is gone" : ""
+            var finding = Finding(
+                outage.id, Finding.Reason.requestsFail,
+                line: "\(outage.symptom) since \(outage.since.text)\(gone)",
+                isLatent: false)
+            finding.evidence =
+                gone.isEmpty ? [] : ["if that was intended, run: " + outage.dismissal]
+            finding.nextCommand = "keelson history" + outage.service.namespaceFlag
+            finding.suspects = outage.id.namespace.isEmpty ? [] : [Suspect(outage.service)]
+            finding.path = [outage.service]
+            (finding.since, finding.lastSuccess, finding.outages) = (
+                outage.since, outage.lastSuccess, [outage]
+            )
+            findings.insert(finding, at: 0)
         }
+        return findings
     }
 
     private func backends(ofService id: ObjectID) -> [LabelIndex.Entry] {
@@ -120,6 +144,7 @@ extension Analyzer {
                 ContainerStatus.with { $0.name = name }, of: pod)
             finding.since = symptom.since
             finding.lastSuccess = symptom.lastSuccess
+            finding.isNote = symptom.isNote
             finding.explainedBy = [id]
             finding.suspects.append(Suspect(id))
             finding.pods = [ObjectID(pod)]

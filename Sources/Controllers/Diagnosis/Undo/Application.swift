@@ -1,58 +1,121 @@
 internal import Objects
 internal import Planning
+internal import Primitives
 internal import ResourceModel
 
-/// Divides a namespace into the application that fails and its neighbours. Each is seen as it was in the last good
-/// state and as it is now, since a release may have moved a workload to other objects.
+/// Divides a namespace into the application that fails and its healthy neighbours. Each is seen in all the given
+/// states, since a release may have moved a workload to other objects.
 struct Application {
-    private let states: [PastState]
-    /// What belongs only to other workloads.
+    /// The labels by which tools say that workloads are one application.
+    private static let groupingLabels: [String] = [
+        "app.kubernetes.io/instance", "app.kubernetes.io/part-of",
+    ]
+
+    /// The objects that the failing ones need, directly or through others.
+    let needed: Set<ObjectID>
+    /// What belongs only to other workloads, which are healthy.
     private let foreign: Set<ObjectID>
 
-    /// - Parameter needed: the objects on the finding's path, and all that they need.
-    init(needing needed: Set<ObjectID>, good: PastState, now: PastState) {
-        states = [good, now]
-        let all: Set<ObjectID> = Set(good.objects.keys).union(now.objects.keys).filter {
-            Workload.kinds.contains($0.kind)
-                && (now.objects[$0] ?? good.objects[$0])?.controller == nil
+    /// - Parameter states: The present one is the last.
+    init(failing: Set<ObjectID>, outages: [Outage], in states: [PastState]) {
+        var needs: [ObjectID: Set<ObjectID>] = [:]
+        var seeds: Set<ObjectID> = failing
+        var workloads: [ObjectID: Resource] = [:]
+        for state in states {
+            for (id, object) in state.objects {
+                needs[id, default: []].formUnion(Self.needs(of: object, in: state))
+                if Workload.kinds.contains(id.kind), object.controller == nil {
+                    workloads[id] = object
+                }
+                if id.kind == "Ingress", outages.contains(where: { $0.isNamed(by: object) }) {
+                    seeds.insert(id)
+                }
+            }
         }
-        let parts = Dictionary(
-            uniqueKeysWithValues: all.map { ($0, Self.parts(of: $0, in: [good, now])) })
-        // A workload that the failing one calls is reached through its Service.
-        let workloads: Set<ObjectID> = all.filter { id in
-            needed.contains(id)
-                || parts[id]?.contains { $0.kind == "Service" && needed.contains($0) } == true
+        var graph = DependencyGraph()
+        for (user, all) in needs {
+            for id in all { graph.link(user, needs: id) }
         }
-        let own = Set(workloads.flatMap { parts[$0] ?? [] }).union(needed)
-        foreign = Set(all.subtracting(workloads).flatMap { parts[$0] ?? [] }).subtracting(own)
+        /// A workload, its configuration, the Services that select it, and their Ingresses.
+        func parts(of workload: ObjectID) -> Set<ObjectID> {
+            let services: [ObjectID] = needs.filter {
+                $0.key.kind == "Service" && $0.value.contains(workload)
+            }.map(\.key)
+            let ingresses: [ObjectID] = needs.filter {
+                $0.key.kind == "Ingress" && !$0.value.isDisjoint(with: services)
+            }.map(\.key)
+            let configuration: [ObjectID] = ([workload] + ingresses).flatMap(graph.needs).filter {
+                $0.kind != "Service"
+            }
+            return Set([workload] + services + ingresses + configuration)
+        }
+        func groups(of workload: ObjectID) -> [String] {
+            Self.groupingLabels.compactMap { label in
+                workloads[workload]?.labels[label].stringValue.map { label + $0 }
+            }
+        }
+        let needed = Set(graph.closure(of: seeds.sorted()))
+        let ownGroups = Set(needed.flatMap(groups))
+        let neighbours: [ObjectID] = workloads.keys.filter { id in
+            let replicas: (desired: Int, ready: Int)? = states.last?.objects[id].flatMap {
+                Workload($0).replicas
+            }
+            return !needed.contains(id) && ownGroups.isDisjoint(with: groups(of: id))
+                && replicas.map { $0.desired == 0 || $0.ready > 0 } ?? true
+        }
+        let own = Set(Set(workloads.keys).subtracting(neighbours).flatMap(parts)).union(needed)
+        self.needed = needed
+        foreign = Set(neighbours.flatMap(parts)).subtracting(own)
     }
 
     /// Whether the undo takes back a write to an object.
-    func includes(_ id: ObjectID) -> Bool {
-        let isHelmRecord: Bool = states.contains {
-            $0.objects[id].map { CoreV1.Secret($0.json).type } == "helm.sh/release.v1"
+    func includes(_ id: ObjectID) -> Bool { !foreign.contains(id) }
+
+    private static func needs(of object: Resource, in state: PastState) -> [ObjectID] {
+        let id = ObjectID(object)
+        switch id.kind {
+        case "Ingress":
+            let ingress = NetworkingV1.Ingress(object.json)
+            return ingress.backendServices.map { id.sibling("Service", $0) }
+                + ingress.spec.tls.map { id.sibling("Secret", $0.secretName) }
+        case "Service":
+            let selector: StringMap = CoreV1.Service(object.json).spec.selector
+            return state.objects.filter { key, workload in
+                guard Workload.kinds.contains(key.kind), workload.controller == nil,
+                    !selector.isEmpty
+                else { return false }
+                let labels: StringMap = Workload.template(of: workload).metadata.labels
+                return selector.entries.allSatisfy { labels[$0.key] == $0.value }
+            }.map(\.key)
+        case _ where Workload.kinds.contains(id.kind) && object.controller == nil:
+            let spec: PodSpec = Workload.template(of: object).spec
+            let configuration: [ObjectID] = spec.references(in: id.namespace).map(\.object)
+            let words: Set<String> = Self.words(
+                in: spec, configuration.compactMap { state.objects[$0] })
+            return configuration
+                + state.objects.keys.filter { $0.kind == "Service" && words.contains($0.name) }
+        default: return []
         }
-        return UndoPath.releaseKinds.contains(id.kind) && !foreign.contains(id) && !isHelmRecord
     }
 
-    /// A workload, its configuration, the Services that select it, and their Ingresses.
-    private static func parts(of id: ObjectID, in states: [PastState]) -> Set<ObjectID> {
-        var parts: Set<ObjectID> = [id]
-        for state in states {
-            guard let template = state.objects[id].map(Workload.template) else { continue }
-            parts.formUnion(template.spec.references(in: id.namespace).map(\.object))
-            let services: [ObjectID] = state.objects.filter { key, object in
-                let selector: StringMap = CoreV1.Service(object.json).spec.selector
-                return key.kind == "Service" && !selector.isEmpty
-                    && selector.entries.allSatisfy { template.metadata.labels[$0.key] == $0.value }
-            }.map(\.key)
-            let ingresses: [ObjectID] = state.objects.filter { key, object in
-                key.kind == "Ingress"
-                    && !NetworkingV1.Ingress(object.json).backendServices.isDisjoint(
-                        with: services.map(\.name))
-            }.map(\.key)
-            parts.formUnion(services + ingresses)
+    /// A workload calls a Service if its command, variables or configuration have the Service's name as a word.
+    private static func words(in spec: PodSpec, _ configuration: [Resource]) -> Set<String> {
+        var texts: [Bytes] = (spec.containers + spec.initContainers).flatMap { container in
+            (container.command + container.args + container.env.map(\.value)).map { Bytes($0.utf8) }
         }
-        return parts
+        for object in configuration {
+            let isSecret: Bool = ObjectID(object).kind == "Secret"
+            texts += CoreV1.ConfigMap(object.json).data.entries.map {
+                isSecret ? Base64.decode($0.value) ?? [] : Bytes($0.value.utf8)
+            }
+        }
+        return Set(
+            texts.flatMap { text in
+                text.split {
+                    !(0x61...0x7A).contains($0) && !(0x30...0x39).contains($0)
+                        && $0 != UInt8(ascii: "-")
+                }
+                .map { String(decoding: $0, as: UTF8.self) }
+            })
     }
 }

@@ -83,6 +83,15 @@ package struct PastState: Sendable {
         }
     }
 
+    /// The pods that a workload's selector chooses.
+    func pods(of workload: Resource) -> [Pod] {
+        let labels: StringMap = Deployment(workload.json).spec.selector?.matchLabels ?? [:]
+        return objects.filter { id, pod in
+            id.kind == "Pod" && !labels.isEmpty
+                && labels.entries.allSatisfy { pod.metadata.labels[$0.key] == $0.value }
+        }.map { Pod($0.value) }.filter(\.isActive)
+    }
+
     /// The ready pods that a workload has made from its present template.
     func currentPods(of workload: Resource) -> [Pod] {
         let scaled = Deployment(workload.json)

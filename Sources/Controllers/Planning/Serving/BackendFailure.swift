@@ -1,13 +1,12 @@
 package import ResourceModel
 
-/// A gateway's report that requests to an Ingress backend fail. It is kept in a Lease beside the
+/// A gateway's report that requests through the Ingress fail. It is kept in a Lease beside the
 /// Service, which a healthy backend never gets.
 package struct BackendFailure: Equatable, Sendable {
     package static let label: String = "keelson.dev/ingress-backend"
     /// How long a report holds after the last failed request.
     package static let validSeconds: Int64 = 120
-    private static let annotation: String = "keelson.dev/backend-failure"
-    private static let deletionAnnotation: String = "keelson.dev/deleted-ingress"
+    static let annotation: String = "keelson.dev/backend-failure"
 
     /// The HTTP status of the last failure; 0 if the backend did not respond.
     package var status: Int
@@ -64,27 +63,6 @@ package struct BackendFailure: Equatable, Sendable {
             $0.spec.holderIdentity = node
         }
         return Resource(lease.json)
-    }
-
-    /// The same Lease with the report that an Ingress was deleted while it had traffic.
-    /// - Parameter ingress: Nil withdraws the report.
-    package static func lease(deleted ingress: Resource?, of service: Resource, on node: String)
-        -> Resource
-    {
-        let rules: [NetworkingV1.IngressRule] = NetworkingV1.Ingress(ingress?.json ?? .null).spec
-            .rules
-        var report: Resource = lease(nil, of: service, on: node)
-        report.metadata.annotations = [
-            deletionAnnotation: ([ingress?.name ?? ""] + rules.prefix(20).map(\.host)).joined(
-                separator: " ")
-        ]
-        return report
-    }
-
-    package static func deletedIngress(in lease: Resource) -> (name: String, hosts: [String])? {
-        let words: [String] = (lease.annotation(deletionAnnotation) ?? "").split(separator: " ")
-            .map(String.init)
-        return words.first.map { ($0, Array(words.dropFirst())) }
     }
 
     /// Whether a Lease is the one that this node writes about the Service.

@@ -24,7 +24,7 @@ final class AuthenticationCheck: MessageStream {
             fields: original.allFields, hasBody: false)
         request.origin = original.origin
         request.origin?.backend = nil
-        request.origin?.isVisit = false
+        request.origin?.host = nil
         request.remove(["content-length", "expect", "te"])
         let added: [String: String] = [
             "host": settings.host ?? "$http_host", "x-original-method": "$request_method",

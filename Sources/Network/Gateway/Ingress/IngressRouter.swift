@@ -8,8 +8,10 @@ final class IngressBackend {
     let options: IngressOptions
     let tls: BackendTLS?
     let affinity: CookieAffinity?
-    /// The hash of the path before a rewrite.
-    var originalPath: Int?
+    /// The target before a rewrite.
+    var originalTarget: String?
+    /// Whether the gateway has taken a password out of the request.
+    var hadPassword: Bool = false
 
     init(options: IngressOptions, tls: BackendTLS?, affinity: CookieAffinity? = nil) {
         self.affinity = affinity
@@ -114,10 +116,11 @@ final class IngressRouter {
         try rewrite(&request, from: client, by: rule, options)
         request.origin?.backend = try backend(of: rule, for: original, from: client)
         if options.rewriteTarget != nil {
-            request.origin?.backend?.originalPath = original.path.hashValue
+            request.origin?.backend?.originalTarget = original.target
         }
         var passwords: PasswordFile?
         if let authentication = options.authentication, !authentication.secret.isEmpty {
+            request.origin?.backend?.hadPassword = original["authorization"] != nil
             request.remove(["authorization"])
             if authentication.exempt?.admits(client.address) != true {
                 passwords = try passwordFile(authentication.secret, in: rule.namespace ?? "")

@@ -33,6 +33,25 @@ enum IngressTraffic {
         return requests + durations
     }
 
+    static func metrics(of hosts: [HostCounter]) -> String {
+        guard !hosts.isEmpty else { return "" }
+        let counter: String = "keelson_host_requests_total"
+        let time: String = "keelson_host_request_seconds_total"
+        var requests: String =
+            "# HELP \(counter) Requests to a host of the Ingress, by the class of their response.\n# TYPE \(counter) counter\n"
+        var durations: String =
+            "# HELP \(time) The time that they took together.\n# TYPE \(time) counter\n"
+        for host in hosts {
+            let labels: String = "namespace=\"\(host.namespace)\",host=\"\(host.traffic.host)\""
+            for (index, count) in host.responses.enumerated() {
+                requests +=
+                    "\(counter){\(labels),code=\"\(index == 0 ? "none" : "\(index)xx")\"} \(count)\n"
+            }
+            durations += "\(time){\(labels)} \(Double(host.microseconds) / 1e6)\n"
+        }
+        return requests + durations
+    }
+
     /// Writes one line of JSON. The query is left out, since it may hold a credential.
     static func log(_ request: MessageHead, to route: Route, status: Int?, microseconds: Int64) {
         let line: JSON = [

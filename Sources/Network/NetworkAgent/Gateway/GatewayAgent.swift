@@ -39,7 +39,8 @@ package actor GatewayAgent {
     private var lastHeard: ContinuousClock.Instant = .now
     private nonisolated let probes: Wakeups = Wakeups()
     private var published: [String: (report: RouteReport, next: MonotonicInstant)] = [:]
-    private var backends = BackendReports()
+    private var hosts = HostReports()
+    private var ipv6Addresses: [String] = []
     /// The listeners on the bridge. Those of the last run count from the start, so that the rules
     /// of a restarted server lead to the gateway without a gap.
     private let fronts: Mutex<[GatewayListener.Target: GatewayListener]>
@@ -79,7 +80,7 @@ package actor GatewayAgent {
         -> [GatewayListener.Target: GatewayListener]
     {
         let listeners: [GatewayListener] = configuration.listeners.filter {
-            !$0.address.hasPrefix("127.")
+            !$0.address.hasPrefix("127.") && !$0.address.contains(":")
         }
         return Dictionary(listeners.map { ($0.target, $0) }) { first, _ in first }
     }
@@ -156,10 +157,7 @@ package actor GatewayAgent {
     {
         let isFirst: Bool = caches[kind] == nil
         let changed: [ObjectCache.Change] = caches[kind, default: ObjectCache()].take(news)
-        for change in changed where kind == IngressContract.ingress {
-            backends.note(
-                change, services: caches[.service] ?? ObjectCache(), on: node, at: clockwork.wall())
-        }
+        for change in changed where kind == IngressContract.ingress { hosts.note(change) }
         if isFirst || changed.contains(where: matters) { await refresh(services) }
     }
 
@@ -202,7 +200,11 @@ package actor GatewayAgent {
         let isRenewed: Bool = await renewSecrets()
         let others: [String: ClosedRange<UInt32>] = await Self.gateways(of: services.otherSubnets)
         let hasNewPeers: Bool = configuration.peers.map { $0.others != others } ?? false
-        if address != bridge || status?.problems.isEmpty == false || isRenewed || hasNewPeers {
+        let hasTakenPort: Bool = configuration.listeners.contains {
+            !$0.address.contains(":") && status?.problems[$0.place] != nil
+        }
+        let hasNewAddresses: Bool = await services.ipv6Addresses != ipv6Addresses
+        if address != bridge || hasTakenPort || isRenewed || hasNewPeers || hasNewAddresses {
             await refresh(services)
         }
         await tellProblems()
@@ -268,6 +270,7 @@ package actor GatewayAgent {
         let subnets: [IPv4Range] = await services.otherSubnets
         let network: NodeNetwork? = await services.nodeNetwork
         bridge = network?.gateway.description
+        ipv6Addresses = await services.ipv6Addresses
         guard isListed, let all = caches[.service], let slices = caches[.endpointSlice] else {
             return
         }
@@ -281,6 +284,9 @@ package actor GatewayAgent {
             policy: policy, slices: slices, bridge: bridge, previous: configuration,
             taken: Set((status?.problems ?? [:]).keys))
         for service in served { routes.listen(for: service) }
+        if let entry = served.first(where: { $0.key == IngressContract.service }) {
+            routes.listen(for: entry, onIPv6: ipv6Addresses)
+        }
         let ours: [Resource] = ingresses
         let rules: IngressRules = IngressRules(
             ours, services: all, secretFiles: secretFiles, routes: &routes)
@@ -386,23 +392,24 @@ package actor GatewayAgent {
     // MARK: Reports
 
     private func publish() async {
-        backends.note(
-            status?.refusingHosts ?? [], services: caches[.service] ?? ObjectCache(), on: node)
-        let leases: [Resource] = backends.due(
-            status?.routes ?? [:], configuration, services: caches[.service] ?? ObjectCache(),
-            on: node, at: clockwork.wall())
-        for lease in leases {
+        let due: [(service: Resource, report: TrafficReport)] =
+            status.map {
+                hosts.due(
+                    failing: $0.failingHosts ?? [], working: $0.workingHosts ?? [:],
+                    routes: configuration.routes, services: caches[.service] ?? ObjectCache())
+            } ?? []
+        for (service, report) in due {
             do throws(APIFailure) {
-                try await write(lease)
-                backends.noteWritten(lease)
+                try await write(report.lease(of: service, on: node))
+                hosts.noteWritten(report, of: service)
             } catch {
                 // The report stays due, and is tried again every second.
-                guard !Task.isCancelled, backends.shouldLogFailure(at: clockwork.wall()) else {
+                guard !Task.isCancelled, hosts.shouldLogFailure(at: clockwork.wall()) else {
                     continue
                 }
                 log.warning(
                     "failed to report an Ingress backend",
-                    metadata: ["lease": "\(lease.key)", "reason": "\(error.message)"])
+                    metadata: ["service": "\(service.key)", "reason": "\(error.message)"])
             }
         }
         published = published.filter { configuration.routes[$0.key] != nil }

@@ -55,6 +55,21 @@ package struct GatewayRoutes {
         }
     }
 
+    /// The gateway listens there itself, so that it knows its clients. Source ranges are IPv4, and admit none of them.
+    mutating func listen(for entry: Resource, onIPv6 addresses: [String]) {
+        let service = CoreV1.Service(entry.json)
+        guard service.spec.type == "LoadBalancer", service.spec.loadBalancerClass ?? "" == "",
+            service.spec.loadBalancerSourceRanges.isEmpty,
+            !service.status.loadBalancer.ingress.isEmpty
+        else { return }
+        for port in Self.ports(of: entry) {
+            let target: GatewayListener.Target = self.target(of: entry, port: port.name)
+            configuration.listeners += addresses.map {
+                GatewayListener(address: $0, port: port.port, target: target)
+            }
+        }
+    }
+
     private func bridgePort(for target: GatewayListener.Target, at bridge: String) -> Int? {
         let known: [GatewayListener] = (configuration.listeners + previous.listeners).filter {
             $0.address == bridge

@@ -1,8 +1,8 @@
 internal import Objects
 internal import ResourceModel
 
-/// What has changed on the path since its last good state, and the command line that takes it back.
-extension UndoPath {
+/// What has changed since the last good state, and the command line that takes it back.
+extension Undo {
     package struct Flags: Sendable {
         /// Name a recording to `keelson restore`.
         package var restore: [String] = []
@@ -12,12 +12,14 @@ extension UndoPath {
         package init() {}
     }
 
-    /// Nil if nothing that the finding suspects differs between the two states.
-    /// - Parameter beside: the writes to the rest of the namespace, the latest first.
+    /// Nil if nothing that matters differs between the two states.
+    /// - Parameter writes: The latest first.
     package func change(
-        from good: PastState, to now: PastState, _ writes: [HistoricWrite],
-        beside: [HistoricWrite] = [], flags: Flags
-    ) -> PrecedingChange? {
+        from good: PastState, to now: PastState, _ writes: [HistoricWrite], flags: Flags
+    )
+        -> PrecedingChange?
+    {
+        let application = Application(failing: failing, outages: finding.outages, in: [good, now])
         var seen: Set<ObjectID> = []
         let since: [HistoricWrite] = writes.filter { $0.revision > good.revision }
         // A new object is credited to its creation, and any other to its last write.
@@ -27,26 +29,21 @@ extension UndoPath {
             return (!isNew || $0.action == .created) && seen.insert($0.object).inserted
         }
         .compactMap { difference(after: $0, good, now) }
+        .filter { isSuspected($0) || application.includes($0.object) && isIncluded($0, good) }
         var steps: [PrecedingChange] = changes.filter(\.isReversible)
         if admitsNewerObject(restoring: steps.map(\.object), good, now) {
             steps.removeAll { Self.isGuard($0.object) }
         }
-        guard var change = steps.first(where: isSuspected) else {
-            return changes.first(where: isSuspected)
-        }
-        var restarted: [ObjectID] = []
-        // Nothing is down for a latent finding.
-        if !needed.isEmpty {
-            let application = Application(needing: needed, good: good, now: now)
-            steps += beside.filter {
-                $0.revision > good.revision && application.includes($0.object)
-                    && seen.insert($0.object).inserted
-            }.compactMap { difference(after: $0, good, now) }.filter(\.isReversible)
-            restarted = now.objects.keys.filter { id in
-                application.includes(id) && !steps.contains { $0.object == id }
-                    && hasRead(steps, id, in: now)
-            }.sorted()
-        }
+        // Where no suspect has changed, the cause must be among what the application needs.
+        let isAnyCause: Bool = mayFailUnchanged || !finding.outages.isEmpty
+        let likeliest: PrecedingChange? =
+            steps.first(where: isSuspected)
+            ?? (isAnyCause
+                ? steps.first { application.needed.contains($0.object) } ?? steps.first : nil)
+        guard var change = likeliest else { return changes.first(where: isSuspected) }
+        let restarted: [ObjectID] = now.objects.keys.filter { id in
+            coversNamespace && application.includes(id) && hasRead(steps, id, in: now)
+        }.sorted()
         change.others = steps.filter { $0.object != change.object }
         change.undo = commands(for: steps, restarting: restarted, good, now, flags).map {
             (["keelson", $0] + flags.cluster.map(\.shellQuoted)).joined(separator: " ")
@@ -70,28 +67,46 @@ extension UndoPath {
         change.user = write.user
         change.manager = write.manager
         change.manifestSet = object.annotation("keelson.dev/manifest-set")
-        if change.action == .created { return objects.contains(write.object) ? change : nil }
-        let hasEffect: Bool = change.fields.contains {
-            !$0.path.hasPrefix("metadata.") && $0.path != "spec.replicas"
-        }
-        return isSuspected(change)
-            || (hasEffect || change.action == .deleted && !contains(write.object))
-                && write.object.namespace == namespace
-                && write.object.kind != "PersistentVolumeClaim"
-            ? change : nil
+        return change
     }
 
-    /// Whether a pod of a workload beside the path has started with configuration that the undo takes back.
+    /// Whether a change that is not suspected goes back too. Nothing is deleted, and no guard or right is loosened.
+    private func isIncluded(_ change: PrecedingChange, _ good: PastState) -> Bool {
+        let id: ObjectID = change.object
+        guard coversNamespace, id.namespace == namespace, !Self.untouchedKinds.contains(id.kind),
+            let before = good.objects[id], before.controller == nil,
+            CoreV1.Secret(before.json).type != "helm.sh/release.v1"
+        else { return false }
+        if id.kind == "RoleBinding" {
+            return RbacV1.RoleBinding(before.json).subjects.allSatisfy {
+                $0.kind == "ServiceAccount"
+            }
+        }
+        return change.action == .deleted
+            || !Self.isGuard(id)
+                && change.fields.contains { !$0.path.contains("last-applied-configuration") }
+    }
+
+    /// Whether a pod has started with configuration that the undo takes back, and would keep it.
     private func hasRead(_ steps: [PrecedingChange], _ id: ObjectID, in now: PastState) -> Bool {
-        guard Self.rollingKinds.contains(id.kind), !finding.path.contains(id),
+        let isReplaced: Bool = steps.contains { step in
+            step.object == id && step.fields.contains { $0.path.hasPrefix("spec.template") }
+        }
+        guard Self.rollingKinds.contains(id.kind), !isReplaced,
+            finding.pods.isEmpty || !finding.path.contains(id),
             let workload = now.objects[id], workload.controller == nil
         else { return false }
-        let used: [ObjectID] = Workload.template(of: workload).spec.references(in: id.namespace)
-            .map(\.object)
+        let spec: PodSpec = Workload.template(of: workload).spec
+        let used: [ObjectID] = spec.references(in: id.namespace).map(\.object)
         return steps.contains { step in
             step.action == .changed && used.contains(step.object)
-                && now.currentPods(of: workload).contains {
-                    $0.creation.seconds >= Timestamp.seconds(step.time) ?? .max
+                && now.pods(of: workload).contains { pod in
+                    let starts: [WallTime] = pod.status.containerStatuses.compactMap {
+                        $0.state.running?.startedAt
+                    }
+                    return !pod.isReady
+                        || (starts.max() ?? pod.creation).seconds >= Timestamp.seconds(step.time)
+                            ?? .max
                 }
         }
     }

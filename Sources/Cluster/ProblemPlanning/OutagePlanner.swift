@@ -1,0 +1,162 @@
+internal import ClusterPlanning
+internal import Diagnosis
+internal import Objects
+internal import ResourceModel
+
+/// Decides when the outage of a host opens, gets a new cause and ends. It is a Problem of the kind `Host`.
+struct OutagePlanner: Sendable {
+    /// A host must fail for so long. A pod's restart takes less.
+    private static let openingSeconds: Int64 = 15
+    /// A new cause must last so long. A repair passes through several.
+    private static let causeSeconds: Int64 = 20
+    /// An outage that returns within this time of a success has not ended.
+    private static let quietSeconds: Int64 = 10
+    private static let recurrenceSeconds: Int64 = 600
+    /// After so long without a request, `keelson status` says that none has succeeded yet.
+    private static let unvisitedSeconds: Int64 = 30
+
+    private struct Sighting: Sendable {
+        let outage: Outage
+        let cause: Finding
+        let causeSince: WallTime
+    }
+
+    private var present: [ObjectID: Sighting] = [:]
+    /// When each host was last seen to fail. A new controller counts from its own start.
+    private var lastSeen: [ObjectID: WallTime] = [:]
+    private var working: [String: WallTime] = [:]
+
+    /// - Parameter working: When each host began to work again.
+    mutating func observe(
+        _ findings: [Finding], working: [String: WallTime], stored: [Problem], at now: WallTime
+    ) {
+        var seen: [ObjectID: Sighting] = [:]
+        for finding in findings {
+            for outage in finding.outages where seen[outage.id] == nil {
+                let since: WallTime? = present[outage.id].flatMap {
+                    $0.cause.key == finding.key ? $0.causeSince : nil
+                }
+                seen[outage.id] = Sighting(outage: outage, cause: finding, causeSince: since ?? now)
+            }
+        }
+        (present, self.working) = (seen, working)
+        let open: [ObjectID] = stored.filter { $0.isOpen && $0.isOfHost }.map(\.subject)
+        lastSeen = Dictionary(
+            (open + seen.keys).map { ($0, seen[$0] == nil ? lastSeen[$0] ?? now : now) }
+        ) { first, _ in first }
+    }
+
+    func steps(stored: [Problem], silences: PlannedSilences, at now: WallTime) -> [ProblemPlanner
+        .Step]
+    {
+        let records: [Problem] = stored.filter(\.isOfHost)
+        var steps: [ProblemPlanner.Step] = records.filter(\.isOpen).compactMap {
+            step(for: $0, at: now)
+        }
+        for (id, sighting) in present.sorted(by: { $0.key < $1.key }) {
+            let outage: Outage = sighting.outage
+            let last: Problem? = records.filter { $0.subject == id }.max { $0.start < $1.start }
+            guard last?.isOpen != true, now.seconds(since: outage.since) >= Self.openingSeconds,
+                last?.spec.dismissedAt.map({ $0 < outage.lastSuccess }) != false,
+                records.count(where: { $0.isOpen && $0.subject.namespace == id.namespace })
+                    < ProblemPlanner.countMaxInNamespace
+            else { continue }
+            var problem = Problem(opening: Finding(id, .requestsFail, ""), at: outage.since)
+            if let last, last.name == problem.name {
+                problem = last
+                (problem.status.endTime, problem.notification) = (
+                    nil, last.notification == .opened ? .opened : nil
+                )
+            }
+            if let last,
+                outage.since.seconds(since: last.status.endTime ?? now) <= Self.recurrenceSeconds
+            {
+                problem.status.recurrences = last.status.recurrences + 1
+            }
+            if let last, last.isSilenced(at: now) {
+                (problem.spec.silenced, problem.spec.silencedUntil) = (
+                    last.spec.silenced, last.spec.silencedUntil
+                )
+            }
+            let ends: [WallTime] = [Finding(id, .requestsFail, ""), sighting.cause].compactMap {
+                silences.end(for: $0, at: now)
+            }
+            if let end = ends.max(), !problem.isSilenced(at: end) {
+                problem.spec.silencedUntil = end
+            }
+            // Where visitors are few, the cause has been told already.
+            if stored.contains(where: {
+                $0.identity == sighting.cause.key && $0.isOpen && $0.notification == .opened
+                    && $0.severity == .outage
+            }) {
+                problem.status.notification = Problem.Notification.opened.rawValue
+            }
+            steps.append(.explain(problem, outage, cause: sighting.cause))
+        }
+        return steps
+    }
+
+    private func step(for given: Problem, at now: WallTime) -> ProblemPlanner.Step? {
+        var problem: Problem = given
+        if let dismissal = problem.spec.dismissedAt {
+            problem.status.endTime = max(dismissal, problem.start)
+            return .end(problem)
+        }
+        if let sighting = present[problem.subject] {
+            let isNew: Bool =
+                sighting.cause.key != problem.status.causeKey
+                && now.seconds(since: sighting.causeSince) >= Self.causeSeconds
+            if isNew, problem.notification == .opened {
+                (problem.status.updates, problem.notification) = (
+                    problem.status.updates + 1, .pending
+                )
+            }
+            return isNew || problem.status.awaitsSuccess
+                ? .explain(problem, sighting.outage, cause: sighting.cause) : nil
+        }
+        let quiet: Int64 = now.seconds(since: lastSeen[problem.subject] ?? now)
+        guard let success = working[problem.subject.name], success > problem.start else {
+            guard quiet >= Self.unvisitedSeconds, !problem.status.awaitsSuccess else { return nil }
+            problem.status.awaitsSuccess = true
+            return .change(problem)
+        }
+        // Each recurrence doubles the time that an outage must stay away, so one that flaps stays open.
+        guard quiet >= Self.quietSeconds << min(max(0, problem.status.recurrences), 5) else {
+            return nil
+        }
+        (problem.status.endTime, problem.status.awaitsSuccess) = (min(success, now), false)
+        return .end(problem)
+    }
+
+    static func dismissals(among stored: [Problem]) -> [ObjectID: WallTime] {
+        Dictionary(
+            stored.filter(\.isOfHost).compactMap { one in
+                one.spec.dismissedAt.map { (one.subject, $0) }
+            }, uniquingKeysWith: max)
+    }
+
+    /// The open outages that no gateway reports, because their visitors have stopped.
+    static func findings(awaitingSuccess stored: [Problem]) -> [Finding] {
+        stored.filter { $0.isOpen && $0.status.awaitsSuccess && $0.spec.dismissedAt == nil }.map {
+            problem in
+            let host: ObjectID = problem.subject
+            var finding = Finding(
+                host, ClusterReason.awaitsSuccess,
+                line:
+                    "\(host.name): no request has succeeded since its outage began at \(problem.start.text)",
+                isLatent: false)
+            finding.evidence = [
+                "a request that succeeds ends the outage; if the host is meant to be gone, dismiss it"
+            ]
+            if !problem.status.cause.isEmpty {
+                finding.evidence.append("its cause was: " + problem.status.cause)
+            }
+            if !problem.status.undo.isEmpty {
+                finding.evidence.append("its undo was: " + problem.status.undo)
+            }
+            finding.nextCommand =
+                "keelson problem dismiss " + host.name.shellQuoted + host.namespaceFlag
+            return finding
+        }
+    }
+}

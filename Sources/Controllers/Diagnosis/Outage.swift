@@ -1,0 +1,70 @@
+package import Objects
+internal import Planning
+internal import ResourceModel
+
+/// A host that has worked and now fails, by the reports of all nodes.
+package struct Outage: Equatable, Sendable {
+    /// Of the kind `Host`. It has no namespace if that is gone.
+    package let id: ObjectID
+    /// The Service that was last asked.
+    package let service: ObjectID
+    package let route: String?
+    /// That of the last response; 0 if there was none.
+    package let status: Int
+    package let since: WallTime
+    package let lastSuccess: WallTime
+    let formerIngress: String?
+
+    /// What its visitors get, as in "shop.example in shop answers 500".
+    package var symptom: String {
+        let outcome: String = status == 0 ? "does not respond" : "answers \(status)"
+        return "\(id.name) in \(service.namespace) \(outcome)" + (route.map { " to " + $0 } ?? "")
+    }
+
+    var dismissal: String { "keelson problem dismiss " + id.name.shellQuoted + id.namespaceFlag }
+
+    /// Whether an Ingress has a rule for the host. A rule without a host stands for `*`.
+    func isNamed(by ingress: Resource) -> Bool {
+        let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
+        return spec.rules.contains { ($0.host.isEmpty ? "*" : $0.host) == id.name }
+            || id.name == "*" && spec.defaultBackend != nil
+    }
+}
+
+extension ClusterSnapshot {
+    /// One for each host, from the node that has seen it fail first.
+    var outages: [Outage] {
+        let reported: [HostOutage] = backendReports.flatMap { TrafficReport($0, at: now).outages }
+            .filter { !isDismissed($0) }.sorted { $0.failure.since < $1.failure.since }
+        var seen: Set<ObjectID> = []
+        return reported.compactMap { found in
+            let home: String = found.service.namespace
+            let isGone: Bool =
+                lists["Namespace"]?.contains { $0.name == home && !$0.isTerminating } == false
+            let id = ObjectID("Host", isGone && namespace.isEmpty ? "" : home, found.host)
+            guard let lastSuccess = found.failure.lastSuccess, seen.insert(id).inserted else {
+                return nil
+            }
+            return Outage(
+                id: id, service: ObjectID("Service", home, found.service.name), route: found.route,
+                status: found.failure.status, since: found.failure.since, lastSuccess: lastSuccess,
+                formerIngress: found.formerIngress)
+        }
+    }
+
+    /// When a request to each host last succeeded after a failure, a silence or the start of a gateway.
+    package var workingHosts: [String: WallTime] {
+        backendReports.reduce(into: [:]) {
+            $0.merge(TrafficReport($1, at: now).workingSince, uniquingKeysWith: max)
+        }
+    }
+
+    /// A dismissal holds until the host has worked again.
+    func isDismissed(_ outage: HostOutage) -> Bool {
+        [outage.service.namespace, ""].contains { namespace in
+            dismissals[ObjectID("Host", namespace, outage.host)].map {
+                outage.failure.lastSuccess ?? $0 <= $0
+            } == true
+        }
+    }
+}
