@@ -35,6 +35,12 @@ static const unsigned char format_js[] = {
 static const unsigned char yaml_js[] = {
 #embed "Page/yaml.js"
 };
+static const unsigned char hosts_js[] = {
+#embed "Page/hosts.js"
+};
+static const unsigned char node_js[] = {
+#embed "Page/node.js"
+};
 static const unsigned char actions_js[] = {
 #embed "Page/actions.js"
 };
@@ -117,6 +123,8 @@ static const struct {
     ENTRY(request, js),
     ENTRY(history, js),
     ENTRY(compare, js),
+    ENTRY(hosts, js),
+    ENTRY(node, js),
 };
 
 const unsigned char *keelson_page_file(const char *name, size_t *count) {

@@ -16,11 +16,17 @@ final class ClusterRelay: Sendable {
         self.endpoint = endpoint
     }
 
-    /// Whether a GET of this path only reads: discovery, objects, logs and history. Exec and the
-    /// proxy subresources take a GET too.
+    /// Whether a GET of this path only reads: discovery, objects, logs, history and a node's figures. Exec and the
+    /// other proxy subresources take a GET too.
     static func onlyReads(_ target: String) -> Bool {
         guard let segments = segments(of: target) else { return false }
         if segments.starts(with: ["keelson", "v1", "history"]) { return true }
+        if segments.starts(with: ["api", "v1", "nodes"]),
+            [["proxy", "metrics"], ["proxy", "stats", "summary"]].contains(
+                Array(segments.dropFirst(4)))
+        {
+            return true
+        }
         guard segments.first == "api" || segments.first == "apis" else { return false }
         var rest: ArraySlice<String> = segments.dropFirst(segments[0] == "api" ? 2 : 3)
         if rest.first == "namespaces", rest.count > 2 { rest = rest.dropFirst(2) }

@@ -29,14 +29,24 @@ struct PageCommand: Equatable, Sendable {
         switch request["action"].stringValue ?? "" {
         case "status":
             // Only the page of one problem shows logs and history.
-            arguments =
-                ["status", "-o", "json"] + (object.isEmpty ? ["--brief"] : object) + namespace
+            let isBrief: Bool = object.isEmpty && request["details"] != true
+            arguments = ["status", "-o", "json"] + (isBrief ? ["--brief"] : object) + namespace
             changesCluster = false
         case let verb where ["promote", "abort", "undo", "restart"].contains(verb):
             guard resource != nil, name != nil else {
                 throw .badRequest("\(verb) needs a resource and a name")
             }
             arguments = ["rollout", verb] + object + namespace
+        case "scale":
+            guard resource != nil, name != nil,
+                let replicas = try word("replicas").flatMap({ UInt32($0) })
+            else { throw .badRequest("scale needs a resource, a name and a number of replicas") }
+            arguments = ["scale"] + object + namespace + ["--replicas", "\(replicas)"]
+        case "silence":
+            guard resource != nil, name != nil else {
+                throw .badRequest("silence needs a resource and a name")
+            }
+            arguments = ["problem", "silence"] + object + namespace + ["--for", "1h"]
         case "restore":
             guard let moment = try word("at"), resource != nil || (name == nil && namespace != [])
             else { throw .badRequest("restore needs a moment, and a resource or a namespace") }

@@ -88,6 +88,21 @@ def a_stuck_rollout_opens_its_path_with_the_log_and_the_change(page):
     k("delete", "service/shop", "deployment/shop")
 
 
+def a_workload_is_scaled_and_restarted_and_a_node_shows_its_disk(page):
+    apply(deployment("sized", host_pod("exec sleep 9999")))
+    visit(page, "object?kind=deployments.apps&in=default&name=sized")
+    page.get_by_label("Replicas").fill("2")
+    confirm(page, "Scale", "keelson scale deployments.apps/sized -n default --replicas 2")
+    confirm(page, "Restart", "keelson rollout restart deployments.apps/sized -n default")
+    sized = get("deployment", "sized")["spec"]
+    same((sized["replicas"], list(sized["template"]["metadata"]["annotations"])), (2, ["kubectl.kubernetes.io/restartedAt"]))
+    visit(page, "object?kind=nodes&name=node-1")
+    expect(page.get_by_role("region", name="Disks")).to_contain_text(re.compile("The node's directory.* free of "))
+    expect(page.get_by_role("region", name="Its pods")).to_contain_text("sized")
+    is_accessible(page)
+    k("delete", "deployment", "sized")
+
+
 def a_deleted_configmap_is_found_compared_and_restored(page):
     k("create", "configmap", "settings", "--from-literal=colour=red")
     patch("configmap/settings", {"data": {"colour": "blue"}}, "--field-manager=painter")
@@ -320,7 +335,7 @@ until(lambda: k("get", "boats"))
 
 CASES = [
     other_sites_and_users_are_refused, the_reason_of_an_unready_pod_is_found, a_stuck_rollout_opens_its_path_with_the_log_and_the_change,
-    a_deleted_configmap_is_found_compared_and_restored, the_readmes_set_shows_its_commit_drift_and_history,
+    a_workload_is_scaled_and_restarted_and_a_node_shows_its_disk, a_deleted_configmap_is_found_compared_and_restored, the_readmes_set_shows_its_commit_drift_and_history,
     a_secret_is_hidden_until_asked_for, markup_stays_text_and_logs_and_responses_stream, tokens_are_plotted_once_a_gateway_reports_them,
     a_bad_canary_is_seen_to_be_rolled_back, a_rollout_is_aborted_and_promoted, a_tenant_sees_and_restores_only_their_namespace,
     read_only_offers_no_change_and_a_lost_server_is_told, watches_resume_after_a_restart_of_the_cluster,

@@ -3,7 +3,7 @@
 import { asFailure, post, session } from "./api.js";
 import { byID, h, updateChildren } from "./dom.js";
 
-/** @typedef {{action: string, resource?: string, namespace?: string, name?: string, objects?: string, at?: string}} Action */
+/** @typedef {{action: string, resource?: string, namespace?: string, name?: string, objects?: string, at?: string, replicas?: string}} Action */
 
 /** Counts the dialogs, so that a late response does not draw into the next one. */
 let opened = 0;
@@ -74,6 +74,23 @@ export const actionButton = (text, effect, ...actions) => !session.isReadOnly &&
 export const restoreButton = (text, { resource, namespace, name }, at) =>
   actionButton(text, `Writes ${name || (resource ? `the ${resource} of ${namespace}` : `the objects of ${namespace}`)} back as of ${at}, with your permissions. Nothing is deleted.`,
     { action: "restore", resource, namespace, name, at });
+
+/** @type {(resource: string, workload: import("./format.js").Json) => import("./dom.js").Child} */
+export function workloadButtons(resource, { metadata: { namespace, name }, spec }) {
+  if (session.isReadOnly || !["deployments.apps", "statefulsets.apps", "daemonsets.apps"].includes(resource)) return null;
+  const target = { resource, namespace, name };
+  const scale = () => {
+    const replicas = /** @type {HTMLInputElement} */ (byID("replicas")).value;
+    return confirm("Scale", `Runs ${replicas} replicas of ${name}, with your permissions.`, [{ action: "scale", ...target, replicas }]);
+  };
+  return h("div.buttons.count", null,
+    resource !== "daemonsets.apps" && [h("input", { id: "replicas", type: "number", min: 0, value: spec.replicas, "aria-label": "Replicas" }), h("button", { onclick: scale }, "Scale…")],
+    actionButton("Restart", `Replaces the pods of ${name} one after another, with your permissions.`, { action: "restart", ...target }));
+}
+
+/** @type {(object: import("./format.js").Json) => import("./dom.js").Child} */
+export const silenceButton = ({ kind, namespace, name }) =>
+  actionButton("Silence", `Sends no message about the problems of ${name} for an hour, with your permissions.`, { action: "silence", resource: kind.toLowerCase(), namespace, name });
 
 /** @type {(line: string) => import("./dom.js").Child} nothing for an undo line that deletes or patches, which the page may not do */
 export function undoButton(line) {

@@ -4,7 +4,7 @@
 /** @typedef {Leaf | unknown[]} Child lists may be nested */
 /** @typedef {Record<string, string | number | boolean | null | undefined | ((event: any) => unknown)>} Attributes */
 
-const SVG = new Set(["svg", "g", "path", "line", "text", "rect", "circle"]);
+const SVG = new Set(["svg", "g", "path", "line", "text", "rect", "circle", "title"]);
 const HANDLERS = ["onclick", "oninput", "onchange", "onsubmit", "onscroll"];
 
 /**

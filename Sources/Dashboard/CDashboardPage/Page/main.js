@@ -4,6 +4,7 @@ import { asFailure, connect, discover, href, route, session } from "./api.js";
 import { compareView, momentView } from "./compare.js";
 import { byID, h, updateChildren } from "./dom.js";
 import { timelineView } from "./history.js";
+import { hostsView } from "./hosts.js";
 import { modelView, modelsView } from "./models.js";
 import { objectView } from "./object.js";
 import { objectsView } from "./objects.js";
@@ -22,6 +23,7 @@ const VIEWS = new Map([
   ["workloads", ["Workloads", workloadsView]],
   ["objects", ["Workloads", objectsView]],
   ["object", ["Workloads", objectView]],
+  ["hosts", ["Hosts", hostsView]],
   ["models", ["Models", modelsView]],
   ["model", ["Models", modelView]],
   ["sync", ["Sync", syncView]],
@@ -64,7 +66,7 @@ function header(scope) {
     h("div.bar", null,
       h("button.skip", { onclick: () => byID("main").focus() }, "Skip to content"),
       h("span.brand", null, h("img", { src: "/icon.svg", alt: "", width: 24, height: 24 }), "Keelson"),
-      h("nav", { "aria-label": "Pages" }, ["Overview", "Workloads", "Models", "Sync", "History"].map((name) => h("a", { href: href(name.toLowerCase()), "aria-current": name === section && "page" }, name))),
+      h("nav", { "aria-label": "Pages" }, ["Overview", "Workloads", "Hosts", "Models", "Sync", "History"].map((name) => h("a", { href: href(name.toLowerCase()), "aria-current": name === section && "page" }, name))),
       isConnected && h("div.context", null,
         namespaceField(scope.namespace),
         session.isReadOnly && h("span.badge.idle", null, "Read-only"),

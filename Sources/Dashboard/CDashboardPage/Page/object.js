@@ -1,10 +1,12 @@
 // One object: its YAML, its events, a workload's summary and a pod's log.
 
+import { workloadButtons } from "./actions.js";
 import { asFailure, href, hrefWith, objectHref, pathOf, queryText, readText, send, session } from "./api.js";
 import { h } from "./dom.js";
 import { age, compare, get, list } from "./format.js";
 import { podHealth } from "./health.js";
 import { Collection, follow, sleep, whileVisible } from "./live.js";
+import { followNode } from "./node.js";
 import { badge, empty, facts, failed, field, go, heading, pending, select, table, tabs } from "./parts.js";
 import { SUMMARIZED, followSummary } from "./summary.js";
 import { secretSwitch, yaml } from "./yaml.js";
@@ -86,7 +88,7 @@ const owners = (object) => list(object, "metadata.ownerReferences").map((owner) 
 /** @type {import("./live.js").View} */
 export function objectView(scope) {
   const { kind = "", in: namespace = "", name = "" } = scope.params;
-  const hasSummary = SUMMARIZED.includes(kind) && !session.isBackup;
+  const hasSummary = (SUMMARIZED.includes(kind) || kind === "nodes") && !session.isBackup;
   const tab = scope.params.tab || (hasSummary ? "summary" : "yaml");
   const [objects, events] = [oneObject(kind, namespace, name), eventsOf(kind, namespace, name)];
   follow(scope, tab === "events" ? [objects, events] : [objects]);
@@ -102,14 +104,15 @@ export function objectView(scope) {
     const health = kind === "pods" && podHealth(object);
     const labels = Object.entries(object.metadata.labels || {}).map((pair) => h("span.chip", null, pair.join("=")));
     if (tab === "logs" && health) live = live || followLog(scope, object);
-    if (tab === "summary" && hasSummary) live = live || followSummary(scope, kind, object);
+    if (tab === "summary" && hasSummary) live = live || (kind === "nodes" ? followNode(scope, name, () => objects.all[0]) : followSummary(scope, kind, object));
     /** @type {(text: string) => [string, string, boolean]} */
     const link = (text) => [text, hrefWith({ tab: text.toLowerCase() }), tab === text.toLowerCase()];
     return h("div", null,
       h("div.card", null,
         facts([["State", health && badge(health.tone, health.state)], ["Namespace", namespace], ["Age", age(object.metadata.creationTimestamp)], ["Node", health && object.spec.nodeName],
           ["Owner", owners(object).length > 0 && owners(object)], ["Labels", labels.length > 0 && labels]])),
-      h("div.toolbar", null, tabs("Object views", [...(hasSummary ? ["Summary"] : []), "YAML", "Events", ...(health ? ["Logs"] : [])].map(link)), tab === "yaml" && secrets.button("", object)),
+      h("div.toolbar", null, tabs("Object views", [...(hasSummary ? ["Summary"] : []), "YAML", "Events", ...(health ? ["Logs"] : [])].map(link)), tab === "yaml" && secrets.button("", object),
+        tab === "summary" && workloadButtons(kind, object)),
       live ? live() : tab === "events" ? h("div.card.flush", null, eventTable(events)) : yaml(object, secrets.isOn("")));
   }
 

@@ -34,6 +34,7 @@ function problem(text, finding) {
   const [, subject = "", kind, name, namespace, rest = text] = /^((\w+)\/(\S+?)(?: in (\S+))?)(: .*)$/.exec(text) || [];
   const known = [...session.kinds.values()].find((one) => one.kind.toLowerCase() === kind);
   const parts = rest.split(/(?<=run:? )((?:keelson|sudo|systemctl) .*?)(?=\. |$)/).map((part, index) => (index % 2 ? code(part) : prose(part)));
+  if (finding && finding.object.kind === "Host") return [h("a", { href: problemHref(finding) }, text)];
   return [known ? h("a", { href: finding ? problemHref(finding) : objectHref(known.id, namespace, name) }, subject) : subject, ...parts];
 }
 

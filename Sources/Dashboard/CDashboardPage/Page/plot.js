@@ -23,8 +23,9 @@ function ceiling(value) {
  * @param {string} unit
  * @param {Series[]} all
  * @param {number} least the lowest top of the axis
+ * @param {{time: number, text: string}[]} [marks] moments to point out
  */
-export function plot(title, unit, all, least) {
+export function plot(title, unit, all, least, marks = []) {
   const now = Date.now();
   const points = all.flatMap((series) => series.points);
   const top = ceiling(Math.max(least, ...points.map(({ value }) => value || 0)));
@@ -47,5 +48,7 @@ export function plot(title, unit, all, least) {
         h("text", { x: LEFT - 5, y: y(value), dy: 3.5, "text-anchor": "end" }, value >= 1e4 ? `${decimal(value / 1e3)}k` : decimal(value)))),
       h("text", { x: LEFT, y: HEIGHT - 4 }, `${minutes} min ago`),
       h("text", { x: WIDTH, y: HEIGHT - 4, "text-anchor": "end" }, "now"),
+      h("g", null, marks.filter(({ time }) => now - time < minutes * 60000).map(({ time, text }) =>
+        h("line.mark", { x1: x(time), x2: x(time), y1: TOP, y2: BOTTOM }, h("title", null, text)))),
       all.map((series) => h(`path.series${series.colour % COLOURS}`, { d: path(series) }))));
 }

@@ -1,6 +1,6 @@
 // A finding of `keelson status`: its path as a picture, with its pods, its log and the change before it.
 
-import { undoButton } from "./actions.js";
+import { silenceButton, undoButton } from "./actions.js";
 import { Failure, href, objectHref, post, session } from "./api.js";
 import { h } from "./dom.js";
 import { clock, compare, list } from "./format.js";
@@ -16,10 +16,11 @@ const PROBLEMS = "problems.keelson.dev";
 /**
  * Runs `keelson status` every few seconds.
  * @param {import("./live.js").Scope} scope
- * @param {{namespace?: string, resource?: string, name?: string}} target
+ * @param {{namespace?: string, resource?: string, name?: string, details?: boolean}} target
  */
 export const followStatus = (scope, target) => poll(scope, 5000, async () => {
   const { output } = await post("/run", { action: "status", ...target }, scope.signal);
+  if (!output && target.name) throw new Failure(404, `${target.name} does not exist any more, or you may not read it`);
   if (!output) throw new Failure(424, "keelson status has failed: run it in a terminal to see why");
   return JSON.parse(output);
 });
@@ -32,7 +33,7 @@ export function problemHref({ object, reason, affects }) {
   if (object.kind === "ManifestSet") return href("sync");
   // A missing object is found through one that needs it.
   const { kind, namespace, name } = (reason === "NotFound" && affects[0]) || object;
-  return href("problem", { kind, in: namespace, name, cause: objectKey(object) });
+  return href("problem", { kind, in: namespace, name, cause: objectKey(object), gone: kind === "Host" || reason === "DeletedInUse" ? "yes" : "" });
 }
 
 /** @type {(object: Json, tab?: string) => import("./dom.js").Child} */
@@ -62,7 +63,7 @@ function changeDetails(change) {
     h("div", null, [change, ...list(change, "others")].map((one, index) => h("div", null,
       facts([["Object", `${one.object.kind} ${one.object.name} was ${one.action}`], ["User", one.user], ["Program", one.manager], ["Time", one.time], ["Commit", one.commit]]),
       one.fields.length > 0 && table(index ? `Changes of ${one.object.kind} ${one.object.name}` : "Changed fields", ["Field", "Before", "After"],
-        list(one, "fields").map(({ path, before, after }) => ({ key: path, cells: [path, text(before), text(after)] })))))),
+        list(one, "fields").map(({ path, before, after }) => ({ key: path, cells: [h("span.wraps", null, path), text(before), text(after)] })))))),
     change.undo && h("p.note", null, "To take it back, run ", code(change.undo)),
     change.undo && undoButton(change.undo));
 }
@@ -80,19 +81,19 @@ export function timeline(problems, isWanted = () => true) {
       cells: [
         h("a", { href: objectHref(PROBLEMS, metadata.namespace, metadata.name) }, clock(status.startTime)), status.endTime ? clock(status.endTime) : "open",
         badge(status.endTime || status.severity === "Note" ? "idle" : status.severity === "Outage" ? "bad" : "warn", status.severity),
-        h("span.wraps", null, prose(status.message || "")), h("span.wraps", null, list(status, "log").slice(-1)),
+        h("span.wraps", null, prose([status.message, status.cause].filter(Boolean).join(": "))), h("span.wraps", null, list(status, "log").slice(-1)),
       ],
     }));
   return card("Timeline", pending(problems, "past problems") ||
-    (rows.length ? table("Timeline of problems", ["Start", "End", "Severity", "Problem", "Last log line"], rows) : empty("Nothing is recorded", "Problems are kept for seven days.")));
+    (rows.length ? h("div.stacked", null, table("Timeline of problems", ["Start", "End", "Severity", "Problem", "Last log line"], rows)) : empty("Nothing is recorded", "Problems are kept for seven days.")));
 }
 
 /** @param {Json} finding */
 export const details = (finding) => h("div", { "data-key": finding.reason },
   card("Cause", picture(finding), h("p.reason", null, prose(finding.message)),
-    h("ul.problems", null, list(finding, "evidence").map((line) => h("li", null, prose(line)))),
-    h("p.note", null, "Next, run ", code(finding.nextCommand))),
-  h("div.columns", null,
+    h("ul.problems", null, [...list(finding, "outages"), ...list(finding, "evidence")].map((line) => h("li", null, prose(line)))),
+    h("p.note", null, "Next, run ", code(finding.nextCommand)), silenceButton(finding.object)),
+  h("div", null,
     card("Changed before", changeDetails(finding.change)),
     finding.pods.length > 0 && card("Pods",
       h("ul.problems", null, list(finding, "pods").slice(0, PODS_MAX).map((pod) => h("li", null, link(pod, finding.log.length ? "logs" : "events")))),
@@ -100,8 +101,8 @@ export const details = (finding) => h("div", { "data-key": finding.reason },
 
 /** @type {import("./live.js").View} */
 export function problemView(scope) {
-  const { kind = "", name, in: namespace, cause } = scope.params;
-  const status = followStatus(scope, kind === "Namespace" ? { namespace: name } : { resource: kind, name, namespace });
+  const { kind = "", name, in: namespace, cause, gone } = scope.params;
+  const status = followStatus(scope, kind === "Namespace" ? { namespace: name } : gone ? { namespace, details: true } : { resource: kind, name, namespace });
   return () => [
     heading(`Problem of ${kind.toLowerCase()}/${name}`, h("span.aside", null, namespace)),
     loaded(status, "the diagnosis", (value) => {

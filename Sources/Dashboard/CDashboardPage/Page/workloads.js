@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { age, compare, get, list, plural } from "./format.js";
 import { podHealth, workloadHealth } from "./health.js";
 import { Collection, follow, memo } from "./live.js";
-import { badge, code, empty, heading, matcher, paged, pending, searchField, workloadTabs } from "./parts.js";
+import { badge, code, empty, heading, matcher, paged, pending, prose, searchField, workloadTabs } from "./parts.js";
 import { followStatus, objectKey, problemHref } from "./problem.js";
 
 /**
@@ -75,19 +75,19 @@ function followWorkloads(scope) {
 /** @param {Branch} branch */
 const needsAttention = (branch) => branch.rank === RANKS.bad;
 
-/** @type {(branch: Branch, isRoot: boolean) => Element} */
-function row({ item, children, finding }, isRoot) {
+/** @type {(branch: Branch) => Element} */
+function row({ item, children, finding }) {
   const hidden = children.length - CHILDREN_MAX;
-  const details = [isRoot && item.namespace, item.node, item.restarts && plural(item.restarts, "restart"), age(item.created)];
+  const details = [item.node, item.restarts && plural(item.restarts, "restart"), age(item.created)];
   return h("li", { "data-key": item.uid },
     h("div.row", null,
       h("span.kind", null, item.kind),
       h("a", { href: objectHref(item.id, item.namespace, item.name) }, item.name),
       badge(finding ? "bad" : item.tone, item.state),
       h("span.aside", null, details.filter(Boolean).join(" · ")),
-      finding && h("a.reason", { href: problemHref(finding) }, `${finding.object.kind.toLowerCase()}/${finding.object.name}: ${finding.message}`)),
+      finding && h("a.reason", { href: problemHref(finding) }, prose(`${finding.object.kind.toLowerCase()}/${finding.object.name}: ${finding.message}`))),
     children.length > 0 && h("ul", null,
-      children.slice(0, CHILDREN_MAX).map((child) => row(child, false)),
+      children.slice(0, CHILDREN_MAX).map(row),
       hidden > 0 && h("li", { "data-key": "more" }, h("div.row", null, h("a", { href: href("objects", { kind: children[0].item.id, ns: item.namespace, q: item.name }) }, `${hidden} more`)))));
 }
 
@@ -101,8 +101,12 @@ export function workloadsView(scope) {
     const roots = scope.params.q ? workloads.roots().filter(isFound) : workloads.roots();
     if (!roots.length && scope.params.q) return empty("No workload matches", "Shorten the search, or choose another namespace.");
     if (!roots.length) return empty("No workloads here", "Choose another namespace, or start one with ", code("keelson create deployment NAME --image IMAGE"), ".");
-    const { shown, pager } = paged(roots, 40, scope.params.page);
-    return h("div", null, h("ul.tree", { "aria-label": "Workloads" }, shown.map((root) => row(root, true))), pager);
+    // The roots are sorted by rank, so the namespace with the worst workload comes first.
+    const namespaces = [...new Set(roots.map(({ item }) => item.namespace))];
+    const order = new Map(namespaces.map((name, index) => [name, index]));
+    const { shown, pager } = paged([...roots].sort((left, right) => Number(order.get(left.item.namespace)) - Number(order.get(right.item.namespace))), 40, scope.params.page);
+    return h("div", null, h("div", { role: "group", "aria-label": "Workloads" }, [...new Set(shown.map(({ item }) => item.namespace))].map((name) =>
+      h("section", { "data-key": name }, h("h2.group", null, name), h("ul.tree", null, shown.filter(({ item }) => item.namespace === name).map(row))))), pager);
   }
   return () => [
     heading("Workloads", workloadTabs("workloads")),
