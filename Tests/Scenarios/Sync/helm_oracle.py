@@ -119,7 +119,11 @@ class Chart:
             status = ours.get(f"{SETS}/{self.name}").get("status", {})
             assert not any(problem["reason"] != "Unhealthy" for problem in status.get("problems", [])), status["problems"]
             return status.get("commit") == head and status.get("applied")
-        until("the commit", is_written, pause=0.5)
+        try:
+            until("the commit", is_written, pause=0.5)
+        except AssertionError as error:
+            error.add_note(ours.k("sync", "show", self.name)[:1200])
+            raise
         time.sleep(1)
 
     def compare(self, step, before=None):

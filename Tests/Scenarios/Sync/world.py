@@ -166,7 +166,7 @@ class StandInNode:
 
     def __init__(self, cluster):
         self.cluster = cluster
-        room = {"cpu": "1000", "memory": "1000Gi", "pods": "10000"}
+        room = {"cpu": "1000", "memory": "1000Gi", "ephemeral-storage": "1000Gi", "pods": "10000"}
         cluster.create(thing("Node", "stand-in", {"labels": {"kubernetes.io/os": "linux", "beta.kubernetes.io/os": "linux", "kubernetes.io/hostname": "stand-in"}}, status={
             "capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}))
         for work in self.beat, self.report:
