@@ -164,7 +164,8 @@ must k annotate namespace quiet backup.keelson.dev/enabled=false
 application quiet host /run/data 'sleep 9999'
 must k patch backuppolicy default --type merge -p '{"spec": {"interval": "10s"}}'
 now=$(date -u +%FT%TZ)
-all_newer() { k volume list data-app-0 | awk -v now="$now" 'NR > 1 && $1 > now {n++} END {exit !(n == 3 && NR == 4)}'; }
+# Three by the schedule, and those that undo the last three restores.
+all_newer() { k volume list data-app-0 | awk -v now="$now" 'NR > 1 && $1 > now {n++} END {exit !(n == 3 && NR <= 7)}'; }
 eventually all_newer
 must says 'data-app-0 .*<none> .*opted out' k volume list -n quiet
 
