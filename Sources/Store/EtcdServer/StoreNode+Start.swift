@@ -219,6 +219,8 @@ extension StoreNode {
         links = try PeerLinks(
             loop: loop, tls: peerFiles, checksAddresses: !settings.peerTLS.skipsAddressCheck,
             owner: self, log: log, now: HostClock.instant)
+        let policy: TLSPolicy = settings.peerTLS.policy
+        links.offersReverse = policy.allowedCommonNames.isEmpty && policy.allowedHostnames.isEmpty
         links.port.refused = refusals.handler(for: "peers")
         pages = HTTPPages(node: self)
         router = GRPCRouter(

@@ -69,6 +69,8 @@ final class PeerLinks {
     /// Addresses that members gave in greetings, where the store knows none that works.
     private var told: [PeerID: [ServerURL]] = [:]
     private let reverse = ReverseOffers()
+    /// False where only certain names may speak as peers, since names are checked on incoming connections alone.
+    var offersReverse: Bool = true
     private var problems: [String] = []
     private(set) var now: MonotonicInstant
     /// Bytes sent to and received from other members.
@@ -127,7 +129,7 @@ final class PeerLinks {
         }
         links.removeAll { $0.retiresAt ?? MonotonicInstant(nanoseconds: .max) <= now }
         for link in links { link.tick(now) }
-        for link in links where speaking[link.peer] == nil { reverse.offerIfDue(on: link, by: self) }
+        for link in links where offersReverse && speaking[link.peer] == nil { reverse.offerIfDue(on: link, by: self) }
     }
 
     private func follow(_ peer: PeerID, _ urls: [ServerURL]) {
