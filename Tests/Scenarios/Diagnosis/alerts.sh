@@ -78,10 +78,18 @@ must k problem silence deployment/db -n shop --off
 step "the controllers' server dies, and the tenant runs the alert's undo line"
 must says '^s1' k get lease -n kube-system keelson-controllers -o 'jsonpath={.spec.holderIdentity}'
 stop s1 -KILL
-sed -i s/10.9.0.1:/10.9.0.2:/ "$T/shop.kubeconfig"
+sed -i s/10.9.0.1:/10.9.0.2:/ "$T/shop.kubeconfig" "$KUBECONFIG"
 eventually shop $undo --yes
 eventually says '^\[\]$' alerts namespace=shop
 must says hello request
 eventually says 'Ended .*deployment/db in shop: is scaled to zero' shop status --since 1h
 eventually says 'server s1: unreachable' alerts reason=Unreachable
+
+step "a site that is meant to be gone is dismissed"
+must shop delete ingress shop
+eventually says 'shop.test in shop answers 404' alerts kind=Host
+must fails_with 'these hosts have one: shop.test' k problem dismiss other.test
+must says dismissed k problem dismiss shop.test
+must says 'All is well' shop status
+eventually says '^\[\]$' alerts namespace=shop
 passed

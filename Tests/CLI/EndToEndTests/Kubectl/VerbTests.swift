@@ -32,6 +32,7 @@ import Testing
         "volume recover": "needs a node; ClusterScenarioTests run it",
         "problem notify": "needs a receiver; FullDiagnosisScenarioTests run it",
         "problem test": "needs a receiver; FullDiagnosisScenarioTests run it",
+        "problem dismiss": "needs the outage of a host; FullDiagnosisScenarioTests run it",
         "problem silence": "needs a lasting problem; FullDiagnosisScenarioTests run it",
         "top ingresses": "needs traffic; FullDiagnosisScenarioTests run it",
         "token delete": "needs a random token; ClusterScenarioTests run it",
