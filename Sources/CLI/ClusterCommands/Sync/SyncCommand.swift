@@ -11,7 +11,7 @@ internal import SyncPlanning
 package struct SyncCommand: ParsableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "sync",
-        abstract: "Keep the cluster equal to manifests in git or in a directory.",
+        abstract: "Deploy from git or a directory.",
         discussion: """
             A ManifestSet names a source. Each commit is validated, applied and checked, and is rolled back \
             if it does not become Ready. Manual changes are reverted.

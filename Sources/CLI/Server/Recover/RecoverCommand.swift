@@ -18,7 +18,7 @@ internal import SystemdUnits
 struct RecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Make this machine the cluster of a recovery file, or of a location.",
+        abstract: "Rebuild a lost cluster on this machine, from a recovery file or a location.",
         discussion: """
             It restores the cluster's objects, settings, manifests, imported images, models and volumes, under the node name \
             of the server that wrote the file. It does what keelson up --service does if Keelson is installed, and otherwise \
