@@ -21,7 +21,7 @@ package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/pac
 	@$(call install,dpkg-dev)
 	@Sources/Tools/Packaging/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 
-MAIN_TARGETS := run stop check test test-integration test-full keelson install dist clean
+MAIN_TARGETS := run stop check test test-integration test-full release-check keelson install dist clean
 describe = awk -F ':.* [\#][\#] ' "/^$(1):.* [\#][\#] /"' { printf "  %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 help: ## Lists the main commands

@@ -23,7 +23,7 @@ TESTED = $(SCRATCH)/release
 # Set by `make test` once the tests are built.
 IS_BUILT ?=
 # Tests run without the package manager, which would let only one run at a time.
-TEST = $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
+TEST = /usr/bin/python3 -B .ci/run_tests.py $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
 build_only = $(if $(if $(PLANTED),,$(IS_BUILT)),true,KEELSON_COMMIT=$(COMMIT) KEELSON_DEVELOPMENT=$(if $(PLANTED),planted,yes) $\
 	KEELSON_ONLY='$(strip $(1))' $(BUILD) --configuration release --scratch-path $(SCRATCH) --disable-xctest $(LOOP) --build-tests)

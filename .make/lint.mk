@@ -4,26 +4,20 @@ tidy: ## Checks imports, purity, unsafe code and docs; builds nothing of the pro
 	@$(call build_only,TidyTests)
 	@$(TEST) --filter '^TidyTests\.'
 
-lint: lint-page lint-types ## Lints Python, shell, JavaScript, and the Swift files added since the first release
+MYPY := PYTHONPATH=$(TOOLS)/mypy /usr/bin/python3 -m mypy --cache-dir .build/mypy --no-error-summary --ignore-missing-imports
+# The benchmarks call the tests' helpers, which have no annotations, so their types are not checked strictly.
+# Debian's eslint finds its modules by NODE_PATH if Node.js is not Debian's.
+lint: ## Lints and type-checks Python, shell, JavaScript, and the Swift files added since the first release
 	@files=$$(.ci/new-files) && $(SWIFT) format lint --strict --parallel $$files
-	@$(call install,python3-pip shellcheck)
+	@$(call install,python3-pip shellcheck eslint node-typescript)
 	@[ -d $(TOOLS)/ruff ] || $(PINNED_PIP) --no-deps --target $(TOOLS)/ruff 'ruff~=0.14.0'
 	@$(TOOLS)/ruff/bin/ruff check --quiet --no-cache $$(git ls-files '*.py')
 	@$(TOOLS)/ruff/bin/ruff format --check --quiet --no-cache Sources/Models/CPythonServer
 	@shellcheck --severity warning --shell bash $$(git ls-files '*.sh')
 	@shellcheck --severity warning $$(git grep -lE '^#!/bin/(ba)?sh' -- ':!*.sh' ':!*.swift' ':!*.py' ':!*.md' ':!*.txt')
-
-MYPY := PYTHONPATH=$(TOOLS)/mypy /usr/bin/python3 -m mypy --cache-dir .build/mypy --no-error-summary --ignore-missing-imports
-# The benchmarks call the tests' helpers, which have no annotations.
-lint-types: ## Checks all Python outside Tests with mypy
-	@$(call install,python3-pip)
 	@[ -d $(TOOLS)/mypy ] || $(PINNED_PIP) --target $(TOOLS)/mypy 'mypy~=1.18.0'
 	@$(MYPY) --strict $$(git ls-files -co --exclude-standard '*.py' ':!Tests' ':!Sources/Tools/Benchmarks')
 	@$(MYPY) --explicit-package-bases Sources/Tools/Benchmarks
-
-# Debian's eslint finds its modules by NODE_PATH if Node.js is not Debian's.
-lint-page: ## Checks the dashboard's JavaScript with tsc and eslint
-	@$(call install,eslint node-typescript)
 	@cd Sources/Dashboard/CDashboardPage && /usr/bin/tsc --project . \
 	    && NODE_PATH=/usr/share/nodejs /usr/bin/eslint --format unix --max-warnings 0 Page
 

@@ -71,6 +71,15 @@ cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the dev
 	$(TESTED)/ClusterSimulator --seed 811296 --steps rotate:s1:2601,crash:s1:20587,rollOut:a1:106,wait:s1:110000
 	$(TESTED)/ClusterSimulator --seed 700807 --steps snapshot:s1:7342,deleteNode:a2:2,snapshot:s1:2637,rollOut:a2:118,add:a2:215,killContainers:a2:17,revert:s1:71,rotate:s1:291,wait:s1:25000,finishRotation:s1:7737,cut:a2:298,revert:s1:14
 
+# Seconds that each of the four kinds of simulation gets.
+SEED_SECONDS ?= 120
+test-seeds: unit-deps ## Runs both simulators on new seeds, for a time (SEED_SECONDS=each KEELSON_SEED=first)
+	@$(call build_only,simulate ClusterSimulator)
+	@.ci/for-a-time $(SEED_SECONDS) $(FRESH_SEED) 50 $(SIMULATE) run --first-seed
+	@for mode in '' --sets --backups; do \
+	    .ci/for-a-time $(SEED_SECONDS) $(FRESH_SEED) 2 $(TESTED)/ClusterSimulator $$mode --seed || exit; \
+	done
+
 AGENTS ?= 100 300 1000
 cluster-census: unit-deps ## Counts handshakes, requests and bytes after a server's restart (AGENTS=counts)
 	@$(BUILD_CLUSTER_SIMULATOR)

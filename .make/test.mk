@@ -17,8 +17,10 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # Suites with heavy peers or long runs are named Full..., and left to `make test-full`.
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
-# The parts of `make test-full`; each is a target of its own too.
-PARTS ?= test-heavy test-etcd test-containerd2 test-machine test-arm64 test-upgrade test-upgrade-recorder test-upgrade-earlier test-benchmarks test-planted test-containment drill faults mutants fuzz
+# The parts of `make test-full` and of `make release-check`; each is a target of its own too.
+FULL_PARTS := test-heavy test-etcd test-containerd2 test-upgrade test-upgrade-earlier drill faults test-seeds $\
+	test-benchmarks test-planted test-containment mutants fuzz
+RELEASE_PARTS := test-smoke test-machine test-arm64
 # The subjects or test modules of `make check`. Without it, those that the uncommitted changes can affect.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -38,10 +40,24 @@ FILTER ?=
 
 # What has passed on this commit is noted here, so that a run goes on where the last one stopped.
 PASSED = .build/passed/$(shell { git rev-parse HEAD; git diff HEAD; echo '$(FILTER)$(SHIPPED)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
-test-full: ## All other scenarios and long runs, on the binary of make dist; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
-	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)
-	@KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED)) .ci/tally --first tools $(SHIPPED) test-build \
-	    --then $(PARTS)
+# resume BINARY,PARTS: builds that target unless KEELSON names a binary, and runs the parts that have not passed yet.
+define resume
+	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)/$@
+	@KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED))/$@ .ci/tally --first tools $(if $(KEELSON),,$(1)) test-build \
+	    --then $(or $(PARTS),$(2))
+endef
+
+# The seed of the seeded tests. Each run takes a new one, and a failure prints it.
+FRESH_SEED := $(or $(KEELSON_SEED),$(shell shuf -i 1-1000000000 -n 1))
+test-full: export KEELSON_SEED := $(FRESH_SEED)
+test-full: export MINUTES := 6
+test-full: export FUZZ_SECONDS := 60
+test-full: ## All other scenarios and long runs, on the optimised binary; resumes a stopped run (PARTS= AGAIN=yes)
+	@echo "to repeat this run: make test-full KEELSON_SEED=$(KEELSON_SEED)"
+	$(call resume,keelson,$(FULL_PARTS))
+
+release-check: ## The binary of make dist, on emulated machines and on arm64; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
+	$(call resume,$(SHIPPED),$(RELEASE_PARTS))
 
 test-benchmarks: unit-deps ## Runs the unit tests of the benchmark program
 	@$(MAKE) --no-print-directory check AREA=BenchmarkTests IS_BUILT=
@@ -62,17 +78,15 @@ else
 	@$(TEST) $(LIVE_WIDTH) $(if $(FILTER),--filter '$(FILTER)',--skip '$(FULL_TESTS)')
 endif
 
-test-unit: test-cores test-live ## Runs all unit tests, the rules of docs/internals/STYLE.md included
-
-test-cores: unit-deps ## Runs those that need nothing but the processor (FILTER=pattern)
+test-cores: unit-deps ## Runs the unit tests that need nothing but the processor (FILTER=pattern)
 	@$(call build_only,tests)
 	$(TEST) --skip '$(call of_modules,$(LIVE_MODULES) $(INTEGRATION_MODULES) $(END_TO_END_MODULES))' \
 	    --skip '$(FULL_TESTS)' $(if $(FILTER),--filter '$(FILTER)')
 
 test-live: unit-deps ## Runs those with clocks, sockets and processes (FILTER=pattern)
 	@$(call build_only,tests keelson)
-	.ci/each-module '$(LIVE_MODULES)' '$(FILTER)' $(TEST) --experimental-maximum-parallelization-width 4 \
-	    --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
+	$(TEST) --each-module '$(LIVE_MODULES)' --within '$(FILTER)' --silence 400 \
+	    --experimental-maximum-parallelization-width 4 --skip '$(FULL_TESTS)' --skip '$(ROOT_TESTS)'
 
 test-smoke: clients ## Runs each main job once on the binary
 	@$(call build_only,$(END_TO_END_MODULES))
@@ -100,7 +114,7 @@ test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is
 
 test-heavy: tools application-tools model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
-	.ci/each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' $(TEST) --no-parallel
+	$(TEST) --each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' --processes $$(nproc) --no-parallel
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 	@$(call build_only,BackupEndToEndTests)
@@ -134,15 +148,14 @@ test-machine: $(if $(KEELSON),,keelson) $(if $(UPGRADES),$(PREVIOUS)) ## Install
 	$(MACHINE)/main.py --keelson '$(PROGRAM)' --releases $(DEBIAN) $(if $(STEPS),--steps $(STEPS)) \
 	    $(if $(UPGRADES),--previous '$(PREVIOUS)') $(if $(SEED),--seed $(SEED))
 
-test-upgrade: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
+test-upgrade: application-tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades a running cluster from the last release; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/there-and-back.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-pods.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+	bash Tests/Scenarios/Shop/upgrade.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Network/public-site.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Node/logs.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' previous '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
-
-test-upgrade-recorder: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrades an installed recorder during a backup; as root (PREVIOUS=)
 	bash Tests/Scenarios/Upgrades/recorder-in-flight.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 test-upgrade-earlier: tools $(if $(KEELSON),,keelson) $(EARLIER) ## Upgrades the runtimes and pod routing of an earlier release; as root (EARLIER=)

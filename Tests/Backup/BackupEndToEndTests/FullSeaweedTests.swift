@@ -11,7 +11,7 @@ private let weed = BuiltPrograms.tools + "/seaweedfs/bin/weed"
 /// Backups against SeaweedFS, which checks signatures and part sizes.
 @Suite(
     .ownThreads,
-    .enabled(if: FileManager.default.isExecutableFile(atPath: weed), "needs `make seaweedfs`"))
+    .enabled(if: FileManager.default.isExecutableFile(atPath: weed), "needs `make tools`"))
 final class FullSeaweedTests {
     private let scratch: Scratch
     private let server: ChildProcess

@@ -9,7 +9,7 @@ sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../.build/t
 sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../Models")
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
-from serving import KEELSON, PATIENCE, ROOT, SCRATCH, harness
+from serving import KEELSON, PATIENCE, ROOT, SCRATCH, harness, same
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = ROOT + "/Sources/Dashboard/CDashboardPage/Page"
@@ -65,6 +65,18 @@ def visit(page, view):
 
 def shows(page, text):
     expect(page.locator("main")).to_contain_text(text)
+
+
+def confirm(page, button, command, preview=None):
+    page.get_by_role("button", name=button).click()
+    dialog = page.get_by_role("dialog")
+    expect(dialog.locator(".command")).to_contain_text(command)
+    if preview:
+        expect(dialog).to_contain_text(preview)
+    dialog.get_by_role("button", name="Confirm").click()
+    expect(dialog.get_by_role("status")).to_have_text(re.compile("Done|failed|unknown"))
+    same(dialog.get_by_role("status").inner_text(), "Done")
+    page.keyboard.press("Escape")
 
 
 def is_accessible(page):

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import time
 
-from browser import HERE, PAGE, TENANT, Dashboard, chromium, expect, is_accessible, opened, shows, visit
+from browser import HERE, PAGE, TENANT, Dashboard, chromium, confirm, expect, is_accessible, opened, shows, visit
 from serving import PATIENCE, ROOT, SCRATCH, Load, Served, apply, at, get, k, patch, runtime, same, thing, until
 
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>"
@@ -23,18 +23,6 @@ def host_pod(script, **container):
 def deployment(name, pod):
     labels = {"app": name}
     return thing("Deployment", name, {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}, "apps/v1")
-
-
-def confirm(page, button, command, preview=None):
-    page.get_by_role("button", name=button).click()
-    dialog = page.get_by_role("dialog")
-    expect(dialog.locator(".command")).to_contain_text(command)
-    if preview:
-        expect(dialog).to_contain_text(preview)
-    dialog.get_by_role("button", name="Confirm").click()
-    expect(dialog.get_by_role("status")).to_have_text(re.compile("Done|failed|unknown"))
-    same(dialog.get_by_role("status").inner_text(), "Done")
-    page.keyboard.press("Escape")
 
 
 def the_reason_of_an_unready_pod_is_found(page):

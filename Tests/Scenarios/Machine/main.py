@@ -23,6 +23,7 @@ import steps_install
 import steps_node
 import steps_pods
 import steps_power
+import steps_recovery
 import steps_volumes
 from lab import Lab
 from manual import ROOT
@@ -48,6 +49,7 @@ STEPS: dict[str, Callable[[Lab], None]] = {
     "removal": steps_install.removal,
     "upgrade": steps_install.upgrade,
     "rolling": steps_install.rolling,
+    "recovery": steps_recovery.recovery,
     "archive": steps_archive.archive,
     "wireguard": steps_archive.wireguard,
     "selinux": steps_archive.selinux,
@@ -55,7 +57,7 @@ STEPS: dict[str, Callable[[Lab], None]] = {
 BARE_STEPS: list[str] = ["archive", "wireguard"]
 OF_ARCHIVE: set[str] = {*BARE_STEPS, "selinux"}
 # The others get the machine that the step before them left, or else a new one with a server.
-BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "rolling", *OF_ARCHIVE}
+BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "rolling", "recovery", *OF_ARCHIVE}
 
 
 def parse() -> argparse.Namespace:

@@ -11,7 +11,7 @@ GUIDES: str = "".join(
     (ROOT / f"docs/guides/{name}.md").read_text()
     for name in ("INSTALLING", "FORM-A-CLUSTER", "RECOVERY", "UPGRADING")
 )
-# Backup/recovery.sh and Cluster/components.sh run the blocks that are left out.
+# steps_recovery.py, Backup/recovery.sh and Cluster/components.sh run the blocks that are left out.
 BLOCKS: dict[str, str] = dict(
     re.findall(r"^```sh (?!machine-|store-alone)(\S+)\n(.*?)^```", GUIDES, re.MULTILINE | re.DOTALL)
 )

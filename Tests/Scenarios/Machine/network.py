@@ -30,7 +30,7 @@ def isolate() -> None:
         "link add lan up address 52:54:00:00:00:01 type bridge",
         f"address add {GATEWAY}/24 dev lan",
     ]
-    for tap in ("tap2", "tap3"):
+    for tap in ("tap2", "tap3", "tap4", "tap5"):
         commands += [f"tuntap add {tap} mode tap", f"link set {tap} master lan up"]
     subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
     # The bridge is a switch: this namespace's netfilter has no say in it.

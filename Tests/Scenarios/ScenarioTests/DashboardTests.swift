@@ -14,6 +14,10 @@ struct FullDashboardTests {
         try Scenario.run("Dashboard/history")
     }
 
+    @Test func `an outage is plotted, silenced and undone`() throws {
+        try Scenario.run("Dashboard/hosts")
+    }
+
     @Test func `each server of a joined cluster has the history`() throws {
         try Scenario.run("Dashboard/joined")
     }

@@ -42,7 +42,12 @@ package struct RestoreRecord: Sendable, Equatable {
         case .create: action = .create
         case .change(let changes):
             action = step.replaces ? .replace : .change
-            fields = changes.isEmpty ? ["(the value is not JSON)"] : changes.map(\.description)
+            // kubectl's copy of the manifest repeats the other changes, so it is shown only alone.
+            let others: [FieldChange] = changes.filter {
+                !$0.path.hasSuffix("/last-applied-configuration\"]")
+            }
+            fields = (others.isEmpty ? changes : others).map(\.description)
+            if changes.isEmpty { fields = ["(the value is not JSON)"] }
         case .none, .tie: break
         case .skip: action = .skip
         }
