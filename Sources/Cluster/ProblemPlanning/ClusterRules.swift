@@ -18,7 +18,7 @@ extension DiagnosisRules {
             }
             .filter { repeatsWorkloads || $0.reason != SyncFailure.Reason.unhealthy.rawValue }
             return MachineFindings.all(in: snapshot) + ModelFindings.all(in: snapshot) + ofSets
-                + OutagePlanner.findings(awaitingSuccess: snapshot.all(Problem.self))
+                + OutagePlanner.findings(unreportedIn: snapshot)
         }
         return rules
     }

@@ -135,10 +135,12 @@ struct OutagePlanner: Sendable {
             }, uniquingKeysWith: max)
     }
 
-    /// The open outages that no gateway reports, because their visitors have stopped.
-    static func findings(awaitingSuccess stored: [Problem]) -> [Finding] {
-        stored.filter { $0.isOpen && $0.status.awaitsSuccess && $0.spec.dismissedAt == nil }.map {
-            problem in
+    /// The open outages that no gateway reports, because their visitors have stopped, and those whose reports a tenant may not read.
+    static func findings(unreportedIn snapshot: ClusterSnapshot) -> [Finding] {
+        snapshot.all(Problem.self).filter {
+            $0.isOpen && $0.spec.dismissedAt == nil
+                && ($0.status.awaitsSuccess || $0.isOfHost && snapshot.knowsNothing(of: $0.subject))
+        }.map { problem in
             let host: ObjectID = problem.subject
             var finding = Finding(
                 host, ClusterReason.awaitsSuccess,

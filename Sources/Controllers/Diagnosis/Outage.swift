@@ -24,10 +24,12 @@ package struct Outage: Equatable, Sendable {
     var dismissal: String { "keelson problem dismiss " + id.name.shellQuoted + id.namespaceFlag }
 
     /// Whether an Ingress has a rule for the host. A rule without a host stands for `*`.
-    func isNamed(by ingress: Resource) -> Bool {
+    func isNamed(by ingress: Resource) -> Bool { Self.isHost(id.name, namedBy: ingress) }
+
+    static func isHost(_ host: String, namedBy ingress: Resource) -> Bool {
         let spec: NetworkingV1.IngressSpec = NetworkingV1.Ingress(ingress.json).spec
-        return spec.rules.contains { ($0.host.isEmpty ? "*" : $0.host) == id.name }
-            || id.name == "*" && spec.defaultBackend != nil
+        return spec.rules.contains { ($0.host.isEmpty ? "*" : $0.host) == host }
+            || host == "*" && spec.defaultBackend != nil
     }
 }
 
@@ -35,7 +37,9 @@ extension ClusterSnapshot {
     /// One for each host, from the node that has seen it fail first.
     var outages: [Outage] {
         let reported: [HostOutage] = backendReports.flatMap { TrafficReport($0, at: now).outages }
-            .filter { !isDismissed($0) }.sorted { $0.failure.since < $1.failure.since }
+            .filter { !isDismissed($0) && ["", $0.service.namespace].contains(namespace) }.sorted {
+                $0.failure.since < $1.failure.since
+            }
         var seen: Set<ObjectID> = []
         return reported.compactMap { found in
             let home: String = found.service.namespace
@@ -50,6 +54,12 @@ extension ClusterSnapshot {
                 status: found.failure.status, since: found.failure.since, lastSuccess: lastSuccess,
                 formerIngress: found.formerIngress)
         }
+    }
+
+    /// Whether a snapshot of one namespace has neither an Ingress nor a report for a host.
+    package func knowsNothing(of host: ObjectID) -> Bool {
+        guard !namespace.isEmpty, !outages.contains(where: { $0.id == host }) else { return false }
+        return !lists["Ingress", default: []].contains { Outage.isHost(host.name, namedBy: $0) }
     }
 
     /// When a request to each host last succeeded after a failure, a silence or the start of a gateway.

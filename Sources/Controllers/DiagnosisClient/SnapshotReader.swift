@@ -117,6 +117,26 @@ package struct SnapshotReader: Sendable {
         snapshot.events = snapshot.all(CoreV1.Event.self)
         snapshot.lists["Event"] = nil
         snapshot.backendReports = snapshot.lists.removeValue(forKey: "Lease") ?? []
+        await readCentralReports()
+    }
+
+    /// The outage of a host whose Service is gone is reported in the namespace of the Ingress's own Service.
+    private mutating func readCentralReports() async {
+        let central: ObjectKey = IngressContract.service
+        guard !snapshot.isStockKubernetes, !["", central.namespace].contains(snapshot.namespace),
+            let leases = Self.kinds["Lease"]
+        else { return }
+        let selector: String = ObjectClient.escaped("\(BackendFailure.label)=\(central.name)")
+        do {
+            snapshot.backendReports += try await client.list(
+                target: Self.path(leases, central.namespace) + Self.page + "&labelSelector="
+                    + selector,
+                of: leases.groupVersionKind
+            ).objects.map { Resource($0) }
+        } catch {
+            // A tenant may not read them, and learns of such an outage from its Problem.
+            if error.code != 403 { note(error, of: leases) }
+        }
     }
 
     /// Creates a pod as a dry run. A webhook that cannot be called refuses every pod, and nothing else

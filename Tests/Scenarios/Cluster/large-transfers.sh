@@ -21,7 +21,8 @@ must k create namespace shop
 application shop localhost/hello:1 /data 'exec httpd -f -p 8080 -h /data'
 
 step "exec, cp, port-forward and the proxy"
-must inside 'cat > noise' < "$T/noise"
+# containerd ends the input when the output is closed, so the shell must outlive cat.
+must inside 'cat > noise && sync' < "$T/noise"
 must cmp "$T/noise" <(inside 'cat noise')
 must k cp -n shop app-0:/data/noise "$T/copy"; must cmp "$T/noise" "$T/copy"
 k port-forward -n shop pod/app-0 18080:8080 > /dev/null & forwarder=$!

@@ -86,8 +86,10 @@ eventually says 'Ended .*deployment/db in shop: is scaled to zero' shop status -
 eventually says 'server s1: unreachable' alerts reason=Unreachable
 
 step "a site that is meant to be gone is dismissed"
-must shop delete ingress shop
+must shop delete ingress/shop service/web
 eventually says 'shop.test in shop answers 404' alerts kind=Host
+eventually fails_with 'shop.test in shop answers 404' k status -n shop
+must fails_with 'shop.test: no request has succeeded' shop status
 must fails_with 'these hosts have one: shop.test' k problem dismiss other.test
 must says dismissed k problem dismiss shop.test
 must says 'All is well' shop status

@@ -20,5 +20,5 @@ def numbers(context: dagster.AssetExecutionContext, client: dagster_k8s.PipesK8s
     return result.get_materialize_result()
 
 
-assert dagster.materialize([numbers], resources={"client": dagster_k8s.PipesK8sClient(poll_interval=1)}).success
+assert dagster.materialize([numbers], resources={"client": dagster_k8s.PipesK8sClient(poll_interval=1.0)}).success
 assert received == list(range(COUNT)), f"{len(received)} of {COUNT} messages arrived"
