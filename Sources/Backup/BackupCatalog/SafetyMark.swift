@@ -1,7 +1,11 @@
 /// Ties the backups that an overwrite takes to each other. The restore point is taken while the pods run, and
 /// a final backup once they have stopped. It is stored as the empty file `safety/BACKUP-POINT`.
 package struct SafetyMark: Equatable, Sendable {
-    package enum Role: Sendable { case point, final }
+    package enum Role: Sendable {
+        case point, final
+        /// The final backup of a repeated attempt, whose node has found the volume not yet replaced.
+        case laterFinal
+    }
 
     /// The times of the marked backup and of its restore point, in milliseconds since 1970.
     let backup: Int64
@@ -15,11 +19,11 @@ package struct SafetyMark: Equatable, Sendable {
         (backup, point) = (times[0], times[1])
     }
 
-    /// Nil if the last restore point has its final backup: a repeated attempt may find the restored files in the volume.
+    /// Nil for a `final` one if the last restore point has its final backup: a repeated attempt may find the restored files in the volume.
     init?(_ role: Role, at milliseconds: Int64, after marks: [SafetyMark]) {
         let last: SafetyMark? = marks.max { $0.backup < $1.backup }
         guard let start = role == .point ? milliseconds : last?.point,
-            role == .point || last?.backup == start
+            role != .final || last?.backup == start
         else { return nil }
         (backup, point) = (milliseconds, start)
     }

@@ -337,8 +337,9 @@ struct NodeRoutes {
                 mayPrune: isDue && situation.request == nil, mayTrim: mayTrim)
         }
         try await service.noteSpace(trimmed: isTrimmed ? situation.identity : nil)
-        if let role = situation.safetyRole {
-            try await VolumeArchive.with(own) { [backup] in
+        if var role = situation.safetyRole {
+            if role == .final, body.isUnreplaced { role = .laterFinal }
+            try await VolumeArchive.with(own) { [backup, role] in
                 try $0.mark(backup.milliseconds, of: situation.identity, as: role)
             }
         }

@@ -17,6 +17,7 @@ struct BackupJob: Sendable {
         "its containers kept starting during the backup", isTransient: true)
 
     private let job: VolumeJob
+    private let isUnreplaced: Bool
     private var opened = KeelsonV1.Repository()
     private var path: String = ""
     /// That of the last pass.
@@ -34,7 +35,11 @@ struct BackupJob: Sendable {
 
     private var restic: Restic { job.restic("own", opened, showing: "backing up") }
 
-    init(job: VolumeJob) { self.job = job }
+    /// - Parameter isUnreplaced: the volume still has the data that an earlier attempt of a restore has saved.
+    init(job: VolumeJob, isUnreplaced: Bool = false) {
+        self.job = job
+        self.isUnreplaced = isUnreplaced
+    }
 
     /// - Returns: what was done, for the user.
     func run() async throws -> String {
@@ -141,7 +146,8 @@ struct BackupJob: Sendable {
         let backup: VolumeBackup = VolumeBackup(
             milliseconds: 0, snapshot: snapshot ?? "", bytes: bytes, dataBytes: dataBytes)
         let commit = KeelsonV1.CommitRequest(
-            backup: backup.name, isRepaired: opened.needsIndex, method: method.rawValue)
+            backup: backup.name, isRepaired: opened.needsIndex, method: method.rawValue,
+            isUnreplaced: isUnreplaced ? true : nil)
         if try await KeelsonV1.CommitResponse(job.client.post("commit", commit.json)).prunes {
             await job.show("removing expired backups")
             try await restic.run(["prune"])

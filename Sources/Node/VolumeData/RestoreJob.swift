@@ -1,3 +1,4 @@
+internal import Glibc
 internal import HostSystem
 internal import Messages
 internal import Primitives
@@ -96,7 +97,7 @@ struct RestoreJob: Sendable {
         if place != nil {
             // The download goes into a mounted volume, so its pods stop, and its files are saved, before that.
             try await quiesce()
-            if order.savesFirst { _ = try await BackupJob(job: job).run() }
+            if order.savesFirst { try await takeFinalBackup() }
         }
         if !replaces { try await runBlocking { try placement.requireAbsence() } }
         let text: String = "restoring \(path) from \(backup.summary)"
@@ -112,7 +113,7 @@ struct RestoreJob: Sendable {
             }
             if replaces, place == nil {
                 try await job.stopPods()
-                if order.savesFirst { _ = try await BackupJob(job: job).run() }
+                if order.savesFirst { try await takeFinalBackup() }
             }
             try await confirm()
             try await runBlocking {
@@ -146,7 +147,7 @@ struct RestoreJob: Sendable {
         }
         if try await job.users.areRunning() || HostFiles.isFolder(job.path) { try await vacate() }
         if order.savesFirst, HostFiles.isFolder(job.path) {
-            _ = try await BackupJob(job: job).run()
+            try await takeFinalBackup()
         }
         guard await kept.has(name) else { throw VolumeError("\(name) has expired meanwhile") }
         let replaced: String? = try await kept.keep(
@@ -220,9 +221,27 @@ struct RestoreJob: Sendable {
 
     private func save() async throws {
         // The restore point lacks what the pods wrote until they stopped.
-        if place != nil || order.savesFirst { _ = try await BackupJob(job: job).run() }
+        if place != nil || order.savesFirst { try await takeFinalBackup() }
         guard place == nil else { return }
         try await kept.keep(job.name, .replaced, nowSeconds: HostClock.unixSeconds)
+    }
+
+    /// Pods may run between two attempts, so an undo needs the last backup of the data that is being replaced. A restore
+    /// replaces by renaming, so that data is still there if it has the inode that the first attempt saw.
+    private func takeFinalBackup() async throws {
+        let journal: String = "\(job.nodeDirectory)/volume-runs/\(job.name).saved"
+        let isUnreplaced: Bool = try await runBlocking {
+            guard place == nil else { return false }
+            let inode: ino_t = HostFiles.status(job.path + "/" + (order.path ?? ""))?.st_ino ?? 0
+            let seen: String = "\(order.request) \(inode)"
+            if let first = HostFiles.text(journal), first.hasPrefix(order.request + " ") {
+                return first == seen
+            }
+            try HostFiles.makeFolder(BytePath(journal).directory)
+            try HostFiles.replaceDurably(journal, with: Bytes(seen.utf8))
+            return false
+        }
+        _ = try await BackupJob(job: job, isUnreplaced: isUnreplaced).run()
     }
 
     private func install() throws {

@@ -13,13 +13,15 @@ struct LostDataTests {
     /// One backup each second: a restore `point`, or a `final` one. The first restore is undone.
     @Test(arguments: [
         ("", 1), ("point", 1), ("point final", 2), ("point final final", 2),
-        ("point point final", 1), ("point final point final", 2),
+        ("point point final", 1), ("point final point final", 2), ("point final later", 3),
+        ("point final later final", 3), ("later", 1),
     ])
     func `an undo takes the backup from when the pods had stopped`(steps: String, second: Int64) {
         var marks: [SafetyMark] = []
         for (index, step) in steps.split(separator: " ").enumerated() {
             let mark = SafetyMark(
-                step == "point" ? .point : .final, at: Int64(index + 1) * 1_000, after: marks)
+                ["point": .point, "later": .laterFinal][step] ?? .final,
+                at: Int64(index + 1) * 1_000, after: marks)
             if let stored = SafetyMark(name: mark?.name ?? "") { marks.append(stored) }
         }
         #expect(SafetyMark.undoSeconds(ofPoint: 1, marks) == second)

@@ -88,5 +88,5 @@ must k snapshot save "$T/snapshot"
 must test "$(stat -c %s "$T/snapshot")" -gt 9000000
 plug s3 0 3; start s3 $(invitation server)
 must cmp "$T/part-7" <(at 10.9.0.3 get secret part-7 -n big -o 'jsonpath={.data.part-7}' | base64 -d)
-must k backup verify --test-restore
+must k backup verify --test-restore --encryption-key-file "$T/key"
 passed

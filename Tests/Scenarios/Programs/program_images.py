@@ -40,7 +40,8 @@ def spark():
     import pyspark
     java = os.path.dirname(os.path.dirname(os.path.realpath(shutil.which("java"))))
     files = {**tree(java + "/bin"), **tree(java + "/lib"), **tree(java + "/conf"), "entry": SPARK}
-    for part in "jars", "examples/jars":
+    files |= python()
+    for part in "jars", "python/lib", "examples/src/main/python":
         files |= tree(f"{pyspark.__path__[0]}/{part}", "opt/spark/" + part)
     opened = " ".join(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.lang.invoke", "java.nio", "java.util", "sun.nio.ch"))
     return files, [f"PATH={java}/bin:/bin", "SPARK_HOME=/opt/spark", "JDK_JAVA_OPTIONS=" + opened]
@@ -64,6 +65,6 @@ def patroni():
 
 
 files, variables = {"spark": spark, "dagster": dagster, "patroni": patroni}[sys.argv[1]]()
-files |= {"bin/" + name: shutil.which("busybox") for name in ("sh", "cat", "env", "sed")}
+files |= {"bin/" + name: shutil.which("busybox") for name in ("sh", "cat", "chmod", "env", "rm", "sed")}
 files["etc/passwd"] = b"program:x:999:999::/tmp:/bin/sh\n"
 images.write(sys.argv[2], [f"localhost/{sys.argv[1]}:1"], with_libraries(files), {"User": "999", "Env": variables, "Entrypoint": ["/entry"], "WorkingDir": "/tmp"})

@@ -13,15 +13,15 @@ done
 if [ "$2" = kubernetes ]; then stock_start; else export KUBECONFIG=$DATA/kubeconfig; fi
 eventually k get serviceaccount default
 must k create rolebinding programs --clusterrole edit --serviceaccount default:default
-diagnose() { for pod in $(k get pods -o name); do k logs --tail 25 --prefix "$pod" | cut -c 1-300; done; }
+diagnose() { for pod in $(k get pods -o name); do k logs --prefix "$pod" | grep -vP '\tat ' | tail -n 40 | cut -c 1-300; done; }
 
 spark() {
     local home server
     home=$("$PYTHON" -c 'import pyspark; print(pyspark.__path__[0])') server=$(grep -om1 'https://[^ "]*' "$KUBECONFIG")
-    must says 'exit code: 0' env PYSPARK_PYTHON="$PYTHON" SPARK_HOME="$home" timeout 500 "$home/bin/spark-submit" --master "k8s://$server" --deploy-mode cluster \
-        --class org.apache.spark.examples.SparkPi --conf spark.kubernetes.container.image=localhost/spark:1 --conf spark.kubernetes.driver.pod.name=pi \
+    must says 'exit code: 0' env SPARK_HOME="$home" timeout 500 "$home/bin/spark-submit" --master "k8s://$server" --deploy-mode cluster \
+        --conf spark.pyspark.python=/usr/bin/python3 --conf spark.kubernetes.container.image=localhost/spark:1 --conf spark.kubernetes.driver.pod.name=pi \
         --conf spark.executor.instances=1 --conf spark.kubernetes.executor.request.cores=100m --conf spark.kubernetes.driver.request.cores=100m \
-        "local:///opt/spark/examples/jars/$(basename "$home"/examples/jars/spark-examples*.jar)" 4
+        local:///opt/spark/examples/src/main/python/pi.py 4
     must says 'Pi is roughly 3\.1' k logs pi
     eventually says 'No resources' k get pods -l spark-role=executor
 }

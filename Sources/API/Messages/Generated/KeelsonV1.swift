@@ -1362,15 +1362,17 @@ package enum KeelsonV1 {
     package struct CommitRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(backup: String? = nil, isRepaired: Bool? = nil, method: String? = nil) {
+        package init(backup: String? = nil, isRepaired: Bool? = nil, method: String? = nil, isUnreplaced: Bool? = nil) {
             json = .emptyObject
             if let backup { self.backup = backup }
             if let isRepaired { self.isRepaired = isRepaired }
             if let method { self.method = method }
+            if let isUnreplaced { self.isUnreplaced = isUnreplaced }
         }
         package var backup: String { get { json[string: "backup"] } set { json[string: "backup"] = newValue } }
         package var isRepaired: Bool { get { json[bool: "isRepaired"] } set { json[bool: "isRepaired"] = newValue } }
         package var method: String { get { json[string: "method"] } set { json[string: "method"] = newValue } }
+        package var isUnreplaced: Bool { get { json[bool: "isUnreplaced"] } set { json[bool: "isUnreplaced"] = newValue } }
     }
 
     /// The response to `commit`.

@@ -178,7 +178,7 @@ extension MessageSchema {
             Repository: The response to `open` and `open-source`.
               password isInitialized:Bool backup needsIndex:Bool advice?
             CommitRequest: The body of `commit`.
-              backup isRepaired:Bool method
+              backup isRepaired:Bool method isUnreplaced:Bool
             CommitResponse: The response to `commit`.
               prunes:Bool
             VolumeActivity: The body of `activity`.
