@@ -136,7 +136,7 @@ with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd \
     --restore-from s3://bucket/prod --encryption-key-file /run/key
 others
 has_rows "$last"
-must says 'shop/data-app-0 goes with the node; last backup .*keelson volume move data-app-0 -n shop' k node remove s2
+must says 'loses the volume of claim shop/data-app-0; last backup .*keelson volume move data-app-0 -n shop' k node remove s2
 eventually says 'its volume is on node s2, which does not exist.*keelson volume move data-app-0 -n shop' k status
 must k volume move data-app-0 -n shop
 has_rows "$last"

@@ -156,7 +156,7 @@ struct ResourceFollower {
         case .deleted(let object): try record(object, isDeleted: true)
         case .bookmark(let version) where version > 0:
             position.resourceVersion = "\(version)"
-            // Each costs a segment. An old position costs one more list after a restart, at worst.
+            // Saving a bookmark writes a segment. An old position costs one more list after a restart, at worst.
             guard current - saved > 600_000 else { return }
             try watch.mirror.apply([], of: name, reaching: position)
             saved = current

@@ -70,7 +70,8 @@ package struct ClaimVolume {
     /// For `keelson node remove`: what goes with a node, and how to bring it up on another.
     package static func advice(onLosing node: String, _ client: ClusterClient) throws -> [String] {
         try visibleRows(client).filter { $0.node == node }.map { row in
-            let start: String = "volume of claim \(row.namespace)/\(row.name) goes with the node; "
+            let start: String =
+                "removing this node loses the volume of claim \(row.namespace)/\(row.name); "
             guard let age = age(row) else {
                 return start + "it has no backup: its data is only in the node's data directory"
             }

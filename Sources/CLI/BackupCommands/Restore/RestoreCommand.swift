@@ -148,7 +148,7 @@ package struct RestoreCommand: ClusterCommand {
         let result: RestoreMachine = try session.restore(spec, console)
         guard let written = result.written else { return try finish(result.plan, document) }
         if result.findings.isEmpty, session.failureCount == 0 {
-            say("Verified: the objects were read back, and are as the plan says.")
+            say("Verified: the restored objects were read back, and match the backup.")
         }
         document["undo"] = progress.undoCommand.map(JSON.string)
         document["differences"] = .array(result.findings.map(\.json))
