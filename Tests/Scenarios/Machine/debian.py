@@ -1,6 +1,7 @@
 """Debian's releases, from the mirror that this machine's apt uses.
 
-As a program, `debian.py CODENAME PACKAGE DIRECTORY` unpacks one package of any release, and
+As a program, `debian.py CODENAME PACKAGE DIRECTORY` unpacks one package of any release, with its dependencies
+if a plus follows its name, and
 `debian.py CODENAME SOURCE_PACKAGE FILE PATTERN` takes one file out of a source package.
 With a PATTERN that ends in a slash, it takes a directory.
 """
@@ -27,8 +28,12 @@ def unpack(codename: str, package: str, directory: Path) -> None:
     with tempfile.TemporaryDirectory(dir=directory.parent) as name:
         work: Path = Path(name)
         apt: list[str] = private_apt(work, source(codename))
-        subprocess.check_call([*apt, "download", package], cwd=work)
-        subprocess.check_call(["dpkg-deb", "-x", next(work.glob("*.deb")), work / "files"])
+        if package.endswith("+"):
+            subprocess.check_call([*apt, "install", "--download-only", "--no-install-recommends", package[:-1]])
+        else:
+            subprocess.check_call([*apt, "download", package], cwd=work)
+        for archive in sorted(work.rglob("*.deb")):
+            subprocess.check_call(["dpkg-deb", "-x", archive, work / "files"])
         (work / "files").rename(directory)
 
 

@@ -228,7 +228,7 @@ SCHEDULING() {
 }
 clean() { [ ! -e "$DATA" ] || must k down --purge; rm -rf --one-file-system "$T/.keelson"; }
 
-ELSEWHERE='FROM-FLUX FROM-VELERO INSTALLING MODELS OPERATORS RECORDING RECOVERY STATIC-CLUSTER STOCK-MODELS UPGRADING'
+ELSEWHERE='FROM-FLUX FROM-VELERO GO-CONTROLLERS INSTALLING MODELS OPERATORS RECORDING RECOVERY STATIC-CLUSTER STOCK-MODELS UPGRADING'
 for page in "$ROOT"/docs/guides/*.md; do
     guide=$(basename "$page" .md)
     mkdir -p "$T/pages/$guide" && cd "$T/pages/$guide" && split_guide || exit 1

@@ -9,5 +9,9 @@ struct FullProgramTests {
         try Scenario.run("Programs/programs", cluster)
     }
 
+    @Test func `the guide's controller in Go runs`() throws {
+        try Scenario.run("Programs/go-controller")
+    }
+
     @Test func `logs have the kubelet's bytes`() throws { try Scenario.run("Node/log-bytes") }
 }
