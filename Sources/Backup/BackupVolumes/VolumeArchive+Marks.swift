@@ -12,7 +12,7 @@ extension VolumeArchive {
         let marks: SafetyMarks = try safetyMarks(of: claim)
         guard let file = marks.file(marking: milliseconds, as: role) else { return }
         let directory: String = "\(claim.repository)/\(SafetyMarks.directory)/"
-        try storage.write(directory + file, [])
+        try writeMark("\(SafetyMarks.directory)/\(file)", in: claim.repository)
         for stale in marks.stale(before: try backups(of: claim).first?.milliseconds ?? 0) {
             _ = try storage.remove(directory + stale)
         }

@@ -67,7 +67,7 @@ package struct VolumeCheck {
         return result
     }
 
-    /// The small files that restic does not miss: the inventory of a repository, and the entry of a volume backup.
+    /// The small files that restic does not miss: the inventory of a repository, the entry of a volume backup, and the marks of restores.
     private func lostIndexes(among files: Set<String>, _ expected: [BackupContents]) throws
         -> [String]
     {
@@ -81,9 +81,20 @@ package struct VolumeCheck {
             var needed: [(name: String, witness: String)] = [
                 (root + "/inventory", root + "/config")
             ]
-            for name in try archive(directory).inventory(of: root)?.backups ?? [] {
-                guard let backup = VolumeBackup(name: name) else { continue }
-                needed.append(("\(root)/backups/\(name)", "\(root)/snapshots/\(backup.snapshot)"))
+            let inventory: VolumeInventory? = try archive(directory).inventory(of: root)
+            let backups: [VolumeBackup] = (inventory?.backups ?? []).compactMap {
+                VolumeBackup(name: $0)
+            }
+            needed += backups.map {
+                ("\(root)/backups/\($0.name)", "\(root)/snapshots/\($0.snapshot)")
+            }
+            for mark in inventory?.marks ?? [] {
+                // Retention removes a mark once the backups up to its time are gone.
+                let time: Int64 = Int64(BytePath(mark).name.prefix(while: \.isNumber)) ?? 0
+                guard let backup = backups.first(where: { $0.milliseconds <= time }) else {
+                    continue
+                }
+                needed.append(("\(root)/\(mark)", "\(root)/snapshots/\(backup.snapshot)"))
             }
             lost += needed.filter {
                 !files.contains("\(directory)/\($0.name)")

@@ -17,6 +17,8 @@ struct VolumeInventory: Equatable {
     var names: [String] = []
     /// The claim's backups; nil in the inventory of an earlier release.
     var backups: [String]?
+    /// The empty files of `safety` and `branches`.
+    var marks: [String] = []
     /// Files were lost, and restic would take their content as stored.
     var needsIndex: Bool = false
     /// Earlier backups may lack what was lost.
@@ -30,6 +32,7 @@ struct VolumeInventory: Equatable {
             copies[member.name] = member.value.stringValue.flatMap(Base64.decode)
         }
         names = (json["names"].arrayValue ?? []).compactMap(\.stringValue)
+        marks = json[strings: "marks"]
         needsIndex = json["needsIndex"] == true
         backups = json["backups"].arrayValue?.compactMap(\.stringValue)
         wholeSinceMilliseconds = json["wholeSinceMilliseconds"].integerValue ?? 0
@@ -42,6 +45,7 @@ struct VolumeInventory: Equatable {
             "wholeSinceMilliseconds": .integer(wholeSinceMilliseconds),
         ]
         json["record"] = record
+        if !marks.isEmpty { json["marks"] = .array(marks.map(JSON.string)) }
         json["backups"] = backups.map { .array($0.map(JSON.string)) }
         for (name, bytes) in copies { json["copies"][name] = .string(Base64.encode(bytes)) }
         return json
@@ -75,7 +79,11 @@ extension VolumeArchive {
     /// - Parameter isPruning: files are about to go, and must not be missed.
     func take(_ earlier: VolumeInventory, of root: String, isPruning: Bool) throws {
         var inventory: VolumeInventory = earlier
-        let files: [String] = try self.files(in: root)
+        let listed: [(name: String, bytes: Int)] = try storage.list(root)
+        let files: [String] = listed.filter { $0.bytes > 0 }.map(\.name)
+        inventory.marks = listed.map(\.name).filter {
+            ["safety", "branches"].contains(BytePath($0).head)
+        }
         let record: JSON? = try document("claims/" + root)?.json
         if try earlier.accepts(record: record) { inventory.record = record }
         inventory.names =
@@ -84,6 +92,18 @@ extension VolumeArchive {
         where ["config", "keys"].contains(BytePath(name).head) && inventory.copies[name] == nil {
             inventory.copies[name] = try storage.read("\(root)/\(name)", offset: 0, count: nil)
         }
+        try keep(inventory, of: root)
+    }
+
+    /// Writes an empty file of `safety` or `branches`, and names it in the inventory, so that its loss shows.
+    func writeMark(_ name: String, in root: String) throws {
+        try storage.write("\(root)/\(name)", [])
+        guard var inventory = try inventory(of: root) else { return }
+        inventory.marks.append(name)
+        try keep(inventory, of: root)
+    }
+
+    private func keep(_ inventory: VolumeInventory, of root: String) throws {
         do {
             try save(inventory.json, as: root + "/inventory")
         } catch let error as S3Error where error.isDenied {

@@ -102,7 +102,7 @@ struct VolumeLocations: Sendable {
                             || latest?.backup.seconds ?? 0 != branch.sourceSeconds
                     else { return }
                     try await VolumeArchive.with(own) {
-                        try $0.storage.write("\(claim.repository)/branches/\(branch.name)", [])
+                        try $0.writeMark("branches/" + branch.name, in: claim.repository)
                     }
                 } catch {}
             }

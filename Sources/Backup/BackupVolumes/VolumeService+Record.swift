@@ -91,6 +91,15 @@ extension VolumeService {
         var files: [KeelsonV1.RecordedFile] = models + images
         let present: Set<String> =
             files.isEmpty ? [] : try await UploadBackups(locations: locations).digests()
+        // A failure of an earlier attempt counts only while the model's file is not there.
+        for index in models.indices
+        where models[index].missing != nil && !models[index].digests.isEmpty {
+            if models[index].digests.allSatisfy(present.contains) {
+                files[index].missing = nil
+            } else {
+                files[index].hasFailed = true
+            }
+        }
         for index in files.indices
         where files[index].missing == nil && !files[index].digests.allSatisfy(present.contains) {
             files[index].missing = "it is not in the location yet"

@@ -16,6 +16,7 @@ package struct ModelUpload: Sendable, Equatable {
     /// What a client sends, or a node reads, with one request.
     package static let pieceBytes: Int = 8 << 20
     package static let bytesMax: Int64 = 1 << 42
+    package static let failureAnnotation: String = "backup.keelson.dev/failure"
 
     package let namespace: String
     package let name: String
@@ -24,6 +25,8 @@ package struct ModelUpload: Sendable, Equatable {
     package let sizeBytes: Int64
     /// Nil until all of it has arrived.
     package let phase: Phase?
+    /// Why the last attempt to copy it to the backups has failed.
+    package let backupFailure: String?
 
     /// Nil for a Model with another source.
     package init?(_ json: JSON) {
@@ -37,6 +40,7 @@ package struct ModelUpload: Sendable, Equatable {
         sha256 = model.spec.sha256
         sizeBytes = Int64(size)
         phase = Phase(rawValue: model.status.upload)
+        backupFailure = Resource(json).annotation(Self.failureAnnotation)
     }
 
     /// Nil for a URI of another scheme.

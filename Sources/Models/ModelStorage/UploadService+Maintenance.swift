@@ -97,6 +97,7 @@ extension UploadService {
                 try await Self.offload {
                     try target?.save(upload.sha256, from: path, isStopped: $0)
                 }
+                await note(backupFailure: nil, of: upload, client)
             case .markBackedUp(let upload): try await set(.backedUp, of: upload, client)
             case .remove(let digest):
                 try await Self.offload { [folder] _ in try folder.remove(digest) }
@@ -108,7 +109,21 @@ extension UploadService {
             guard !Task.isCancelled else { return }
             log.error(
                 "failed to keep an uploaded model", metadata: ["reason": "\(subject): \(error)"])
+            if case .backUp(let upload) = job {
+                await note(backupFailure: "\(error)", of: upload, client)
+            }
         }
+    }
+
+    /// Tells a backup that waits for the file. If the note is lost, that backup only waits longer.
+    private func note(backupFailure: String?, of upload: ModelUpload, _ client: ObjectClient) async
+    {
+        guard (backupFailure == nil) != (upload.backupFailure == nil) else { return }
+        var annotations: JSON = .emptyObject
+        annotations[ModelUpload.failureAnnotation] = .some(backupFailure.map(JSON.string) ?? .null)
+        _ = try? await client.patch(
+            ObjectClient.Address(.model, namespace: upload.namespace, name: upload.name),
+            ["metadata": ["uid": .string(upload.uid), "annotations": annotations]])
     }
 
     /// - Returns: whether another server had it.

@@ -48,7 +48,7 @@ struct FullClusterScenarioTests {
         "Node/pulls", "Cluster/certificates", "Node/machine-checks", "Cluster/stuck-log",
         "Cluster/components", "Cluster/rotation", "Network/routing",
         "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands", "Packaging/archive",
-        "Cluster/identity", "Cluster/large-transfers",
+        "Cluster/identity", "Cluster/large-transfers", "Backup/every-file",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

@@ -100,6 +100,8 @@ private struct Check {
         }
         var bad: Set<String> = []
         var contents: [BackupContents] = []
+        // A release that stores its records twice also notes the end of its segments.
+        var notedAfter: [String: Revision] = [:]
         for name in names {
             do {
                 let image: BackupImage = try verify(snapshot: store.path(of: name))
@@ -115,6 +117,9 @@ private struct Check {
                     continue
                 }
                 contents.append(BackupContents(record, name: title))
+                if record.hasCopy {
+                    notedAfter.merge([snapshot.cluster: snapshot.revision], uniquingKeysWith: min)
+                }
                 for gap in record.gaps {
                     complain(
                         "Warning: the backup \(title ?? "of " + record.time) is partial: "
@@ -127,6 +132,14 @@ private struct Check {
         }
         for timeline in timelines where !timeline.segments.isEmpty {
             let segments: [SegmentName] = try goodSegments(of: timeline, store)
+            if let start = notedAfter[timeline.cluster], ends[timeline.cluster] == nil,
+                timeline.segments.contains(where: { $0.first > start }),
+                try store.archiveEnd(of: timeline.cluster) == nil
+            {
+                fail(
+                    "\(store.path(of: "ends/" + timeline.cluster)) is missing or damaged, so the loss of the last segments would not show. "
+                        + "A running cluster writes it again with its next segment")
+            }
             let snapshots: [SnapshotName] = timeline.snapshots.filter { !bad.contains($0.text) }
             guard !snapshots.isEmpty else { continue }
             for window in Timeline(snapshots: snapshots, segments: segments).windows {

@@ -31,6 +31,7 @@ struct BackupDescription: Sendable {
                     name: "model \(Resource(json).namespace)/\(Resource(json).name)")
                 if let upload = ModelUpload(json), upload.phase != nil {
                     file.digests = [upload.sha256]
+                    file.missing = upload.backupFailure
                 } else {
                     file.missing =
                         ModelUpload(json) == nil
