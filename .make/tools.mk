@@ -124,6 +124,7 @@ application-tools: tools ## Fetches Traefik, Redis, PostgreSQL, Patroni, Spark, 
 	@[ -d $(TOOLS)/patroni ] || $(PINNED_PIP) --target $(TOOLS)/patroni 'patroni[etcd3]~=4.0' psycopg2-binary
 	@$(call conda,postgresql,postgresql=17)
 	@$(call conda,traefik,traefik=3.7.1)
+	@$(MAKE) --no-print-directory --silent $(NEWER_ETCD)
 	@$(call conda,golang,go-nocgo=1.26.3)
 	@[ -d $(TOOLS)/client-go ] || $(MACHINE)/debian.py trixie golang-k8s-client-go-dev+ $(TOOLS)/client-go
 	@$(call install,default-jre-headless redis-tools)

@@ -3,7 +3,7 @@
 import re
 import subprocess
 import sys
-from collections.abc import Iterable
+from collections.abc import Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 
 import network
@@ -14,6 +14,8 @@ from vm import Machine
 
 GUIDE: str = (ROOT / "docs/guides/RECOVERY.md").read_text()
 ALL: range = range(1, 5)
+# Four emulated machines on two cores pause for seconds at a time.
+SLOW_MACHINES: str = r"ETCD_HEARTBEAT_INTERVAL=1000\nETCD_ELECTION_TIMEOUT=10000\n"
 
 
 class Cluster:
@@ -27,7 +29,7 @@ class Cluster:
     def machine(self, number: int) -> Machine:
         return self.lab.machines[number + 1]
 
-    def install(self, numbers: Iterable[int]) -> None:
+    def install(self, numbers: Sequence[int]) -> None:
         """Replaces these machines by blank ones, and installs the package on them."""
         # A guest ends with the thread that has started it, so only the installations run in a pool.
         with ThreadPoolExecutor() as pool:
@@ -38,6 +40,8 @@ class Cluster:
                 installations.append(pool.submit(follow, machine, "install"))
             for installation in installations:
                 installation.result()
+        for number in numbers:
+            self.machine(number).run(f"printf '{SLOW_MACHINES}' >> /etc/default/keelson-server")
 
     def follow(self, heading: str, part: slice = slice(None)) -> None:
         """Runs the blocks of a section, each on the machines that it names."""

@@ -44,7 +44,7 @@ def spark():
     for part in "jars", "python/lib", "examples/src/main/python":
         files |= tree(f"{pyspark.__path__[0]}/{part}", "opt/spark/" + part)
     opened = " ".join(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.lang.invoke", "java.nio", "java.util", "sun.nio.ch"))
-    return files, [f"PATH={java}/bin:/bin", "SPARK_HOME=/opt/spark", "JDK_JAVA_OPTIONS=" + opened]
+    return files, [f"PATH={java}/bin:/bin", "SPARK_HOME=/opt/spark", "JDK_JAVA_OPTIONS=-Xmx768m " + opened]
 
 
 def python(*packages):

@@ -10,7 +10,8 @@ for program in $PROGRAMS; do
     [ "$2" = kubernetes ] || eventually k image import --data-dir "$DATA" "$T/image.tar"
     rm "$T/image.tar"
 done
-if [ "$2" = kubernetes ]; then stock_start; else export KUBECONFIG=$DATA/kubeconfig; fi
+# Spark asks for a watch that begins with a list, which kube-apiserver serves only on etcd 3.5.13 or later.
+if [ "$2" = kubernetes ]; then ETCD=$TOOLS/etcd/usr/bin/etcd stock_start; else export KUBECONFIG=$DATA/kubeconfig; fi
 eventually k get serviceaccount default
 must k create rolebinding programs --clusterrole edit --serviceaccount default:default
 diagnose() { for pod in $(k get pods -o name); do k logs --prefix "$pod" | grep -vP '\tat ' | tail -n 40 | cut -c 1-300; done; }

@@ -3,6 +3,7 @@
 . "$HERE/shop.sh"
 neighbour
 SHOP_ADDRESS=192.0.2.2 CURRENT=$KEELSON KEELSON=$T/keelson
+export KUBECONFIG=$DATA/kubeconfig
 must install "$2" "$KEELSON"
 must k up --runtime containerd
 open_shop

@@ -15,12 +15,14 @@ import sys
 import time
 import traceback
 
-from world import SETS, WORK, Cluster, Repository, run, until, write
+from world import SETS, WORK, Cluster, Repository, StandInNode, run, until, write
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("charts", nargs="+", type=pathlib.Path, help="the directory of a chart with its dependencies; NAME.yaml beside it has values")
 parser.add_argument("--width", type=int, default=1, help="charts at a time; the webhooks of one may refuse the objects of another")
 options = parser.parse_args()
+# Helm waits for ever for a hook that its TTL has deleted before Helm began to watch it.
+StandInNode.job_seconds = 3
 POLICY = write("policy.json", json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"],
                                           "rules": [{"level": "Metadata", "verbs": ["create", "patch"]}]}))
 ours, theirs = (Cluster(name, "--audit-policy-file", POLICY, "--audit-log-path", f"{WORK}/{name}.audit") for name in ("ours", "theirs"))

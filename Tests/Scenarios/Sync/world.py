@@ -164,6 +164,8 @@ class Cluster:
 class StandInNode:
     """Its pods are ready at once, and those of Jobs succeed. The image `broken` cannot be pulled, and `fails` exits with 1."""
 
+    job_seconds = 0
+
     def __init__(self, cluster):
         self.cluster = cluster
         room = {"cpu": "1000", "memory": "1000Gi", "ephemeral-storage": "1000Gi", "pods": "10000"}
@@ -189,6 +191,7 @@ class StandInNode:
             if event["type"] != "DELETED" and "deletionTimestamp" in pod["metadata"]:
                 self.cluster.call("DELETE", path("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]) + "?gracePeriodSeconds=0", allowed=(404, 409))
             elif event["type"] == "ADDED" and "containerStatuses" not in pod["status"]:
+                time.sleep(0 if pod["spec"]["restartPolicy"] == "Always" else self.job_seconds)
                 self.cluster.patch(path("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]) + "/status",
                                    {"metadata": {"uid": pod["metadata"]["uid"]}, "status": self.status(pod["spec"])}, "kubelet", allowed=(404, 409, 422))
 
