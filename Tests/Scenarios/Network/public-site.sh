@@ -62,6 +62,7 @@ if [ $# -gt 1 ]; then
     eventually test ! -e "/proc/$gateway"
     on a1 "$2" model-gateway "$T/a1/node/gateway" & disown
     eventually $CURL -H 'Host: auth.test' http://10.9.1.1/
-    for url in auth.test/admin map.test either.test/a/x shop.test/cart office.test; do must fails_with 403 $CURL --connect-to ::10.9.1.1: $url; done
+    for url in auth.test/admin map.test either.test/a/x https://shop.test/cart; do must fails_with 401 $CURL --insecure --connect-to ::10.9.1.1: $url; done
+    must fails_with 403 $CURL --connect-to ::10.9.1.1: office.test
 fi
 passed

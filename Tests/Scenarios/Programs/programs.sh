@@ -11,7 +11,7 @@ for program in $PROGRAMS; do
     rm "$T/image.tar"
 done
 # Spark asks for a watch that begins with a list, which kube-apiserver serves only on etcd 3.5.13 or later.
-if [ "$2" = kubernetes ]; then ETCD=$TOOLS/etcd/usr/bin/etcd stock_start; else export KUBECONFIG=$DATA/kubeconfig; fi
+if [ "$2" = kubernetes ]; then STOCK_ETCD=$TOOLS/etcd/usr/bin/etcd stock_start; else export KUBECONFIG=$DATA/kubeconfig; fi
 eventually k get serviceaccount default
 must k create rolebinding programs --clusterrole edit --serviceaccount default:default
 diagnose() { for pod in $(k get pods -o name); do k logs --prefix "$pod" | grep -vP '\tat ' | tail -n 40 | cut -c 1-300; done; }

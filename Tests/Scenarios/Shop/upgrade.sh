@@ -5,7 +5,7 @@ neighbour
 SHOP_ADDRESS=192.0.2.2 CURRENT=$KEELSON KEELSON=$T/keelson
 export KUBECONFIG=$DATA/kubeconfig
 must install "$2" "$KEELSON"
-must k up --runtime containerd
+must k up --runtime containerd --pods-on-exit keep
 open_shop
 upload 64
 write_orders
@@ -19,7 +19,7 @@ step "the upgrade restarts no container, and loses no row"
 server=$(server_pid)
 must install "$CURRENT" "$T/keelson.new"; must mv "$T/keelson.new" "$KEELSON"
 must kill "$server"; eventually test ! -e "/proc/$server"
-must k up --runtime containerd
+must k up --runtime containerd --pods-on-exit keep
 eventually k backup now tuesday
 eventually says 'All is well' k status
 stop_orders
