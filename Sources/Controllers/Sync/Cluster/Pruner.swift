@@ -37,7 +37,8 @@ struct Pruner: Sendable {
         let ids = Set(candidates.map(\.id))
         let users: [MemberID: MemberID] = commit.users
         let moving: [MemberID: String] = ids.reduce(into: [:]) {
-            $0[$1] = checker.registry?.reasonToKeep($1, in: set.name)
+            $0[$1] = checker.registry?.reasonToKeep(
+                $1, in: set.name, tried: [set.status.commit] + set.status.history.map(\.commit))
         }
         func exemption(_ item: PruneDecision.Item) -> String? {
             policy.exemption(item) ?? moving[item.id]

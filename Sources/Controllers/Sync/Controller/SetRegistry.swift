@@ -66,19 +66,24 @@ final class SetRegistry: Sendable {
     }
 
     /// Has the other sets of the same source look at it, and waits for as long as a fetch may take.
+    /// If they have found another commit, this set looks again too: an object may have moved back to it.
     func awaitSiblings(of name: String, at commit: String) async {
-        await awaitSiblings(
-            of: name, at: commit, since: nextMoment(),
-            timeout: SourceLimits.lookupTime + SourceLimits.fetchTime)
+        let timeout: Duration = SourceLimits.lookupTime + SourceLimits.fetchTime
+        let start: Int = nextMoment()
+        await awaitLooks(timeout: timeout) { siblings(of: name, behind: commit, since: start) }
+        guard !haveSiblingsRead(commit, of: name) else { return }
+        let answered: Int = nextMoment()
+        await awaitLooks(timeout: timeout) {
+            [entries.withLock { $0[name] }].compactMap(\.self).filter { $0.lookedAt < answered }
+        }
     }
 
-    private func awaitSiblings(
-        of name: String, at commit: String, since start: Int, timeout: Duration
-    ) async {
-        for entry in siblings(of: name, behind: commit, since: start) { entry.trigger?() }
+    /// Triggers the sets that are late, and waits until none is.
+    private func awaitLooks(timeout: Duration, late: () -> [Entry]) async {
+        for entry in late() { entry.trigger?() }
         let pause: Duration = .milliseconds(100)
         var remaining: Duration = timeout
-        while !siblings(of: name, behind: commit, since: start).isEmpty, remaining > .zero,
+        while !late().isEmpty, remaining > .zero,
             (try? await Task.sleep(for: pause)) != nil
         {
             remaining -= pause
@@ -97,8 +102,14 @@ final class SetRegistry: Sendable {
     private func nextMoment() -> Int { moments.add(1, ordering: .relaxed).newValue }
 
     /// Why a set must not prune an object.
-    func reasonToKeep(_ id: MemberID, in name: String) -> String? {
+    /// - Parameter tried: the commits that it has applied or refused.
+    func reasonToKeep(_ id: MemberID, in name: String, tried: [String]) -> String? {
         entries.withLock { entries in
+            if let own = entries[name], !tried.contains(own.commit),
+                own.wanted?.contains(id) == true
+            {
+                return "a newer commit has it again"
+            }
             if let other = entries.filter({
                 $0.key != name && $0.value.wanted?.contains(id) == true
             }).keys.min() {
@@ -118,8 +129,9 @@ final class SetRegistry: Sendable {
         guard let own = entries.withLock({ $0[name] }), own.wanted?.contains(id) == true else {
             return false
         }
-        await awaitSiblings(
-            of: name, at: own.commit, since: own.lookedAt, timeout: SourceLimits.lookupTime)
+        await awaitLooks(timeout: SourceLimits.lookupTime) {
+            siblings(of: name, behind: own.commit, since: own.lookedAt)
+        }
         return entries.withLock { $0[owner]?.wanted?.contains(id) == false }
     }
 

@@ -1,5 +1,6 @@
 package import APIClient
 package import Diagnosis
+internal import Dispatch
 internal import Glibc
 internal import HostSystem
 package import Logging
@@ -64,6 +65,12 @@ package struct SyncController: Sendable {
 
     /// Runs until the task is cancelled.
     package func run() async {
+        await Renderer.$queue.withValue(DispatchQueue(label: "keelson.render")) {
+            await followSets()
+        }
+    }
+
+    private func followSets() async {
         // A process that was killed may have left credentials and decrypted files.
         for name in HostFiles.names(in: scratchRoot) {
             guard let process = Int32(name), process == getpid() || kill(process, 0) != 0 else {

@@ -10,7 +10,8 @@ internal import SyncPlanning
 /// encrypted file to sops first. Charts are only found.
 struct Renderer: Sendable {
     /// One commit renders at a time, which bounds the memory of all sets together.
-    static let queue = DispatchQueue(label: "keelson.render")
+    /// Each controller binds a queue of its own, because the simulator runs several in one process, and kills some in mid-work.
+    @TaskLocal static var queue = DispatchQueue(label: "keelson.render")
     private static let manifestEndings: [String] = [".yaml", ".yml", ".json"]
 
     let set: ManifestSet
