@@ -241,7 +241,13 @@ struct RestoreJob: Sendable {
             try HostFiles.replaceDurably(journal, with: Bytes(seen.utf8))
             return false
         }
+        let uses: Int = job.activity.uses(of: job.name)
         _ = try await BackupJob(job: job, isUnreplaced: isUnreplaced).run()
+        // A node whose cache has not seen the hold yet may have started a pod, whose writes the backup lacks.
+        let isInUse: Bool = try await job.users.areRunning()
+        if place == nil, isInUse || job.activity.uses(of: job.name) != uses {
+            throw VolumeError("a pod has started while its data was saved", isTransient: true)
+        }
     }
 
     private func install() throws {
