@@ -108,14 +108,25 @@ package struct IngressTable: Codable, Equatable, Sendable {
 
     /// The most specific first.
     package static func patterns(of authority: String) -> [String] {
+        let host: String = name(in: authority)
+        return wildcard(for: host).map { [host, $0, ""] } ?? [host, ""]
+    }
+
+    /// In lower case, and without a port or a last dot.
+    fileprivate static func name(in authority: String) -> String {
         var name: Substring.UTF8View = authority[...].utf8.prefix { $0 != UInt8(ascii: ":") }
         if name.last == UInt8(ascii: ".") { name = name.dropLast() }
         var host: String = String(Substring(name))
         if host.utf8.contains(where: { $0 >= 0x80 || (0x41...0x5A).contains($0) }) {
             host = host.lowercased()
         }
-        guard let dot = host.utf8.firstIndex(of: UInt8(ascii: ".")) else { return [host, ""] }
-        return [host, "*" + String(Substring(host.utf8[dot...])), ""]
+        return host
+    }
+
+    fileprivate static func wildcard(for host: String) -> String? {
+        host.utf8.firstIndex(of: UInt8(ascii: ".")).map {
+            "*" + String(Substring(host.utf8[$0...]))
+        }
     }
 }
 
@@ -163,10 +174,14 @@ package final class IngressMatcher: Sendable {
 
     private let entries: [String: [Entry]]
     private let tenants: [String: [String]]
+    private let hasWildcards: Bool
     private let regexes: [RegularExpression?]
     private let appRoots: [String: String]?
 
     package init(_ table: IngressTable) {
+        hasWildcards = (table.rules.map(\.host) + (table.tenants ?? [:]).keys).contains {
+            $0.utf8.first == UInt8(ascii: "*")
+        }
         let sources: [String] = table.regexes ?? []
         // The agent has checked them. A rule whose expression fails here matches by its path.
         let compiled: [RegularExpression?] = sources.map {
@@ -208,14 +223,16 @@ package final class IngressMatcher: Sendable {
     /// serve the host.
     package func rule(host: String, path: RequestPath, client: String = "") -> IngressTable.Rule? {
         var allowed: [String]?
-        for pattern in IngressTable.patterns(of: host) {
+        func match(_ pattern: String) -> IngressTable.Rule? {
             allowed = allowed ?? tenants[pattern]
-            let found: Entry? = entries[pattern]?.first {
+            return entries[pattern]?.first {
                 $0.matches(path) && allowed?.contains($0.rule.namespace ?? "") != false
                     && (!$0.rule.refuses || $0.rule.sources?.admits(client) != true)
-            }
-            if let found { return found.rule }
+            }?.rule
         }
-        return nil
+        // This is the order of `patterns(of:)`, without an array for each request.
+        let name: String = IngressTable.name(in: host)
+        return match(name)
+            ?? (hasWildcards ? IngressTable.wildcard(for: name).flatMap(match) : nil) ?? match("")
     }
 }

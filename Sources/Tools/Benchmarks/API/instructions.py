@@ -20,6 +20,8 @@ import writes
 from reads import PODS, TABLE
 
 COUNT = 250
+# Requests to the store and the gateway are cheap, and among fewer of them the periodic work would show.
+SMALL_COUNT: int = 3000
 Figures = dict[str, tuple[float, float]]
 
 
@@ -77,10 +79,10 @@ def measure_store(program: str, counter: Counter) -> None:
     def call(method: str, message: bytes) -> bool:
         body = counter.directory / "body"
         body.write_bytes(len(message).to_bytes(5, "big") + message)
-        output = subprocess.run(["h2load", f"-n{COUNT}", "-d", body, "-H", "content-type: application/grpc", f"{url}/etcdserverpb.KV/{method}"],
+        output = subprocess.run(["h2load", f"-n{SMALL_COUNT}", "-d", body, "-H", "content-type: application/grpc", f"{url}/etcdserverpb.KV/{method}"],
                                 capture_output=True, text=True).stdout
         # A refusal has no body.
-        return f"{COUNT} 2xx" in output and "(0) data" not in output
+        return f"{SMALL_COUNT} 2xx" in output and "(0) data" not in output
 
     def demand(method: str, message: bytes) -> None:
         if not call(method, message):
@@ -89,8 +91,8 @@ def measure_store(program: str, counter: Counter) -> None:
     with counter.running(program, "store", f"--data-dir={counter.directory}/store", f"--listen-client-urls={url}", f"--advertise-client-urls={url}",
                          f"--listen-peer-urls=http://127.0.0.1:{servers.free_port()}") as child:
         child.until("a put", lambda: call("Put", key + value), patience=300)
-        counter.count("store put", COUNT, partial(demand, "Put", key + value))
-        counter.count("store get", COUNT, partial(demand, "Range", key))
+        counter.count("store put", SMALL_COUNT, partial(demand, "Put", key + value))
+        counter.count("store get", SMALL_COUNT, partial(demand, "Range", key))
 
 
 class Backend(http.server.BaseHTTPRequestHandler):
@@ -105,7 +107,7 @@ def measure_gateway(program: str, counter: Counter) -> None:
     ingress_port: int = servers.free_port()
 
     def call(port: int) -> bool:
-        return f"{COUNT} 2xx" in subprocess.run(["h2load", "--h1", f"-n{COUNT}", f"http://127.0.0.1:{port}/"], capture_output=True, text=True).stdout
+        return f"{SMALL_COUNT} 2xx" in subprocess.run(["h2load", "--h1", f"-n{SMALL_COUNT}", f"http://127.0.0.1:{port}/"], capture_output=True, text=True).stdout
 
     def demand(port: int) -> None:
         if not call(port):
@@ -123,7 +125,7 @@ def measure_gateway(program: str, counter: Counter) -> None:
         with counter.running(program, "model-gateway", str(counter.directory)) as child:
             for what, each in ("gateway request", port), ("Ingress request", ingress_port):
                 child.until("a response", partial(call, each), patience=300)
-                counter.count(what, COUNT, partial(demand, each))
+                counter.count(what, SMALL_COUNT, partial(demand, each))
         backend.shutdown()
 
 
