@@ -41,7 +41,8 @@ try() {
     rm -r "$T/copy-$1"
 }
 count=0
-for file in $(find "$BACKUPS" -type f -printf '%P\n'); do
+mapfile -t files < <(find "$BACKUPS" -type f -printf '%P\n')
+for file in "${files[@]}"; do
     count=$((count + 1))
     try $count "$file" >> "$T/unnoticed" &
     [ $((count % 8)) != 0 ] || wait
