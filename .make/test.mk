@@ -40,21 +40,18 @@ FILTER ?=
 
 # What has passed on this commit is noted here, so that a run goes on where the last one stopped.
 PASSED = .build/passed/$(shell { git rev-parse HEAD; git diff HEAD; echo '$(FILTER)$(SHIPPED)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
-# resume BINARY,PARTS: builds that target unless KEELSON names a binary, and runs the parts that have not passed yet.
+# resume BINARY,PARTS,VARIABLES: builds that target unless KEELSON names a binary, and runs the parts that have not passed yet.
 define resume
 	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)/$@
-	@KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED))/$@ .ci/tally --first tools $(if $(KEELSON),,$(1)) test-build \
+	@$(3) KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED))/$@ .ci/tally --first tools $(if $(KEELSON),,$(1)) test-build \
 	    --then $(or $(PARTS),$(2))
 endef
 
 # The seed of the seeded tests. Each run takes a new one, and a failure prints it.
 FRESH_SEED := $(or $(KEELSON_SEED),$(shell shuf -i 1-1000000000 -n 1))
-test-full: export KEELSON_SEED := $(FRESH_SEED)
-test-full: export MINUTES := 6
-test-full: export FUZZ_SECONDS := 60
 test-full: ## All other scenarios and long runs, on the optimised binary; resumes a stopped run (PARTS= AGAIN=yes)
-	@echo "to repeat this run: make test-full KEELSON_SEED=$(KEELSON_SEED)"
-	$(call resume,keelson,$(FULL_PARTS))
+	@echo "to repeat this run: make test-full KEELSON_SEED=$(FRESH_SEED)"
+	$(call resume,keelson,$(FULL_PARTS),KEELSON_SEED=$(FRESH_SEED) MINUTES=6 FUZZ_SECONDS=60)
 
 release-check: ## The binary of make dist, on emulated machines and on arm64; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
 	$(call resume,$(SHIPPED),$(RELEASE_PARTS))
