@@ -205,10 +205,11 @@ def helms_records_are_found_and_kept_true(site):
     remedy = re.search(r"is pending-upgrade.*: keelson (.*)", site.add("--path=chart", "--values=kept.yaml", code=1))[1]
     site.k("sync", "remove", site.name)
     cluster.k(*remedy.split())
-    # As Flux keeps it.
-    cluster.create({**record, "metadata": {"name": name, "labels": labels}}, "default")
+    # Flux keeps the record in its own namespace. It must not be "default", whose releases another case lists.
+    cluster.k("create", "namespace", "flux-system")
+    cluster.create({**record, "metadata": {"name": name, "labels": labels}}, "flux-system")
     site.k("delete", "secret", name)
-    says(f"helm get values {site.name} -n default", site.add("--path=chart", code=1))
+    says(f"helm get values {site.name} -n flux-system", site.add("--path=chart", code=1))
     names = site.created("Job")
     site.add("--path=chart", "--values=kept.yaml")
     assert text(site) == "large true"
