@@ -18,7 +18,7 @@ package import StoreCommands
 package struct BackupSourceOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Read a recording, a backup location, a snapshot or a snapshot of etcd.",
+            "Read a recording, a backup location, or a Keelson or etcd snapshot.",
             valueName: "backup"),
         completion: .file())
     package var from: String?

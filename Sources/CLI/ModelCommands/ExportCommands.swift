@@ -158,8 +158,9 @@ struct BundleModelCommand: ClusterCommand {
         commandName: "bundle",
         abstract: "Store a model with its wheels, so that a restore needs no package index.",
         discussion: """
-            A replica downloads the wheels of its lock. They are uploaded with the model's files as the next \
-            version, which is backed up like any upload. You need permission to exec into the pod.
+            A replica downloads the wheels that the model's lock file lists. The wheels and the \
+            model's files are uploaded as the next version, which is backed up like any upload. \
+            You need permission to exec into the pod.
 
             keelson model bundle iris
             """)

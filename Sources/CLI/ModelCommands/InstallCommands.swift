@@ -157,7 +157,8 @@ struct UninstallModelsCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "uninstall", abstract: "Remove what `model install` has applied.",
         discussion: """
-            It refuses while the cluster has models or runtimes, which would go with their CRDs.
+            Fails while the cluster has models or runtimes, because deleting the CRDs would \
+            delete them too.
 
             keelson model uninstall
             """)

@@ -15,8 +15,8 @@ struct DownCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "down", abstract: "Stop the cluster on this machine and its pods.",
         discussion: """
-            The data directory and the backups are kept; keelson up starts them again. \
-            The context that keelson up added leaves your kubeconfig.
+            The data directory and the backups are kept, so keelson up starts the same cluster \
+            again. The context that keelson up added is removed from your kubeconfig.
 
             keelson down --purge
             keelson down --cluster test --delete

@@ -20,7 +20,7 @@ enum ServerHelp {
 
         \(ServerFlag.help(of: ServerFlag.agent))
 
-        The Node flags of "keelson server --help" apply as well, and --node-ip and --resolv-conf.
+        An agent also takes --node-ip, --resolv-conf and the Node flags of "keelson server --help".
 
         Example:
           keelson token create --role agent    # on a server; prints the command for this machine
@@ -33,23 +33,23 @@ enum ServerHelp {
         Usage: keelson up [--cluster NAME | --data-dir DIR] [FLAGS OF keelson server]
                keelson up --service [server|agent|store] [FLAGS OF THAT COMMAND]
 
-        It runs containers with containerd where it can (root, containerd, runc, CNI plugins and
-        nftables). Otherwise a server in the background uses the process runtime, and says why.
-        It adds a context to your kubeconfig, and selects it if none is selected.
+        Pods run in containerd if you are root and have containerd, runc, CNI plugins and nftables.
+        Otherwise a background server uses the process runtime, and the command prints the reason.
+        A context is added to your kubeconfig, and becomes the current one if there is none.
 
         In the background, until "keelson down" or a reboot:
-          --cluster NAME               A further cluster on free ports, with the context NAME
-          --data-dir DIR               ~/.keelson/server; the log is DIR/server.log
-          --backup-dir DIR             The data directory's path followed by -backups
-          --pods-on-exit keep|stop     stop
+          --cluster NAME               Start another cluster on free ports, with the context NAME
+          --data-dir DIR               Data directory, with server.log (default ~/.keelson/server)
+          --backup-dir DIR             Backup directory (default: the data directory + -backups)
+          --pods-on-exit keep|stop     What happens to pods when the server stops (default stop)
 
         As a systemd service, where Keelson is installed:
           --service [ROLE]             Enable and start the unit, and wait until its node is ready
                                        (default: the machine's role, or server). The unit remembers
                                        each flag until you give it again, except for actions such
                                        as --restore-from and --force-new-cluster
-          --env NAME[=VALUE]           Remember a variable too; may be repeated. Those of a proxy,
-                                       and AWS_* beside an s3:// location, are taken by themselves
+          --env NAME[=VALUE]           Save an environment variable; may be repeated. Proxy variables,
+                                       and AWS_* for an s3:// location, are saved automatically
           --unset NAME                 Forget a flag or a variable; may be repeated
           --reset                      Forget all earlier flags
           --restart                    Restart the unit even if its flags are the same

@@ -18,7 +18,7 @@ internal import VolumeProtocol
 struct BackupListCommand: LocationCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "List the backups and what would come back, or show what one holds.",
+        abstract: "List the backups and what they cover, or show the contents of one.",
         discussion:
             "keelson backup list\nkeelson backup list before-upgrade\nkeelson backup list --from s3://bucket/prod"
     )
@@ -195,14 +195,15 @@ struct BackupPruneCommand: LocationCommand {
     static let configuration = CommandConfiguration(
         commandName: "prune", abstract: "Remove the backups that retention does not keep.",
         discussion: """
-            Retention flags replace all of the cluster's retention for this run, also that of daily backups. The newest backup always stays. \
-            A named backup stays too, unless you name it here. The backups of volumes \
-            follow the cluster's retention at their next backup.
+            For this run, retention flags replace all of the cluster's retention settings, \
+            including the daily backups. The newest backup is always kept. A named backup is \
+            kept unless you name it here. Volume backups are pruned at each volume's next \
+            backup, according to the cluster's retention settings.
 
             keelson backup prune before-upgrade
             keelson backup prune --backup-keep 3 --dry-run
             """, shouldDisplay: false)
-    @Argument(help: "Backups that lose their names, so that retention applies to them.") var names:
+    @Argument(help: "Backup names to remove, so that retention applies to them.") var names:
         [String] = []
     @OptionGroup var retention: RetentionOptions
     @Option(help: "Print what would be removed, and change nothing.") var dryRun: DryRun = .none

@@ -11,9 +11,10 @@ package struct BackupCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "backup", abstract: "Take, list and verify the backups of a cluster.",
         discussion: """
-            The BackupPolicy says where backups go and how long they stay. keelson restore brings back objects, \
-            volumes and files, and keelson recover a lost cluster. The subcommands status, prune, uninstall and run \
-            are for special cases, and each has its own --help.
+            The BackupPolicy sets where backups are stored and how long they are kept. Use \
+            keelson restore to restore objects, volumes and files, and keelson recover to \
+            rebuild a lost cluster. The subcommands status, prune, uninstall and run are for \
+            special cases, and each has its own --help.
             """,
         subcommands: [
             BackupNowCommand.self, BackupListCommand.self, BackupVerifyCommand.self,
@@ -27,7 +28,7 @@ package struct BackupCommand: ParsableCommand {
 struct BackupStatusCommand: LocationCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "status",
-        abstract: "Show what a restore would bring back, and what it would not.",
+        abstract: "Show what the backups cover, and what they do not.",
         discussion: """
             Lists each namespace and claim with the age of its backup and of the last drill that \
             covered it. Exits with 1 if there is a problem.

@@ -16,15 +16,16 @@ struct BackupNowCommand: ClusterCommand {
         commandName: "now",
         abstract: "Back up the cluster's volumes and objects now, under a name.",
         discussion: """
-            The schedule runs the same backup, without a name. Retention does not remove this one before its time is over. Exits with 1 if the backup of a volume \
-            or an image fails. A volume whose backups are turned off only gets a warning.
+            Takes the same backup as the schedule does, and names it. Retention keeps it until \
+            --keep-for has passed. Exits with 1 if the backup of a volume or an image fails. A \
+            volume whose backups are turned off only causes a warning.
 
             keelson backup now before-upgrade --keep-for 90d
             keelson restore -n shop --to before-upgrade
             """)
     private static let serverTimeout: Duration = .seconds(120)
 
-    @Argument(help: "Name of the backup (default: manual- and the time).") var name: String?
+    @Argument(help: "Name of the backup (default: manual- and a timestamp).") var name: String?
     @Option(help: ArgumentHelp("How long to keep it.", valueName: "duration"))
     var keepFor: String = "\(BackupSettings.defaultDays)d"
     @OptionGroup(title: "Connection") var cluster: ClusterOptions

@@ -19,9 +19,11 @@ struct BackupVerifyCommand: LocationCommand {
         commandName: "verify",
         abstract: "Read every snapshot, segment and volume backup, and name what is damaged.",
         discussion: """
-            It needs your copy of the key, as a restore after the loss of the cluster would. Settings of the bucket \
-            that this shell lacks come from the cluster. A recovery file has both, and needs no cluster. It writes nothing to the location, unless you give --repair. \
-            Exits with 1 if anything is damaged or missing.
+            You need your own copy of the encryption key, as you would after losing the cluster. \
+            Bucket settings that are missing from your environment are read from the cluster. A \
+            recovery file holds both the key and the settings, so --recovery-file needs no \
+            cluster. Nothing is written to the location unless you pass --repair. Exits with 1 \
+            if anything is damaged or missing.
 
             keelson backup verify
             keelson backup verify --recovery-file cluster.recovery --test-restore

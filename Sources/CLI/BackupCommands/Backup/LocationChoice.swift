@@ -11,7 +11,7 @@ internal import ResourceModel
 struct LocationChoice: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Read this directory or bucket, and do not ask the cluster.", valueName: "location"))
+            "Read this directory or bucket instead of the cluster.", valueName: "location"))
     var from: String?
     @Option(
         help: ArgumentHelp(

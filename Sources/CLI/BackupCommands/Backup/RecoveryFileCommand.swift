@@ -10,10 +10,11 @@ internal import ResourceModel
 struct RecoveryFileCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "recovery-file",
-        abstract: "Write the file with which a blank machine becomes this cluster.",
+        abstract: "Write the file that keelson recover needs to rebuild this cluster.",
         discussion: """
-            It has the backups' location, key and credentials, and this server's flags with their files. Keep it outside the \
-            cluster, and as safe as a root password. keelson status says when it is outdated.
+            The file holds the location, key and credentials of the backups, this server's \
+            flags, and the files that those flags name. Store it outside the cluster, and \
+            protect it like a root password. keelson status reports when it is outdated.
 
             keelson backup recovery-file cluster.recovery
             keelson recover cluster.recovery

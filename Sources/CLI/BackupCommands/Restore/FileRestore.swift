@@ -22,7 +22,7 @@ internal import VolumeProtocol
 struct FileOptions: ParsableArguments {
     @Flag(help: "List the files of a claim's backup, and change nothing.") var listFiles: Bool =
         false
-    @Option(help: "Restore only this file or directory, from the root of the volume.") var path:
+    @Option(help: "Restore only this file or directory, relative to the volume's root.") var path:
         String?
     @Option(
         help: ArgumentHelp(

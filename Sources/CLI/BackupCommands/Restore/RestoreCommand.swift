@@ -19,12 +19,17 @@ package struct RestoreCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "restore", abstract: "Restore objects and their volumes to an earlier moment.",
         discussion: """
-            Name objects, or give --namespace or --all. The command shows the plan, asks, saves a restore point, \
-            prints the command that undoes the run, restores, waits until the workloads are ready, and reads the \
-            result back. An interrupted run can be repeated. A moment is an RFC 3339 time, an age such as 10m, \
-            a revision such as r4711, or the name of a backup. A name gives that backup's data, or fails. The backup \
-            of a ManifestSet's failed commit, given alone, takes back that commit and its data. With --from, the objects \
-            come from a location or an etcd snapshot, and go through the API of any Kubernetes cluster.
+            Name the objects to restore, or pass --namespace or --all. The command shows the \
+            plan and asks for confirmation. It saves a restore point and prints the undo \
+            command. It then restores the objects, waits until the workloads are ready, and \
+            verifies the result. You can repeat an interrupted run.
+
+            A moment is an RFC 3339 time, an age such as 10m, a revision such as r4711, or the \
+            name of a backup. With a name, the command fails rather than use another backup's \
+            data. If you pass only --to with the backup that a ManifestSet took before a failed \
+            commit, that commit is rolled back together with its data. With --from, the objects \
+            are read from a backup location or an etcd snapshot, and written through the API of \
+            any Kubernetes cluster.
               keelson restore -n shop --to 10m
               keelson restore pvc/data --to before-upgrade --overwrite-volumes
               keelson restore pvc/uploads --to 2h --list-files
@@ -53,7 +58,7 @@ package struct RestoreCommand: ClusterCommand {
     var allowDataLoss: Bool = false
     @Option(
         help: ArgumentHelp(
-            "Return to the restore point that an earlier run has printed.", valueName: "file"),
+            "Undo an earlier run, using the restore point that it printed.", valueName: "file"),
         completion: .file())
     var undo: String?
     @Option(

@@ -164,10 +164,11 @@ struct VolumeRestoreCommand: ClusterCommand {
 struct VolumeRecoverCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Put a directory that a node has kept back into its claim.",
+        abstract: "Restore a claim from a directory that its node has kept.",
         discussion: """
-            Nodes keep the data of deleted claims, and data that a restore has replaced. The claim's pods \
-            are restarted on that data, and their present data is kept in turn. No backup is needed.
+            Nodes keep the data of deleted claims, and data that a restore has replaced. This \
+            command restarts the claim's pods on such a directory. The node then keeps the \
+            claim's current data in the same way. No backup is needed.
 
             keelson volume list -A
             keelson volume recover data-db-0 pvc-0f6c2a9e-5d1b-4c37-9a40-7be1d2c8f513
@@ -187,8 +188,9 @@ struct VolumeMoveCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "move", abstract: "Move a claim's volume and its pods to another node.",
         discussion: """
-            A node that is ready stops the pods and takes a last backup, so nothing is lost. If the \
-            node is lost or removed, the volume comes back from its last backup.
+            If the old node is ready, it stops the pods and takes a final backup, so no data is \
+            lost. If the old node is lost or removed, the volume is restored from its last \
+            backup.
 
             keelson volume move data-db-0 --to worker-2
             """)

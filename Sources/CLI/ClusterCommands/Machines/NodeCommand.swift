@@ -20,7 +20,7 @@ struct NodeAdmitCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "admit",
         abstract:
-            "Accept an agent that joined after the backup that the cluster was restored from.",
+            "After a cluster restore, accept an agent that joined after the backup.",
         discussion: """
             The agent then stops those of its pods that the restored cluster does not have.
 

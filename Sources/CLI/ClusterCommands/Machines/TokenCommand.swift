@@ -123,7 +123,7 @@ package struct TokenCommand: ParsableCommand {
 
     struct Delete: ClusterCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            commandName: "delete", abstract: "Revoke a join token. Machines that joined stay.",
+            commandName: "delete", abstract: "Revoke a join token. Joined machines are unaffected.",
             discussion: "keelson token delete 0f3a9c1e")
 
         @Argument(help: "The token or its ID.") var token: String

@@ -13,8 +13,9 @@ package struct DriftCommand: ClusterCommand {
     package static let configuration = CommandConfiguration(
         commandName: "drift", abstract: "Show where the cluster differs from manifests.",
         discussion: """
-            Shows what a person has added, removed or changed, with who did it and when, and what is \
-            declared but does not run. It changes nothing. Exits with 1 if the cluster differs, and with 2 after an error.
+            Shows manual additions, removals and changes, with who made them and when. Also \
+            shows what is declared but not running. It changes nothing. Exits with 1 if the \
+            cluster differs, and with 2 after an error.
 
             keelson drift -f manifests/
             """)

@@ -19,7 +19,7 @@ package struct PlanCommand: ClusterCommand {
     var set: String?
     @Option(
         help: ArgumentHelp(
-            "With --set: read this copy of the source, from its root, instead.", valueName: "dir"),
+            "With --set: read this local checkout instead of fetching the source.", valueName: "dir"),
         completion: .directory)
     var checkout: String?
     @OptionGroup var files: FileOptions

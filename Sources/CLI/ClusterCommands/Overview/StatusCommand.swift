@@ -15,8 +15,9 @@ package struct StatusCommand: ClusterCommand {
         commandName: "status",
         abstract: "Summarize the cluster, and name the cause of each problem.",
         discussion: """
-            A problem has its cause, what it affects, the evidence, the last change before it, and \
-            the next command. Exits with 1 if there is one. With --from, the changes come from a recording.
+            For each problem, shows the cause, what it affects, the evidence, the last change \
+            before it, and the command to run next. Exits with 1 if there is a problem. With \
+            --from, the changes are read from a recording.
 
             keelson status
             keelson status -n shop --since 12h

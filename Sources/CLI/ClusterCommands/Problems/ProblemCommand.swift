@@ -25,7 +25,9 @@ struct ProblemNotifyCommand: ClusterCommand {
         commandName: "notify",
         abstract: "Set the receiver of problems, and send it a test message.",
         discussion: """
-            The URLs go into a Secret in kube-system, and the rest into ClusterSettings. The command replaces the earlier setting, unless the test message is not delivered.
+            The URLs are stored in a Secret in kube-system, and the other settings in \
+            ClusterSettings. The new receiver replaces the previous one only if the test message \
+            is delivered.
 
             keelson problem notify --format ntfy --url https://ntfy.example.org/shop
             keelson problem notify --format alertmanager --url http://10.0.0.5:9093/api/v2/alerts
@@ -33,15 +35,15 @@ struct ProblemNotifyCommand: ClusterCommand {
             """)
     private static let secretName: String = "keelson-notifications"
 
-    @Option(help: "The webhook that gets the openings and endings of problems.") var url: String?
-    @Option(help: "The form of its messages: alertmanager, slack or ntfy.") var format: String?
+    @Option(help: "Webhook to notify when a problem starts or ends.") var url: String?
+    @Option(help: "Message format: alertmanager, slack or ntfy.") var format: String?
     @Option(
-        name: .customLong("heartbeat-url"), help: "Gets a GET every minute while the cluster works."
+        name: .customLong("heartbeat-url"), help: "URL to GET every minute while the cluster works."
     ) var heartbeatURL: String?
-    @Option(help: "Names this cluster in the messages.") var clusterName: String?
+    @Option(help: "Name of this cluster in the messages.") var clusterName: String?
     @Flag(help: "Add a failing container's last lines to the messages.") var includeLogs: Bool =
         false
-    @Flag(help: "Send nothing any more.") var off: Bool = false
+    @Flag(help: "Turn notifications off.") var off: Bool = false
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 
     func run(_ session: Session) throws {

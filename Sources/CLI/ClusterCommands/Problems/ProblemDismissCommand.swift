@@ -10,9 +10,10 @@ internal import ResourceModel
 
 struct ProblemDismissCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
-        commandName: "dismiss", abstract: "End the outage of a host that is meant to be gone.",
+        commandName: "dismiss", abstract: "Close the outage of a host that you removed on purpose.",
         discussion: """
-            An outage otherwise ends when a request succeeds. The host is reported again only after it has worked again.
+            An outage normally ends when a request to the host succeeds. A dismissed host is \
+            reported again only if it recovers and then fails again.
 
             keelson problem dismiss old.example.org
             """)

@@ -11,10 +11,11 @@ internal import ResourceModel
 struct ProblemSilenceCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "silence",
-        abstract: "Send no messages or alerts about a problem, also if it returns.",
+        abstract: "Send no messages or alerts about a problem, even if it recurs.",
         discussion: """
-            The problem is still recorded, and keelson status still reports it. With --for, the silence also covers \
-            the problems that the object gets in that time, so you can set it before maintenance.
+            The problem is still recorded, and keelson status still reports it. With --for, the \
+            silence also covers new problems of the object during that time, so you can set it \
+            before maintenance.
 
             keelson problem silence deployment/web -n shop --for 2h
             keelson problem silence namespace/shop --for 30m
@@ -24,7 +25,7 @@ struct ProblemSilenceCommand: ClusterCommand {
         help: "A name from keelson get problems, TYPE/NAME for the problems of that object, or all."
     )
     var name: String
-    @Option(name: .customLong("for"), help: "How long, such as 2h or 7d (default: for good).")
+    @Option(name: .customLong("for"), help: "How long, such as 2h or 7d (default: forever).")
     var duration: String?
     @Flag(help: "End the silence.") var off: Bool = false
     @OptionGroup(title: "Connection") var cluster: ClusterOptions

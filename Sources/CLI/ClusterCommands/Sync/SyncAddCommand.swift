@@ -11,9 +11,10 @@ struct SyncAddCommand: ClusterCommand {
         commandName: "add",
         abstract: "Create or replace a set that follows a git repository or a chart.",
         discussion: """
-            Without --service-account, the set gets a new account that is admin in the namespace of -n, \
-            which is created if it is missing. The set says what it adopts and overwrites, and takes a backup first. \
-            Run the command again, with all its flags, to change the set.
+            Without --service-account, the ManifestSet gets a new ServiceAccount with the admin \
+            role in the namespace given by -n. That namespace is created if it is missing. The \
+            ManifestSet reports which existing objects it adopts and overwrites, and takes a \
+            backup first. To change the ManifestSet, run the command again with all its flags.
 
             keelson sync add shop --git https://git.example.org/shop --path deploy -n shop
             keelson sync add cache --chart oci://registry.example.org/charts/redis --chart-version 20.1.0 -n shop
@@ -24,7 +25,7 @@ struct SyncAddCommand: ClusterCommand {
     @Option(help: "Branch to follow (default: the repository's default branch).") var branch:
         String?
     @Option(help: "Tag to follow.") var tag: String?
-    @Option(help: "Full hash of a commit to stay at.") var commit: String?
+    @Option(help: "Full hash of a commit to pin.") var commit: String?
     @Option(help: "Directory with manifests, a kustomization or a chart (default: the root).")
     var path: String?
     @Option(
@@ -45,11 +46,11 @@ struct SyncAddCommand: ClusterCommand {
     var release: String?
     @Option(
         help: ArgumentHelp(
-            "Further host from which the source may name charts, bases and submodules; repeatable.",
+            "Additional host from which charts, bases and submodules may be fetched; repeatable.",
             valueName: "host")) var allowHost: [String] = []
     @Option(
         help: ArgumentHelp(
-            "Values for the chart, from the root of the repository; repeatable.", valueName: "path")
+            "Values file, relative to the repository's root; repeatable.", valueName: "path")
     ) var values: [String] = []
     @Option(
         help: ArgumentHelp(
@@ -58,7 +59,7 @@ struct SyncAddCommand: ClusterCommand {
     @Option(
         help: ArgumentHelp("Secret in kube-system with age keys for SOPS files.", valueName: "name")
     ) var sopsSecret: String?
-    @Option(help: ArgumentHelp("Write as this existing account.", valueName: "[namespace/]name"))
+    @Option(help: ArgumentHelp("Apply as this ServiceAccount.", valueName: "[namespace/]name"))
     var serviceAccount: String?
     @Flag(help: "Make the new account an administrator of the whole cluster.") var clusterAdmin:
         Bool = false
@@ -71,14 +72,14 @@ struct SyncAddCommand: ClusterCommand {
     @Option(help: "UnlessJobRan, Always or Never (default: UnlessJobRan).") var rollback: String?
     @Option(
         help: ArgumentHelp(
-            "Further namespace whose claims are the set's data; repeatable.", valueName: "namespace"
+            "Extra namespace whose claims hold the set's data; repeatable.", valueName: "namespace"
         ))
     var dataNamespace: [String] = []
     @Option(
         help: ArgumentHelp(
             "Set that must be Ready with a commit before this one applies it; repeatable.",
             valueName: "set")) var dependsOn: [String] = []
-    @Option(help: "Time between looks at the repository (default: 1m).") var interval: String?
+    @Option(help: "How often to poll the repository (default: 1m).") var interval: String?
     @Option(help: "How long a commit may take to become Ready (default: 5m).") var timeout: String?
     @Option(help: "How long its pods must stay ready (default: 10s).") var minReady: String?
     @Option(help: "Show what the set would do, and create nothing.") var dryRun: DryRun = .none

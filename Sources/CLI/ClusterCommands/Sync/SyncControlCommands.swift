@@ -74,9 +74,9 @@ struct SyncTriggerCommand: ClusterCommand {
         discussion:
             "Exits with 1 if the newest commit does not become Ready.\n\nkeelson sync trigger shop")
     @Argument(help: "The set.") var name: String
-    @Flag(help: "Render and try the commit again, also if it was rolled back.") var retry: Bool =
+    @Flag(help: "Render and apply the commit again, even if it was rolled back.") var retry: Bool =
         false
-    @Flag(help: "Apply a commit that waits for its backup.") var withoutBackup: Bool = false
+    @Flag(help: "Skip the backup that a commit waits for.") var withoutBackup: Bool = false
     @OptionGroup var waiting: SyncWaitOptions
     @OptionGroup(title: "Connection") var cluster: ClusterOptions
 

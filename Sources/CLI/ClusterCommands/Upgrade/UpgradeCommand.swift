@@ -14,8 +14,9 @@ package struct UpgradeCommand: ClusterCommand {
         commandName: "upgrade",
         abstract: "Upgrade all servers and agents without restarting a pod.",
         discussion: """
-            It checks every machine and takes a backup first. If a machine does not come back, a test pod fails \
-            or a new problem lasts, it goes back by itself. Without arguments, it shows what each machine runs.
+            Checks every machine and takes a backup first. The upgrade is rolled back \
+            automatically if a machine does not come back, a test pod fails or a new problem \
+            persists. Without arguments, the command shows the release that each machine runs.
 
             keelson upgrade keelson-0.5.0-linux-amd64.tar.gz
             keelson upgrade --roll-back
@@ -27,7 +28,7 @@ package struct UpgradeCommand: ClusterCommand {
     @Option(help: "Agents that restart at once (default: a fifth).") var batchSize: Int?
     @Option(help: "How long a machine may take to come back (default 5m).") var timeout: String?
     @Flag(help: "Take no backup.") var skipBackup: Bool = false
-    @Flag(help: "Run no test pod, and go on despite new problems other than the store's.")
+    @Flag(help: "Skip the test pod, and ignore new problems except those of the store.")
     var ignoreStatus: Bool = false
     @Flag(help: "Return all machines to their previous release.") var rollBack: Bool = false
     @Flag(help: "Delete the previous release, and allow new storage formats.") var confirm: Bool =

@@ -6,7 +6,7 @@ package import SyncPlanning
 
 /// The flags by which objects go that files say no more.
 package struct PruneOptions: ParsableArguments {
-    @Flag(help: "Include objects that were applied earlier and have left the manifests; apply deletes them.")
+    @Flag(help: "Include previously applied objects that are no longer in the manifests; apply deletes them.")
     package var prune = false
     @Option(
         help: "With --prune: the ApplySet's parent, such as web or configmap/web.")

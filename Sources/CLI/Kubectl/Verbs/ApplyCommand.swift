@@ -11,8 +11,9 @@ package struct ApplyCommand: ClusterCommand {
     static let configuration = CommandConfiguration(
         commandName: "apply", abstract: "Create or update objects from manifests.",
         discussion: """
-            Sets the fields in the manifests, removes those that an earlier apply set and they no \
-            longer have, and keeps those that others set. Namespaces and CRDs are applied first.
+            Sets the fields that the manifests specify. Fields from an earlier apply are removed \
+            if the manifests no longer have them. Fields that other clients set are kept. \
+            Namespaces and CRDs are applied first.
 
             keelson apply -f web.yaml
             keelson apply -f manifests/ -R --dry-run=server

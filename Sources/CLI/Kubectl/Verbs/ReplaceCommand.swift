@@ -7,7 +7,7 @@ internal import ResourceModel
 
 package struct ReplaceCommand: ClusterCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "replace", abstract: "Replace objects with those of files.",
+        commandName: "replace", abstract: "Replace objects from manifests.",
         discussion: "keelson replace -f web.yaml")
     @OptionGroup var files: FileOptions
     @Flag(help: "Delete each object and create it again, for fields that are immutable.") var force:

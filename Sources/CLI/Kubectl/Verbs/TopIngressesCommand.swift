@@ -11,7 +11,8 @@ struct TopIngressesCommand: ClusterCommand {
         commandName: "ingresses",
         abstract: "Show rate, errors and latency of each Ingress backend.",
         discussion: """
-            It reads every node's metrics twice, which takes the permission nodes/proxy. Without requests in between, it shows the totals.
+            Samples every node's metrics twice, which needs the nodes/proxy permission. If no \
+            requests arrive between the samples, the totals are shown instead.
 
             keelson top ingresses -A
             """, aliases: ["ingress", "ing"])

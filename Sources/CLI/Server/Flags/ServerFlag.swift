@@ -55,13 +55,13 @@ struct ServerFlag: Sendable {
         ServerFlag("--data-dir DIR", "Data directory (default agent.keelson)"),
         ServerFlag(
             "--listen IPV4:PORT", "Where logs, exec and metrics are served (default: the",
-            "address that leads to the server, port 10250); a free",
-            "port stands in for one that is taken"),
+            "local address that routes to the server, port 10250).",
+            "If the port is taken, a free one is used"),
         ServerFlag(
-            "--node-cache disk|memory", "With disk, the default, the node starts its pods after a",
-            "reboot without a server; memory stores no Secret"),
-        ServerFlag("--config FILE", "Take further flags from a YAML file, under their names"),
-        ServerFlag("--default-config FILE", "The same without --config, if the file exists"),
+            "--node-cache disk|memory", "With disk (default), pods start after a reboot even if no",
+            "server is reachable. With memory, no Secret is cached on disk"),
+        ServerFlag("--config FILE", "Read flags from a YAML file whose keys are flag names"),
+        ServerFlag("--default-config FILE", "Default for --config; the file may be missing"),
         ServerFlag("--check", "Check the flags, the configuration and the data, and exit"),
         ServerFlag("--log-level LEVEL", "debug, info, warn or error (default info)"),
     ]
@@ -71,10 +71,10 @@ struct ServerFlag: Sendable {
         ServerFlag("--name NAME", "Name of the store member (default: its node's, or \"default\")"),
         ServerFlag(
             "--roles LIST", "Parts to run (default store,api,controllers,node); store",
-            "alone is for removing an object that stops the API"),
-        ServerFlag("--manifests DIR", "Keep the cluster equal to the manifests in this directory"),
-        ServerFlag("--config FILE", "Take further flags from a YAML file, under their names"),
-        ServerFlag("--default-config FILE", "The same without --config, if the file exists"),
+            "alone lets you remove an object that breaks the API server"),
+        ServerFlag("--manifests DIR", "Continuously apply the manifests in this directory"),
+        ServerFlag("--config FILE", "Read flags from a YAML file whose keys are flag names"),
+        ServerFlag("--default-config FILE", "Default for --config; the file may be missing"),
         ServerFlag("--check", "Check the flags, the configuration and the data, and exit"),
         ServerFlag("--log-level LEVEL", "debug, info, warn or error (default info)"),
     ]
@@ -90,18 +90,18 @@ struct ServerFlag: Sendable {
     private static let api: [ServerFlag] = [
         ServerFlag(
             "--api-listen IPV4:PORT", "Address to serve on (default 127.0.0.1:6443; with --join,",
-            "the address that leads to that server)"),
+            "the local address that routes to that server)"),
         ServerFlag(
             "--advertise-address IPV4",
             "Address for other machines, with --api-listen 0.0.0.0:PORT;",
-            "moves a joined server that has lost its address"),
+            "also use it when a joined server's address has changed"),
         ServerFlag(
-            "--tls-san NAME", "Further DNS name or IP address of the serving certificate;",
+            "--tls-san NAME", "Extra DNS name or IP address for the serving certificate;",
             "may be repeated"),
         ServerFlag("--replace-cluster-ca", "Make the CA in DIR/pki the cluster CA"),
         ServerFlag(
             "--encryption-provider-config FILE",
-            "Encrypt at rest, as a Kubernetes EncryptionConfiguration says"),
+            "Kubernetes EncryptionConfiguration for encryption at rest"),
         ServerFlag("--audit-log-path FILE", "Write audit events; - for stdout"),
         ServerFlag(
             "--audit-policy-file FILE",
@@ -116,7 +116,7 @@ struct ServerFlag: Sendable {
         ServerFlag(
             "--authentication-config FILE",
             "OpenID Connect providers, as an AuthenticationConfiguration"),
-        ServerFlag("--oidc-issuer-url URL", "Or one provider: its https:// issuer"),
+        ServerFlag("--oidc-issuer-url URL", "https:// issuer of a single provider"),
         ServerFlag("--oidc-client-id ID", "The audience that its ID tokens must have"),
         ServerFlag("--oidc-ca-file FILE", "CA of its certificate (default: the system's)"),
         ServerFlag("--oidc-username-claim CLAIM", "Claim with the user's name (default sub)"),
@@ -140,8 +140,8 @@ struct ServerFlag: Sendable {
         ServerFlag("--node-external-ip IPV4", "Public address of a machine behind NAT"),
         ServerFlag("--runtime NAME", "process or containerd (default process)"),
         ServerFlag(
-            "--default-runtime NAME", "The same without --runtime, unless the data directory has",
-            "run with the process runtime"),
+            "--default-runtime NAME", "Default for --runtime, unless the data directory has",
+            "already been used with the process runtime"),
         ServerFlag(
             "--container-runtime-endpoint unix:///PATH", "Use a CRI runtime that is already running"
         ),
@@ -154,7 +154,7 @@ struct ServerFlag: Sendable {
             "--image-credential-provider-config PATH",
             "The kubelet's CredentialProviderConfig, or a directory of them"),
         ServerFlag(
-            "--image-credential-provider-bin-dir DIR", "Where those providers' programs are"),
+            "--image-credential-provider-bin-dir DIR", "Directory of the provider binaries"),
         ServerFlag(
             "--default-runtime-handler NAME",
             "Handler of pods without a RuntimeClass (default runc)"),
@@ -163,17 +163,18 @@ struct ServerFlag: Sendable {
             "*.toml files that are merged into containerd's configuration",
             "(default /etc/keelson/containerd.d)"),
         ServerFlag(
-            "--system-reserved LIST", "Resources that pods do not get, as in cpu=500m,memory=1Gi"),
+            "--system-reserved LIST", "Reserved for the system, as in cpu=500m,memory=1Gi"),
         ServerFlag(
-            "--shutdown-grace-period TIME", "Most time for pods to stop at a shutdown (default 2m)"),
-        ServerFlag("--max-pods N", "Most pods on this node (default 250)"),
+            "--shutdown-grace-period TIME", "Time limit for pods to stop at shutdown (default 2m)"),
+        ServerFlag("--max-pods N", "Maximum number of pods on this node (default 250)"),
         ServerFlag("--model-cache SIZE", "Size of the model cache (default: fits the disk)"),
         ServerFlag(
             "--process-memory-limit SIZE",
-            "Restart leaking controllers or node agents beyond this (default: a",
-            "third and an eighth of the machine's memory, at least 512Mi)"),
+            "Restart the controllers or the node agent above this memory use",
+            "(default: a third of the machine's memory for the controllers",
+            "and an eighth for the node agent, but at least 512Mi)"),
         ServerFlag(
-            "--eviction-hard LIST", "Evict pods below these (default memory.available<100Mi and",
+            "--eviction-hard LIST", "Eviction thresholds (default memory.available<100Mi and",
             "nodefs.available<5%, at most 1Gi)"),
         ServerFlag(
             "--pods-on-exit keep|stop", "What happens to pods when the server stops (default keep)"),
@@ -206,7 +207,7 @@ struct ServerFlag: Sendable {
         ServerFlag(
             "--backup-dir LOCATION", "A directory or s3://BUCKET/PREFIX (default: no backups)"),
         ServerFlag(
-            "--default-backup-dir DIR", "Stands in for --backup-dir, except with --store-endpoints"),
+            "--default-backup-dir DIR", "Default for --backup-dir; ignored with --store-endpoints"),
         ServerFlag("--backup-interval DURATION", "Time between snapshots (default 1h)"),
         ServerFlag(
             "--backup-continuous", "Also archive every change, for point-in-time restore",
@@ -217,10 +218,10 @@ struct ServerFlag: Sendable {
 
     private static let restoring: [ServerFlag] = [
         ServerFlag(
-            "--restore-from LOCATION", "Replace the store with a backup, as the only member, and",
-            "print the command for the other servers; done once"),
+            "--restore-from LOCATION", "Restore a backup as a one-member store, and",
+            "print the command for the other servers. Not repeated on restart"),
         ServerFlag("--to MOMENT", "An RFC 3339 time, an age such as 10m, or a revision: r4711"),
-        ServerFlag("--from-cluster ID", "The cluster, if the location has several"),
+        ServerFlag("--from-cluster ID", "Cluster ID, if the location has several"),
         ServerFlag(
             "--rehearsal", "Restore a copy on this machine that has its own credentials,",
             "only reads the location, and does not reach the original"),
@@ -239,7 +240,7 @@ struct ServerFlag: Sendable {
         ServerFlag("--key FILE", "Key of that certificate"),
         ServerFlag(
             "--store-overrides TEXT",
-            "Keep Events in a store of their own: '/events#URL;URL', with",
-            "the same certificates, or none. The cluster remembers it"),
+            "Keep Events in a separate store: '/events#URL;URL', or none.",
+            "It uses the same certificates. The cluster remembers the value"),
     ]
 }

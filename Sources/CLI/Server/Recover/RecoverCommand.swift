@@ -18,13 +18,17 @@ internal import SystemdUnits
 struct RecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Rebuild a lost cluster on this machine, from a recovery file or a location.",
+        abstract: "Rebuild a lost cluster on this machine, from a recovery file or backups.",
         discussion: """
-            It restores the cluster's objects, settings, manifests, imported images, models and volumes, under the node name \
-            of the server that wrote the file. It does what keelson up --service does if Keelson is installed, and otherwise \
-            what keelson up does. Then it waits, and says what runs and what was lost. It exits with 1 if a workload \
-            does not run or a claim lacks its data. Running it again only waits and reports. \
-            A location holds no flags and no node name, so give those after --, or add --alone.
+            Restores the cluster's objects, settings, manifests, imported images, models and \
+            volumes. This machine takes the node name of the server that wrote the recovery \
+            file. The server starts as with keelson up --service if Keelson is installed, and \
+            otherwise as with keelson up. The command then waits, and reports what is running \
+            and what was lost. It exits with 1 if a workload is not running or a claim lacks its \
+            data. A second run only waits and reports.
+
+            Unlike a recovery file, a backup location does not hold the server's flags or node \
+            name. Pass them after --, or add --alone.
 
             keelson backup recovery-file cluster.recovery
             keelson recover cluster.recovery
@@ -54,9 +58,9 @@ struct RecoverCommand: ParsableCommand {
     var encryptionKeyFile: String?
     @Flag(
         help:
-            "The other machines are lost too: remove their nodes, and bring their volumes and images here."
+            "Use if the other machines are lost too. Removes their nodes, and restores their volumes and images here."
     ) var alone: Bool = false
-    @Flag(help: "Replace a store that this machine has. It is kept beside the new one.")
+    @Flag(help: "Replace this machine's existing store. The old store is kept beside the new one.")
     var replace: Bool = false
     @Flag(
         help:

@@ -14,11 +14,12 @@ package struct MigrateCommand: ParsableCommand {
         commandName: "migrate",
         abstract: "Move a member of etcd to keelson store, with a short outage.",
         discussion: """
-            Run it on each member while etcd serves. It copies the member, compares all keys with \
-            etcd's, and follows etcd's log. With --unit or --static-pod it waits until all members \
-            are ready, stops etcd and starts the store; otherwise you do that. The command ends when \
-            the store serves, and can be interrupted and repeated. If etcd has authentication, it \
-            needs a user or certificate with the role root.
+            Run this command on each member while etcd is serving. It copies the member's data, \
+            compares all keys with etcd's, and follows etcd's log. With --unit or --static-pod \
+            it waits until all members are ready, stops etcd and starts the store. Without those \
+            flags, you stop etcd and start the store yourself. The command exits once the store \
+            is serving, and can be interrupted and repeated. If etcd has authentication enabled, \
+            you need a user or certificate with the root role.
 
             keelson migrate /var/lib/etcd --data-dir /var/lib/keelson-store --unit etcd
             """)
@@ -33,9 +34,9 @@ package struct MigrateCommand: ParsableCommand {
         help: ArgumentHelp("The manifest of etcd's static pod; needs --image.", valueName: "file"))
     var staticPod: String?
     @Option(help: "Keelson's image for kubeadm, which the node has or can pull.") var image: String?
-    @Flag(help: "Return to etcd, with all writes to the store; needs --unit or --static-pod.")
+    @Flag(help: "Return to etcd, keeping all later writes; needs --unit or --static-pod.")
     var rollBack: Bool = false
-    @Flag(name: .customLong("drop-v2-data"), help: "Move although etcd has keys of its v2 API.")
+    @Flag(name: .customLong("drop-v2-data"), help: "Migrate even if etcd has v2 API keys.")
     var dropsVersion2Data: Bool = false
     @OptionGroup var connection: ConnectionOptions
 

@@ -23,7 +23,7 @@ struct KeyOptions: ParsableArguments, Sendable {
 
 /// For the commands that read the objects of a backup.
 package struct ProviderOptions: ParsableArguments, Sendable {
-    @Option(help: ArgumentHelp("The API server's file for encryption at rest.", valueName: "file"))
+    @Option(help: ArgumentHelp("The API server's EncryptionConfiguration.", valueName: "file"))
     package var encryptionProviderConfig: String?
 
     package init() {}

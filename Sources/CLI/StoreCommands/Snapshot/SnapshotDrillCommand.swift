@@ -22,10 +22,10 @@ package struct SnapshotDrillCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "drill", abstract: "Rehearse a restore, and report how long it takes.",
         discussion: """
-            Restores the newest backup into a scratch directory, starts a member on it that opens \
-            no port, compares its hash with the backup's, and removes the directory. In a \
-            location, restic also checks each volume's repository and reads a seventh of its data, \
-            another each day.
+            Restores the newest backup into a scratch directory, starts a member on it that \
+            opens no port, compares its hash with the backup's, and removes the directory. For a \
+            backup location, restic also checks each volume's repository and reads a different \
+            seventh of its data each day.
 
             keelson snapshot drill /var/lib/keelson/backups
             """)

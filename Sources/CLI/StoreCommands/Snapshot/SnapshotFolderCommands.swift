@@ -9,8 +9,8 @@ struct SnapshotListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list", abstract: "List and verify the snapshot files in a directory, newest first.",
         discussion: """
-            For continuous backups, the revisions and times that can be restored follow on \
-            standard error. Needs no encryption key, and warns of a wrong one.
+            For continuous backups, the revisions and times that can be restored are printed to \
+            standard error. No encryption key is needed, but a wrong key causes a warning.
 
             keelson snapshot list /var/lib/keelson/backups
             """)
@@ -54,11 +54,12 @@ struct SnapshotPruneCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "prune", abstract: "Remove old snapshot files from a directory.",
         discussion: """
-            --backup-keep removes all but that many good snapshots, and damaged ones older than a good \
-            one; --backup-max-age removes older snapshots, damaged or not. The daily, weekly and monthly \
-            rules keep snapshots that those two would remove. The newest good snapshot always \
-            stays, as do other clusters' backups and other files. Segments go with the snapshot \
-            that they build on.
+            --backup-keep keeps that many intact snapshots and removes the rest. It also removes \
+            damaged snapshots that are older than an intact one. --backup-max-age removes older \
+            snapshots, damaged or not. The daily, weekly and monthly flags keep snapshots that \
+            those two flags would remove. The newest intact snapshot is never removed, and \
+            neither are other clusters' backups or unrelated files. Segments are removed \
+            together with the snapshot that they build on.
 
             keelson snapshot prune /var/lib/keelson/backups --backup-keep 24 --backup-keep-daily 7
             """)

@@ -12,9 +12,9 @@ struct SnapshotLogCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "log", abstract: "List the changes in a continuous backup, oldest first.",
         discussion: """
-            To undo a change, restore or apply the revision before it. A consumer resumes with \
-            --from-revision: if changes from there on are gone, the command names them and exits \
-            with 3.
+            To undo a change, restore or apply the revision before it. A program that reads the \
+            log can resume with --from-revision. If some changes since that revision are no \
+            longer in the backup, the command reports the gap and exits with 3.
 
             keelson snapshot log s3://backups/prod -n shop --since 1h
             """)

@@ -27,7 +27,7 @@ struct SnapshotRestoreCommand: ParsableCommand {
     var advertisePeerURLs: String?
     @Option(help: "Distinguishes clusters with equal addresses.")
     var initialClusterToken = "etcd-cluster"
-    @Option(help: "Added to the revision: more than the writes since the backup.")
+    @Option(help: "Amount to add to the revision. It must exceed the writes since the backup.")
     var bumpRevision: Int64?
     @Flag(
         inversion: .prefixedNo,

@@ -8,14 +8,15 @@ struct SnapshotSaveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "save", abstract: "Save a snapshot of a running store.",
         discussion: """
-            The snapshot is consistent as of one revision, and gets its name only when it is \
-            complete and its SHA-256 is right. With --compression none and no key, the file is \
-            what `etcdctl snapshot save` writes. Without --endpoints it is of the server on this \
-            machine, or else of 127.0.0.1:2379.
+            The snapshot is consistent as of one revision. The file gets its final name only \
+            after it is complete and its SHA-256 is verified. With --compression none and no \
+            key, the file is what `etcdctl snapshot save` writes. Without --endpoints, the \
+            command connects to the server on this machine, or to 127.0.0.1:2379 if there is \
+            none.
 
             keelson snapshot save before.snapshot
             """)
-    @Argument(help: "A file or s3://BUCKET/KEY; with a trailing slash, the time is its name.")
+    @Argument(help: "A file or s3://BUCKET/KEY. With a trailing slash, the file is named after the time.")
     var file: String
     @Flag(help: "Replace an existing file.") var force = false
     @Option(help: "zstd or none (default: zstd with a key or a bucket, else none).")

@@ -76,10 +76,11 @@ struct SnapshotDiffCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "diff", abstract: "Show which objects differ between two backups.",
         discussion: """
-            + created, - removed, ~ changed, with the fields that changed. A location stands for \
-            its newest state; --to applies to the first location given. With \
-            one location alone, that moment is compared with its newest state. Exits with 1 if \
-            there is a difference and with 2 on an error.
+            Marks created objects with +, removed objects with -, and changed objects with ~ and \
+            their changed fields. For a backup location, the newest state is used. --to selects \
+            an earlier moment in the first location given. If that location is the only \
+            argument, the moment is compared with the newest state. Exits with 1 if there is a \
+            difference and with 2 on an error.
 
             keelson snapshot diff before.snapshot after.snapshot -n shop
             """)

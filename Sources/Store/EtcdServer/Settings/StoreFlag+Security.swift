@@ -14,7 +14,7 @@ extension StoreFlag {
         switches("peer-auto-tls", "generate a self-signed certificate for peers") {
             $0.peerTLS.isAutomatic = $1
         },
-        number("self-signed-cert-validity", "validity of those in years (1)", atLeast: 0) {
+        number("self-signed-cert-validity", "auto-TLS validity in years (1)", atLeast: 0) {
             $0.selfSignedYears = min(max($1, 1), 1_000)
         },
         text("client-crl-file", "revocation list for client certificates") {
