@@ -21,11 +21,24 @@ package struct FindingDetails: Sendable {
         history = ObjectClient(recording ?? transport, manager: "keelson")
     }
 
+    /// Replaces the values of Secrets in what probes, hooks and runtimes have printed. `adding` does that too.
+    package func masking(_ given: [Finding]) async -> [Finding] {
+        var known: [[ObjectID]: [String]] = [:]
+        var findings: [Finding] = given
+        for (index, finding) in given.enumerated()
+        where !finding.output.isEmpty || !finding.evidence.isEmpty {
+            let ids: [ObjectID] = Set(finding.secrets).sorted()
+            if known[ids] == nil { known[ids] = await secretValues(of: ids) }
+            findings[index].mask(known[ids] ?? [])
+        }
+        return findings
+    }
+
     /// - Returns: Also what could not be read, each with the reason.
     package func adding(to given: [Finding], of diagnosis: ClusterDiagnosis) async -> (
         findings: [Finding], omissions: [String: String]
     ) {
-        var findings: [Finding] = given
+        var findings: [Finding] = await masking(given)
         var omissions: [String: String] = [:]
         let search = ChangeSearch(
             client: client, history: history, diagnosis: diagnosis, flags: flags,
@@ -36,10 +49,10 @@ package struct FindingDetails: Sendable {
                     "the search timed out; run keelson status TYPE/NAME"
                 break
             }
-            let secrets: [String] = await secretValues(of: Set(given[index].secrets).sorted())
-            findings[index].mask(secrets)
             do throws(APIFailure) {
                 if let source = findings[index].logSource {
+                    let secrets: [String] = await secretValues(
+                        of: Set(given[index].secrets).sorted())
                     findings[index].logLines = try await lastLines(source, masking: secrets)
                 }
             } catch {

@@ -77,6 +77,15 @@ private struct Server: APITransport {
         #expect(details.findings.map(\.message) == [#"container c cannot start: exec "***""#])
         #expect(
             details.findings.map(\.summary) == ["deployment/web in shop: container c cannot start"])
+        // Only the first findings get details, and `status --brief` asks for none.
+        let many = Array(
+            repeating: diagnosis.report.findings[0], count: FindingDetails.findingsMax + 1)
+        for masked in [
+            await FindingDetails(server).masking(many),
+            await FindingDetails(server).adding(to: many, of: diagnosis).findings,
+        ] {
+            #expect(Set(masked.map(\.message)) == [#"container c cannot start: exec "***""#])
+        }
     }
 
     @Test func `a Secret that the user may not read is not checked, and not missing`() async throws

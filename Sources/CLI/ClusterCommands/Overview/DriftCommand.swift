@@ -58,7 +58,7 @@ package struct DriftCommand: ClusterCommand {
         if !findings.isEmpty {
             say(
                 [Colour.yellow("Objects that match their manifests do not work:")]
-                    + FindingText.lines(findings))
+                    + FindingText.lines(try session.maskingSecrets(in: findings)))
         }
         let explained = Set(findings.flatMap { [$0.object] + $0.affects })
         for (place, live) in unchanged where !explained.contains(place.id) {

@@ -83,6 +83,8 @@ package struct StatusCommand: ClusterCommand {
             let details = try session.addingDetails(to: status.findings, of: diagnosis, recording: recording, recordingFlags: backup.flags)
             status.findings = details.findings
             status.omissions = details.omissions.map { "\($0.key): \($0.value)" }.sorted()
+        } else {
+            status.findings = try session.maskingSecrets(in: status.findings)
         }
         guard output == nil else { return try StatusDocument.print(status) }
         if resources.isEmpty { showTables(status, session) }

@@ -59,6 +59,11 @@ extension Session {
         }
     }
 
+    /// For findings that are printed without their details.
+    package func maskingSecrets(in findings: [Finding]) throws -> [Finding] {
+        try withTransport { await FindingDetails($0).masking(findings) }
+    }
+
     /// Nil if the server has no such kind.
     package func place(of id: ObjectID) -> ObjectPlace? {
         (try? directory.kind(named: id.kind)).map {
