@@ -88,13 +88,25 @@ package enum VolumeKeys {
 }
 
 package struct VolumeError: Error, Equatable, CustomStringConvertible {
+    /// The failures that a caller handles differently from others. A worker pod sends the raw value.
+    package enum Cause: String, Sendable {
+        /// The worker's user may not read a file of the volume.
+        case accessDenied
+        /// restic has skipped files, usually because they were deleted while it ran.
+        case skippedFiles
+        /// The path of a single-file restore is wrong, so another attempt would fail too.
+        case invalidPath
+    }
+
     package let description: String
     /// Whether a backup starts over after it.
     package let isTransient: Bool
+    package let cause: Cause?
 
-    package init(_ description: String, isTransient: Bool = false) {
+    package init(_ description: String, isTransient: Bool = false, cause: Cause? = nil) {
         self.description = description
         self.isTransient = isTransient
+        self.cause = cause
     }
 
     /// The text of any error, without the wrapping of a Status.

@@ -44,6 +44,8 @@ package struct VolumeRunPlanner: Sendable {
     package var isNew: Bool = false
     /// Whether the download is outside the volume, so that the pods can run meanwhile.
     package var fetchesFirst: Bool = false
+    /// Whether only one file or directory is restored. Adding it does not stop the pods, but replacing it does.
+    package var isSinglePath: Bool = false
     package private(set) var outcome: Outcome?
 
     private let goal: Goal
@@ -171,7 +173,7 @@ package struct VolumeRunPlanner: Sendable {
 
     /// Without the flag, no application is stopped, and a volume's own files stay.
     private mutating func checkWithoutFlag(_ seen: VolumeObservation) -> Step? {
-        guard !overwrites, goal != .recover else { return nil }
+        guard !overwrites, !isSinglePath, goal != .recover else { return nil }
         if ownsFiles, !done.contains(.quiesce), !hasWritten, seen.isInUse || !isNew {
             if let step = once(.look) { return step }
             if seen.content == .files {
@@ -185,7 +187,11 @@ package struct VolumeRunPlanner: Sendable {
     }
 
     private mutating func restore(_ seen: VolumeObservation) -> Step? {
-        if done.contains(.install) { return once(.verify) ?? end(.done) }
+        if isSinglePath, run.backup != nil {
+            return end(.refused("its volume is half restored, so restore all of it first"))
+        }
+        if done.contains(.install) { return (isSinglePath ? nil : once(.verify)) ?? end(.done) }
+        if isSinglePath, !overwrites { return once(.fetch) ?? .install }
         if goal == .recover, seen.isInUse || (run.backup == nil && !hasWritten) {
             return end(.kept)
         }
@@ -204,7 +210,7 @@ package struct VolumeRunPlanner: Sendable {
             let text: String = seen.content == .files ? "has other files" : "is half restored"
             return end(seen.content == .files && ownsFiles ? .kept : .refused("its volume " + text))
         }
-        if !done.contains(.fetch), seen.room == .insufficient {
+        if !done.contains(.fetch), !isSinglePath, seen.room == .insufficient {
             return end(
                 .failed(VolumeError("the backup is larger than the volume: expand the claim")))
         }
@@ -212,6 +218,8 @@ package struct VolumeRunPlanner: Sendable {
         if seen.content != .empty, !seen.isSaved, saves < 2 {
             return enter(.saving, seen) ?? .save
         }
+        // One path is swapped by renames, so there is nothing that a recovery would have to complete.
+        if isSinglePath { return once(.fetch) ?? .install }
         if done.contains(.fetch) { return write(.install, seen) }
         return seen.room == .inPlace && !done.contains(.clear) ? write(.clear, seen) : .fetch
     }

@@ -9,9 +9,10 @@ internal import VolumeProtocol
 
 extension VolumeService {
     /// Has each volume that wants backups take one. `describe` says which are still pending.
-    package func askForBackups() async throws {
-        for case (_, let state?) in try await situationsWithExclusions()
-        where state.exemption == nil && state.isSupported {
+    /// - Parameter only: the claims to ask for, as `NAMESPACE/NAME`; nil for all.
+    package func askForBackups(of only: Set<String>?) async throws {
+        for case (let claim, let state?) in try await situationsWithExclusions()
+        where state.exemption == nil && state.isSupported && Self.includes(only, claim) {
             var changes: [String: String?] = [RunMark.key: RunMark.asked.text]
             // It wakes the node. For a recorder it would be a user's request.
             if recorder == nil { changes[VolumeKeys.request] = VolumeRequest(.backup).id }
@@ -21,6 +22,10 @@ extension VolumeService {
                 // Its claim has just been deleted.
             }
         }
+    }
+
+    private static func includes(_ only: Set<String>?, _ claim: ClaimIdentity) -> Bool {
+        only?.contains("\(claim.namespace)/\(claim.name)") ?? true
     }
 
     private func situationsWithExclusions() async throws -> [(ClaimIdentity, VolumeBackupState?)] {
@@ -53,13 +58,16 @@ extension VolumeService {
     /// The claims and imported images of a backup's record, as the location has them at a moment.
     /// - Parameters:
     ///   - since: the time, in milliseconds, before which a volume's backup is too old for this one.
+    ///   - only: the claims to which that time applies; nil for all. The others are recorded with their last backup.
     ///   - models: the uploads that the cluster has.
-    package func describe(at seconds: Int64, since: Int64?, models: [KeelsonV1.RecordedFile] = [])
-        async throws -> BackupRecord
-    {
+    package func describe(
+        at seconds: Int64, since start: Int64?, of only: Set<String>?,
+        models: [KeelsonV1.RecordedFile] = []
+    ) async throws -> BackupRecord {
         let locations: VolumeLocations = try await locations()
         var claims: [KeelsonV1.RecordedClaim] = []
         for (claim, state) in try await situationsWithExclusions() {
+            let since: Int64? = Self.includes(only, claim) ? start : nil
             let isExpected: Bool =
                 since != nil && state?.exemption == nil && state?.isSupported == true
             var obstacle: String?

@@ -13,8 +13,19 @@ struct PathPlacement: Sendable {
 
     private var path: String { parts.joined(separator: "/") }
 
-    func exists(in directory: String) -> Bool {
-        (try? walk(from: directory))?.isPresent == true
+    /// Downloads the path into a new directory. Unlike the other calls, it does not block.
+    /// - Returns: a warning, if the storage has refused some metadata.
+    func fetch(from backup: VolumeBackup, with restic: Restic, into staging: String) async throws
+        -> String?
+    {
+        let warning: String? = try await restic.restore(
+            "/*/" + Restic.escaped(path), of: backup, into: staging)
+        guard (try? walk(from: RestoreJob.directory(in: staging)))?.isPresent == true else {
+            throw VolumeError(
+                "\(backup.summary) has no file \(path). To see its files, give --list-files",
+                cause: .invalidPath)
+        }
+        return warning
     }
 
     func requireAbsence() throws {
@@ -23,22 +34,23 @@ struct PathPlacement: Sendable {
 
     private var refusal: VolumeError {
         VolumeError(
-            "\(path) exists in the volume, and was not changed. To replace it, add --overwrite-volumes"
-        )
+            "\(path) exists in the volume, and was not changed. To replace it, add --overwrite-volumes",
+            cause: .invalidPath)
     }
 
     /// - Parameters:
-    ///   - restored: the root of the download, on the volume's file system.
-    ///   - replacedTo: where the present file goes; nil if there may be none.
-    func move(from restored: String, replacedTo: String?) throws {
+    ///   - staging: the directory of `fetch`, on the volume's file system. A replaced file ends up there.
+    ///   - replaces: whether the path may exist in the volume.
+    func move(from staging: String, replaces: Bool) throws {
+        let restored: String = try RestoreJob.directory(in: staging)
         let (parent, depth, isPresent): (Descriptor, Int, Bool) = try walk(from: root)
         defer { withExtendedLifetime(parent) {} }
         // The first directory that the volume lacks moves in with all below it.
         let source: String = ([restored] + parts[...depth]).joined(separator: "/")
         let target: String = Self.entry(parts[depth], in: parent)
         if isPresent {
-            guard let replacedTo else { throw refusal }
-            try HostFiles.rename(target, to: replacedTo)
+            guard replaces else { throw refusal }
+            try HostFiles.rename(target, to: staging + "/.replaced")
         }
         if HostFiles.link(source) == nil, HostFiles.isFolder(source) {
             try HostFiles.rename(source, to: target)
@@ -64,7 +76,8 @@ struct PathPlacement: Sendable {
             } catch {
                 let directory: String = parts[...depth].joined(separator: "/")
                 throw VolumeError(
-                    "\(directory) is not a directory in the volume, so nothing was changed")
+                    "\(directory) is not a directory in the volume, so nothing was changed",
+                    cause: .invalidPath)
             }
         }
         throw VolumeError("the path is empty")

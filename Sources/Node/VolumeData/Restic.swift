@@ -171,7 +171,9 @@ struct Restic: Sendable {
             code == 0 || (code == 3 && toleratesUnread)
                 || (code == 1 && output.hasOnlyMetadataErrors)
         else {
-            throw VolumeError(Self.reason(code: code, output: output.text, verb: arguments[0]))
+            throw VolumeError(
+                Self.reason(code: code, output: output.text, verb: arguments[0]),
+                cause: code == 3 ? .skippedFiles : nil)
         }
         return (await relay.snapshot, output)
     }

@@ -39,6 +39,18 @@ struct RestoreInPlace: Sendable {
         }
     }
 
+    /// Runs a download into an empty `staging`, and removes that if the download fails.
+    func staged<Value>(_ download: () async throws -> Value) async throws -> Value {
+        try await runBlocking { try VolumeFiles.remove(staging) }
+        do {
+            return try await download()
+        } catch {
+            // What is left is removed at the next attempt.
+            try? await runBlocking { try VolumeFiles.remove(staging) }
+            throw error
+        }
+    }
+
     /// Deletes the files, and leaves the volume marked as partial.
     func clear() throws {
         if !isPartial { try HostFiles.makeFolder(installing) }

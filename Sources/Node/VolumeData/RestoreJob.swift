@@ -104,22 +104,14 @@ struct RestoreJob: Sendable {
         await job.show(text)
         try await removeStaging()
         do {
-            let warning: String? = try await job.restic("source", opened, showing: text).restore(
-                "/*/" + Restic.escaped(path), of: backup, into: staging)
-            guard let restored = try? Self.directory(in: staging), placement.exists(in: restored)
-            else {
-                throw VolumeError(
-                    "\(backup.summary) has no file \(path). To see its files, give --list-files")
-            }
+            let warning: String? = try await placement.fetch(
+                from: backup, with: job.restic("source", opened, showing: text), into: staging)
             if replaces, place == nil {
                 try await job.stopPods()
                 if order.savesFirst { try await takeFinalBackup() }
             }
             try await confirm()
-            try await runBlocking {
-                try placement.move(
-                    from: restored, replacedTo: replaces ? staging + "/.replaced" : nil)
-            }
+            try await runBlocking { try placement.move(from: staging, replaces: replaces) }
             try await removeStaging()
             return "has \(path) from \(backup.summary(nowSeconds: HostClock.unixSeconds))"
                 + (warning.map { "; warning: " + $0 } ?? "")
@@ -241,13 +233,7 @@ struct RestoreJob: Sendable {
             try HostFiles.replaceDurably(journal, with: Bytes(seen.utf8))
             return false
         }
-        let uses: Int = job.activity.uses(of: job.name)
         _ = try await BackupJob(job: job, isUnreplaced: isUnreplaced).run()
-        // A node whose cache has not seen the hold yet may have started a pod, whose writes the backup lacks.
-        let isInUse: Bool = try await job.users.areRunning()
-        if place == nil, isInUse || job.activity.uses(of: job.name) != uses {
-            throw VolumeError("a pod has started while its data was saved", isTransient: true)
-        }
     }
 
     private func install() throws {

@@ -12,6 +12,7 @@ final class VolumeActivity: Sendable {
         var jobs: [String: Job] = [:]
         var texts: [String: String] = [:]
         var uses: [String: Int] = [:]
+        var held: Set<String> = []
         /// By volume, the containers of its last freeze, and the end; nil while it lasts.
         var freezes: [String: (containers: Set<String>, end: ContinuousClock.Instant?)] = [:]
     }
@@ -57,7 +58,13 @@ final class VolumeActivity: Sendable {
     func noteUse(of volume: String) { state.withLock { $0.uses[volume, default: 0] += 1 } }
     func uses(of volume: String) -> Int { state.withLock { $0.uses[volume] ?? 0 } }
 
+    /// No pod of this node may start on a held volume. The server's annotation says the same, but this node's cache may get it late.
+    func hold(_ volume: String) { state.withLock { _ = $0.held.insert(volume) } }
+    func endHold(of volume: String) { state.withLock { _ = $0.held.remove(volume) } }
+    func isHeld(_ volume: String) -> Bool { state.withLock { $0.held.contains(volume) } }
+
     func forget(_ volume: String) {
+        endHold(of: volume)
         state.withLock { ($0.texts[volume], $0.uses[volume], $0.freezes[volume]) = (nil, nil, nil) }
     }
 

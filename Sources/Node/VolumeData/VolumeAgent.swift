@@ -143,7 +143,7 @@ package actor VolumeAgent {
     package func obstacle(toUsing json: JSON) async -> String? {
         let volume: PersistentVolume = PersistentVolume(json)
         let name: String = volume.name
-        if volume.annotation(VolumeKeys.hold) == nil {
+        if volume.annotation(VolumeKeys.hold) == nil, !activity.isHeld(name) {
             // Only here: the retries of a pod that is held would void a move's last backup.
             activity.noteUse(of: name)
             if entries[name] == nil { learn(json) }
@@ -253,6 +253,8 @@ package actor VolumeAgent {
         entries[job.name]?.isCleared =
             !isRestore && job.mountPoint == nil && !HostFiles.isFolder(job.path)
         guard order.action != .idle else {
+            // A hand-over may have been called off.
+            activity.endHold(of: job.name)
             activity.show(nil, for: job.name)
             return .seconds(order.checkSeconds)
         }
@@ -307,6 +309,8 @@ package actor VolumeAgent {
                 if [403, 404].contains(error.code) { break }
             }
         }
+        // After a hand-over, the hold lasts until the cache shows that the volume has left.
+        if order.action != .handOver || report.error != nil { activity.endHold(of: job.name) }
         let failures: Int = entries[job.name]?.failures ?? 0
         let backoff = Backoff(first: .seconds(5), longest: .seconds(300))
         return failures == 0

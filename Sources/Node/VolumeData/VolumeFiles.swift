@@ -123,11 +123,13 @@ enum VolumeFiles {
     }
 
     /// The status of an entry near the top that this user may not read.
-    static func firstUnreadable(in path: String, depth: Int = 3) -> stat? {
+    static func firstUnreadable(in path: String, depth: Int = 3, width: Int = 20) -> stat? {
         guard HostFiles.link(path) == nil, BytePath(path).name != "lost+found" else { return nil }
         guard unsafe access(path, R_OK) == 0 else { return HostFiles.status(path) }
-        for name in depth == 0 ? [] : HostFiles.names(in: path).prefix(20) {
-            if let found = firstUnreadable(in: "\(path)/\(name)", depth: depth - 1) { return found }
+        for name in depth == 0 ? [] : HostFiles.names(in: path).prefix(width) {
+            if let found = firstUnreadable(in: "\(path)/\(name)", depth: depth - 1, width: width) {
+                return found
+            }
         }
         return nil
     }

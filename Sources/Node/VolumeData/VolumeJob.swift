@@ -73,6 +73,7 @@ struct VolumeJob: Sendable {
     /// pods that replace them wait for the hold to end.
     func stopPods() async throws {
         activity.releaseSlot(of: name)
+        activity.hold(name)
         await show("stopping its pods")
         let deleted: [String] = try await KeelsonV1.VolumeRelease(client.post("release")).pods
         let grace: Int =

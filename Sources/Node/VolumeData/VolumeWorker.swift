@@ -53,7 +53,10 @@ package struct VolumeWorker: Sendable {
                                 result: try await worker?.perform(command) ?? .null)))
                 } catch {
                     streams.write(
-                        WorkerFrame(KeelsonV1.WorkerMessage(error: VolumeError.text(of: error))))
+                        WorkerFrame(
+                            KeelsonV1.WorkerMessage(
+                                error: VolumeError.text(of: error),
+                                cause: (error as? VolumeError)?.cause?.rawValue)))
                 }
             }
         }
@@ -109,7 +112,16 @@ package struct VolumeWorker: Sendable {
             return facts.json
         case ("prepare", _): try await restic.prepare(KeelsonV1.Repository(command.json))
         case ("backup", let parent):
-            return try await backUp(after: parent, isLive: command.isLive).json
+            do {
+                return try await backUp(after: parent, isLive: command.isLive).json
+            } catch {
+                // restic has the same exit code for a file that has vanished and one that it may not read.
+                let denied: Bool = await runBlocking {
+                    VolumeFiles.firstUnreadable(in: path, depth: .max, width: .max) != nil
+                }
+                throw denied
+                    ? VolumeError(VolumeError.text(of: error), cause: .accessDenied) : error
+            }
         case ("prune", _): try await restic.run(["prune"])
         case ("owner", let backup?):
             let listing: String = try await restic.run([
@@ -121,24 +133,33 @@ package struct VolumeWorker: Sendable {
             }
             .first { KeelsonV1.FileOwner($0).uid ?? 0 != 0 } ?? .null
         case ("fetch", let backup?):
-            try await runBlocking { try VolumeFiles.remove(place.staging) }
-            do {
-                return KeelsonV1.WorkerResult(
+            return try await place.staged {
+                KeelsonV1.WorkerResult(
                     warning: try await restic.restore(backup, into: place.staging, on: "volume")
                 ).json
-            } catch {
-                // What is left is removed at the next attempt.
-                try? await runBlocking { try VolumeFiles.remove(place.staging) }
-                throw error
+            }
+        // These have verbs of their own, so that the worker of an earlier release does not replace the whole volume.
+        case ("fetch-path", let backup?):
+            let placement = PathPlacement(command.path, in: path)
+            return try await place.staged {
+                if !command.replaces { try await runBlocking { try placement.requireAbsence() } }
+                return KeelsonV1.WorkerResult(
+                    warning: try await placement.fetch(
+                        from: backup, with: restic, into: place.staging)
+                ).json
+            }
+        case ("install-path", _):
+            try await runBlocking {
+                // What is left is removed at the next restore.
+                defer { try? VolumeFiles.remove(place.staging) }
+                if command.replaces { try Self.requireNoWrites(to: place) }
+                try PathPlacement(command.path, in: path).move(
+                    from: place.staging, replaces: command.replaces)
             }
         case ("clear", let backup), ("install", let backup):
             if let backup { try await restic.verify(backup) }
             try await runBlocking {
-                if let inspected = HostFiles.text(Self.inspectedFile),
-                    try inspected != "\(place.changes())"
-                {
-                    throw VolumeError("a pod has written to the volume during the restore")
-                }
+                try Self.requireNoWrites(to: place)
                 try command.do == "clear"
                     ? place.clear() : place.install(RestoreJob.directory(in: place.staging))
             }
@@ -147,6 +168,12 @@ package struct VolumeWorker: Sendable {
                 "the worker's image and the keelson command are of different releases")
         }
         return .null
+    }
+
+    private static func requireNoWrites(to place: RestoreInPlace) throws {
+        if let inspected = HostFiles.text(inspectedFile), try inspected != "\(place.changes())" {
+            throw VolumeError("a pod has written to the volume during the restore")
+        }
     }
 
     /// - Parameter isLive: files may vanish meanwhile, so the backup only serves as the parent of another.

@@ -62,13 +62,13 @@ struct BackupRecordTests {
                 // The scheduled snapshot ends without a record.
                 store.service.snapshotting.withLock { _ in }
                 store.service.cluster.withLock {
-                    $0.contents = .init { _, since in
+                    $0.contents = .init { _, since, _ in
                         BackupRecord(claims: [
                             .init(
                                 namespace: "shop", name: "data",
                                 missing: since.map { "none since \($0)" })
                         ])
-                    } askVolumes: {
+                    } askVolumes: { _ in
                     }
                 }
                 try await store.put("/a")

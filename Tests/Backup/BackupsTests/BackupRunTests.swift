@@ -24,4 +24,23 @@ struct BackupRunTests {
             ], files: [.init(name: "model shop/m", isPending: true)])
         #expect(run.next(nowMilliseconds: now) { contents } == step)
     }
+
+    @Test(
+        arguments: [
+            (["shop/saved"], .save), (["shop/saved", "shop/data"], .wait(["claim shop/data"])),
+            (["shop/saved", "shop/failed"], .fail(["claim shop/failed: its node is not ready"])),
+        ] as [(Set<String>, BackupRun.Step)])
+    func `a run for some claims needs the data of each, and waits for no model`(
+        claims: Set<String>, step: BackupRun.Step
+    ) {
+        let run = BackupRun(
+            purpose: .beforeCommit, savesVolumes: true, claims: claims, sinceMilliseconds: 0)
+        let contents = BackupRecord(
+            claims: [
+                .init(namespace: "shop", name: "saved", backup: "1"),
+                .init(namespace: "shop", name: "data", isPending: claims.contains("shop/data")),
+                .init(namespace: "shop", name: "failed", missing: "its node is not ready"),
+            ], files: [.init(name: "model shop/m", isPending: true)])
+        #expect(run.next(nowMilliseconds: 1) { contents } == step)
+    }
 }

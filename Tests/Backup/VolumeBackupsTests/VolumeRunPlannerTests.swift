@@ -15,6 +15,43 @@ import VolumeProtocol
         .with { $0.act(.loseDisk) },
     ]
 
+    @Test(
+        arguments: [
+            (false, nil, [.fetch, .install, .resume, .release]),
+            (
+                true, nil,
+                [.quiesce, .inspect, .save, .inspect, .fetch, .install, .resume, .release]
+            ),
+            (false, "half", []), (true, "half", []),
+        ] as [(Bool, String?, [VolumeRunPlanner.Step])])
+    func `one path is added beside the pods, and replaced after they stop and are backed up`(
+        overwrites: Bool, unfinished: String?, expected: [VolumeRunPlanner.Step]
+    ) {
+        var planner = VolumeRunPlanner(.restore(source: "claim", backup: "0"), id: "run")
+        (planner.isSinglePath, planner.ownsFiles, planner.overwrites) = (true, true, overwrites)
+        var seen = VolumeObservation()
+        // The whole backup would not fit.
+        (seen.content, seen.room, seen.isInUse) = (.files, .insufficient, unfinished == nil)
+        if let unfinished {
+            seen.record = VolumeRun(.restore, id: "earlier")
+            (seen.record!.backup, seen.record!.isExpired) = (unfinished, true)
+        }
+        var steps: [VolumeRunPlanner.Step] = []
+        while let step = planner.next(seen) {
+            if case .record(let run) = step {
+                // A recovery would restore all of the backup that the record names.
+                #expect(run.backup == unfinished)
+                seen.record = run
+            } else {
+                steps.append(step)
+            }
+            if step == .quiesce { seen.isInUse = false }
+            if step == .save { seen.isSaved = true }
+            planner.succeed(step)
+        }
+        #expect(steps == expected)
+    }
+
     /// Tries every order, or stops at the first that shows `wanted`.
     /// - Returns: for each violation, an order that shows it.
     static func explore(_ fault: SimulatedVolume.Fault?, until wanted: String = "") -> [String:

@@ -66,6 +66,25 @@ must says '^one$' inside 'cat at-start'
 must k $undo --yes --as ann
 eventually says '^two$' inside 'cat at-start'
 
+step "a tenant brings back one file"
+one_file() { k restore pvc/data-app-0 -n files --to "$first" --as ann --path "$@"; }
+pod=$(k get pod app-0 -n files -o 'jsonpath={.metadata.uid}')
+must inside 'rm -r private'
+must fails_with 'has no file nope' one_file nope
+must fails_with 'rows exists in the volume' one_file rows
+must one_file 'private/ü b' --dry-run
+must inside 'test ! -e private'
+must says 'has private/ü b from the backup' one_file 'private/ü b'
+must says '^two a 999$' inside 'echo $(cat rows private/*; stat -c %u private/*; find . -name ".keelson-*")'
+must says "^$pod\$" k get pod app-0 -n files -o 'jsonpath={.metadata.uid}'
+must inside 'echo new > other'
+must one_file rows --overwrite-volumes --yes
+undo=$(sed -n 's/^To undo this, run: keelson //p' "$T/said")
+eventually says '^one new$' inside 'echo $(cat at-start other)'
+must k $undo --yes --as ann
+eventually says '^two new$' inside 'echo $(cat at-start other)'
+running files
+
 step "the recorder is killed between the hooks"
 # The restored volume was saved between the hooks, so its state is already "pre".
 must inside 'echo idle > state; touch hold-pre'

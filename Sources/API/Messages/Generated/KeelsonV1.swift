@@ -584,7 +584,7 @@ package enum KeelsonV1 {
     package struct SnapshotRequest: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil, purpose: String? = nil, since: Int64? = nil, dryRun: Bool? = nil, show: String? = nil, recoveryFile: Bool? = nil, savesVolumes: Bool? = nil) {
+        package init(name: String? = nil, keepSeconds: Int64? = nil, prune: PruneRequest? = nil, purpose: String? = nil, since: Int64? = nil, dryRun: Bool? = nil, show: String? = nil, recoveryFile: Bool? = nil, savesVolumes: Bool? = nil, claims: [String]? = nil) {
             json = .emptyObject
             if let name { self.name = name }
             if let keepSeconds { self.keepSeconds = keepSeconds }
@@ -595,6 +595,7 @@ package enum KeelsonV1 {
             if let show { self.show = show }
             if let recoveryFile { self.recoveryFile = recoveryFile }
             if let savesVolumes { self.savesVolumes = savesVolumes }
+            if let claims { self.claims = claims }
         }
         package var name: String? { get { json[stringOrNil: "name"] } set { json[stringOrNil: "name"] = newValue } }
         package var keepSeconds: Int64? { get { json[int64OrNil: "keepSeconds"] } set { json[int64OrNil: "keepSeconds"] = newValue } }
@@ -605,6 +606,7 @@ package enum KeelsonV1 {
         package var show: String? { get { json[stringOrNil: "show"] } set { json[stringOrNil: "show"] = newValue } }
         package var recoveryFile: Bool { get { json[bool: "recoveryFile"] } set { json[bool: "recoveryFile"] = newValue } }
         package var savesVolumes: Bool { get { json[bool: "savesVolumes"] } set { json[bool: "savesVolumes"] = newValue } }
+        package var claims: [String] { get { json[strings: "claims"] } set { json[strings: "claims"] = newValue } }
     }
 
     /// Removes names, and then the backups that retention does not keep.
@@ -1605,7 +1607,7 @@ package enum KeelsonV1 {
     package struct WorkerMessage: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(do: String? = nil, path: String? = nil, password: String? = nil, relay: Relay? = nil, backup: String? = nil, isLive: Bool? = nil, result: JSON? = nil, error: String? = nil, transferred: Int64? = nil, id: Int64? = nil, method: String? = nil, target: String? = nil, status: Int? = nil, length: Int? = nil, ageMilliseconds: Int64? = nil) {
+        package init(do: String? = nil, path: String? = nil, password: String? = nil, relay: Relay? = nil, backup: String? = nil, isLive: Bool? = nil, result: JSON? = nil, error: String? = nil, transferred: Int64? = nil, id: Int64? = nil, method: String? = nil, target: String? = nil, status: Int? = nil, length: Int? = nil, ageMilliseconds: Int64? = nil, cause: String? = nil, replaces: Bool? = nil) {
             json = .emptyObject
             if let `do` { self.do = `do` }
             if let path { self.path = path }
@@ -1622,6 +1624,8 @@ package enum KeelsonV1 {
             if let status { self.status = status }
             if let length { self.length = length }
             if let ageMilliseconds { self.ageMilliseconds = ageMilliseconds }
+            if let cause { self.cause = cause }
+            if let replaces { self.replaces = replaces }
         }
         package var `do`: String { get { json[string: "do"] } set { json[string: "do"] = newValue } }
         package var path: String { get { json[string: "path"] } set { json[string: "path"] = newValue } }
@@ -1638,6 +1642,8 @@ package enum KeelsonV1 {
         package var status: Int? { get { json[intOrNil: "status"] } set { json[intOrNil: "status"] = newValue } }
         package var length: Int? { get { json[intOrNil: "length"] } set { json[intOrNil: "length"] = newValue } }
         package var ageMilliseconds: Int64? { get { json[int64OrNil: "ageMilliseconds"] } set { json[int64OrNil: "ageMilliseconds"] = newValue } }
+        package var cause: String? { get { json[stringOrNil: "cause"] } set { json[stringOrNil: "cause"] = newValue } }
+        package var replaces: Bool { get { json[bool: "replaces"] } set { json[bool: "replaces"] = newValue } }
     }
 
     /// What a worker pod returns for `open` and `backup`.

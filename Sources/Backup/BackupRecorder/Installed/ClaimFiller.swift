@@ -40,6 +40,8 @@ package final class ClaimFiller: VolumeFiller {
 
     package let claims: SavedClaims
     private let settings: Settings
+    /// The one file or directory that is restored; nil for whole volumes.
+    private let path: String?
     private let client: ClusterClient
     private let leases = VolumeLeases()
     private let id: String = VolumeLeases.newID()
@@ -50,8 +52,9 @@ package final class ClaimFiller: VolumeFiller {
     private var created: Set<ObjectName> = []
     private var reserved: Set<ObjectName> = []
 
-    package init(_ claims: SavedClaims, _ settings: Settings) {
+    package init(_ claims: SavedClaims, _ settings: Settings, path: String? = nil) {
         self.claims = claims
+        self.path = path
         self.settings = settings
         client = ClusterClient(quiet: settings.endpoint)
     }
@@ -83,12 +86,18 @@ package final class ClaimFiller: VolumeFiller {
             name: name, id: id,
             planner: VolumeRunPlanner(
                 .restore(source: choice.origin.description, backup: choice.backup.name), id: id),
-            origin: choice.origin, backup: choice.backup,
+            origin: choice.origin, backup: choice.backup, path: path,
             model: claims.pods(of: name).first ?? users.first)
         request.planner.ownsFiles = choice.ownsFiles
         request.planner.isNew = created.contains(name)
-        if claims.overwrites, bound.contains(name) {
-            request.savedAt = began
+        request.planner.isSinglePath = path != nil
+        if let path {
+            record.volume =
+                "volume \(name.namespace ?? "")/\(name.name): \(path) from "
+                + choice.backup.summary(nowSeconds: HostClock.unixSeconds)
+        }
+        if claims.overwrites, bound.contains(name) { request.savedAt = began }
+        if request.savedAt != nil, path == nil {
             record.volume? += choice.backup.remark(
                 onCapacity: live.status.capacity["storage"],
                 usedBytes: try await find(ClaimIdentity(live) ?? choice.origin, atOrBefore: nil)?
@@ -103,6 +112,12 @@ package final class ClaimFiller: VolumeFiller {
             if isWriting, present == nil, !users.isEmpty {
                 try reserve(name)
                 try workloads.pause(usersOf: name.name, isDryRun: false)
+            }
+        } else if path != nil {
+            guard users.isEmpty || live.spec.accessModes != ["ReadWriteOncePod"] else {
+                throw VolumeError(
+                    "no second pod can mount a ReadWriteOncePod claim. To stop its pod for the restore, add --overwrite-volumes"
+                )
             }
         } else if choice.ownsFiles, choice.backup.bytes == 0,
             live.annotation(VolumeKeys.filling) == nil

@@ -15,6 +15,8 @@ final class ClaimRestore {
         var planner: VolumeRunPlanner
         var origin: ClaimIdentity?
         var backup: VolumeBackup?
+        /// The one file or directory that is restored; nil for the whole volume.
+        var path: String?
         /// A pod that has used the claim.
         var model: Pod?
         /// New claims of the same pod. The worker mounts them too, so that their volumes land on one node.
@@ -61,7 +63,8 @@ final class ClaimRestore {
             // Without its stream, a worker removes its download and exits.
             if step == .fetch, settings.isStopped() { worker = nil }
             removeWorker()
-            guard !(error is Blocking.FinalError) else { return false }
+            guard !(error is Blocking.FinalError), (error as? VolumeError)?.cause != .invalidPath
+            else { return false }
             Standard.complain(PlainText.line("Warning: " + label + VolumeError.text(of: error)))
             Standard.pause(.seconds(1))
             return true
@@ -137,6 +140,11 @@ final class ClaimRestore {
         case .clear:
             try open().perform("clear", KeelsonV1.WorkerMessage(backup: request.backup?.name))
         case .fetch: try fetch()
+        case .install where request.path != nil:
+            try start(.restore).perform("install-path", pathArguments)
+            settings.say(
+                label + "has \(request.path ?? "") from "
+                    + (request.backup?.summary(nowSeconds: HostClock.unixSeconds) ?? ""))
         case .install:
             try start(.restore).perform("install")
             isInstalled = true
@@ -228,11 +236,21 @@ final class ClaimRestore {
             _ = try start(.restore).inspect(for: request.backup, changesWithin: nil)
             worker = try open()
         }
-        settings.say(label + "restoring " + (request.backup?.summary ?? ""))
+        settings.say(
+            label + "restoring " + (request.path.map { $0 + " from " } ?? "")
+                + (request.backup?.summary ?? ""))
         worker.onProgress = { [settings, label] in settings.say(label + $0) }
-        if let warning = try KeelsonV1.WorkerResult(worker.perform("fetch", arguments)).warning {
+        let result: JSON =
+            try request.path == nil
+            ? worker.perform("fetch", arguments) : worker.perform("fetch-path", pathArguments)
+        if let warning = KeelsonV1.WorkerResult(result).warning {
             Standard.complain(PlainText.line("Warning: " + label + warning))
         }
+    }
+
+    private var pathArguments: KeelsonV1.WorkerMessage {
+        KeelsonV1.WorkerMessage(
+            path: request.path, backup: request.backup?.name, replaces: request.planner.overwrites)
     }
 
     private func verify() throws {
@@ -267,7 +285,9 @@ final class ClaimRestore {
         WorkerPodSpec(
             role: role, subject: claim, claims: [name] + request.companions, image: settings.image,
             model: (role == .check ? users.first : nil) ?? request.model ?? Pod(JSON.null),
-            node: node, owner: owner)
+            // A file is added while the pods run, so on the node that has the volume attached.
+            node: request.path != nil && !isQuiesced ? users.compactMap(\.nodeName).first : node,
+            owner: owner, keepsOtherFiles: request.path != nil)
     }
 
     private func start(_ role: WorkerPodSpec.Role, on node: String? = nil) throws -> WorkerPod {

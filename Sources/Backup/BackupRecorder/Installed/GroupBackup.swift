@@ -203,7 +203,7 @@ final class GroupBackup {
     private func forEach(_ step: (Item) throws -> Void) {
         for item in items where item.isPending {
             do { try step(item) } catch {
-                if item.hostPath == nil, "\(error)".contains("permission denied"),
+                if item.hostPath == nil, (error as? VolumeError)?.cause == .accessDenied,
                     let path = hostPath(of: item)
                 {
                     // The next round reads it as root.
@@ -323,7 +323,7 @@ final class GroupBackup {
         do {
             try read(item)
             if mayRepeat, item.pass?.hasChanged == true { try read(item) }
-        } catch let error as VolumeError where error.description.contains("no such file") {
+        } catch let error as VolumeError where error.cause == .skippedFiles {
             try read(item, isLive: true)
             try read(item)
         }

@@ -58,10 +58,10 @@ package final class RecorderServer: Sendable {
                 VolumeScheduler.Context(
                     endpoint: endpoint, volumes: volumes, relay: grants, image: $0, log: log))
         }
-        let contents = BackupService.Contents { seconds, since in
-            try await volumes.describe(at: seconds, since: since)
-        } askVolumes: { [scheduler] in
-            try await volumes.askForBackups()
+        let contents = BackupService.Contents { seconds, since, claims in
+            try await volumes.describe(at: seconds, since: since, of: claims)
+        } askVolumes: { [scheduler] claims in
+            try await volumes.askForBackups(of: claims)
             scheduler?.wake()
         }
         recorder.contents.withLock { $0 = contents }

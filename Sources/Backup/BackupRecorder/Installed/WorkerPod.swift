@@ -157,7 +157,10 @@ final class WorkerPod {
             }
             while let frame = try WorkerFrame(taking: &buffer) {
                 if let result = frame.head.result { return result }
-                if let error = frame.head.error { throw VolumeError(error) }
+                if let error = frame.head.error {
+                    throw VolumeError(
+                        error, cause: frame.head.cause.flatMap(VolumeError.Cause.init))
+                }
                 if let bytes = frame.head.transferred, shown.duration(to: .now) > .seconds(10) {
                     shown = .now
                     onProgress("\(VolumeKeys.size(bytes)) transferred")

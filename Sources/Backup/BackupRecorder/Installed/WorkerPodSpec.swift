@@ -36,6 +36,8 @@ struct WorkerPodSpec: Sendable {
     var nodes: CoreV1.NodeSelector?
     /// Where the kubelet has mounted the volume, for a worker in the recorder's namespace.
     var hostPath: String?
+    /// Whether a restore leaves the other files as they are, so that the kubelet must not change their group.
+    var keepsOtherFiles: Bool = false
 
     var namespace: String { hostPath == nil ? subject.namespace : RecorderInstallation.namespace }
 
@@ -107,7 +109,7 @@ struct WorkerPodSpec: Sendable {
         identity.supplementalGroups =
             context.supplementalGroups + [context.fsGroup].compactMap(\.self)
         // For a reader, the kubelet would change the modes of files that are in use.
-        if role == .restore, let group = context.fsGroup ?? owner?.gid {
+        if role == .restore, !keepsOtherFiles, let group = context.fsGroup ?? owner?.gid {
             identity.fsGroup = group
             identity.fsGroupChangePolicy = "OnRootMismatch"
         }

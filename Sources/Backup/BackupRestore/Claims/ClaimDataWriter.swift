@@ -37,19 +37,13 @@ final class ClaimDataWriter: ObjectWriter {
         (self.wanted, self.path, self.objects) = (wanted, path, objects)
         (self.spec, self.connection) = (spec, connection)
         guard !wanted.isEmpty, let recorder = try connection.recorder() else { return }
-        guard path == nil else {
-            throw BackupError(
-                description:
-                    "on a stock Kubernetes, fetch the file with --to-directory, and copy it into the pod with keelson cp"
-            )
-        }
         filler = ClaimFiller(
-            SavedClaims(ObjectList([]), isCopy: false, overwrites: true),
+            SavedClaims(ObjectList([]), isCopy: false, overwrites: overwrites),
             ClaimFiller.Settings(
                 source: .recorder, endpoint: connection.client.endpoint,
                 image: RecorderImage(recorder) ?? RecorderImage(),
                 allowsDataLoss: spec.options.allowsDataLoss, timeout: .seconds(600),
-                isQuiet: spec.isQuiet))
+                isQuiet: spec.isQuiet), path: path)
     }
 
     /// An undo always does.
@@ -131,7 +125,7 @@ final class ClaimDataWriter: ObjectWriter {
         _ live: PersistentVolumeClaim, _ claim: ClaimIdentity, _ goal: DataGoal,
         in filler: ClaimFiller
     ) async throws -> String? {
-        guard overwrites else {
+        guard overwrites || path != nil else {
             throw BackupError(
                 description:
                     "the volume is restored in place: give --overwrite-volumes to replace its data")

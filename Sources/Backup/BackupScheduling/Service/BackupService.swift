@@ -20,14 +20,17 @@ package final class BackupService: Sendable {
 
     /// What a backup holds besides the store: volumes, models and images.
     package struct Contents: Sendable {
-        /// With `since`, only volume backups from then on count.
-        let describe: @Sendable (_ seconds: Int64, _ since: Int64?) async throws -> BackupRecord
-        /// Has every volume backed up, without waiting for that.
-        let askVolumes: @Sendable () async throws -> Void
+        /// With `since`, only volume backups from then on count, for these claims or else for all.
+        let describe:
+            @Sendable (_ seconds: Int64, _ since: Int64?, _ claims: Set<String>?) async throws ->
+                BackupRecord
+        /// Has the volumes of these claims backed up, or else every volume, without waiting for that.
+        let askVolumes: @Sendable (_ claims: Set<String>?) async throws -> Void
 
         package init(
-            describe: @escaping @Sendable (Int64, Int64?) async throws -> BackupRecord,
-            askVolumes: @escaping @Sendable () async throws -> Void
+            describe:
+                @escaping @Sendable (Int64, Int64?, Set<String>?) async throws -> BackupRecord,
+            askVolumes: @escaping @Sendable (Set<String>?) async throws -> Void
         ) {
             (self.describe, self.askVolumes) = (describe, askVolumes)
         }
@@ -167,12 +170,13 @@ package final class BackupService: Sendable {
     }
 
     /// Nil for a store without a cluster. Blocks.
-    func describe(at seconds: Int64, since: Int64?) throws -> BackupRecord? {
-        try ask { try await $0.describe(seconds, since) }
+    func describe(at seconds: Int64, since: Int64?, of claims: Set<String>?) throws -> BackupRecord?
+    {
+        try ask { try await $0.describe(seconds, since, claims) }
     }
 
     /// Blocks.
-    func askVolumes() throws { try ask { try await $0.askVolumes() } }
+    func askVolumes(of claims: Set<String>?) throws { try ask { try await $0.askVolumes(claims) } }
 
     private func ask<Value: Sendable>(_ work: @escaping @Sendable (Contents) async throws -> Value)
         throws -> Value?

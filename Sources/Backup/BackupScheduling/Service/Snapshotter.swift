@@ -138,14 +138,16 @@ final class Snapshotter {
             let (now, current): (Int64, BackupRun) = (BackupService.now, run)
             let step: BackupRun.Step = try current.next(nowMilliseconds: now) {
                 try attempt(current.purpose) {
-                    try service.describe(at: now / 1_000, since: current.sinceMilliseconds)
+                    try service.describe(
+                        at: now / 1_000, since: current.sinceMilliseconds, of: current.claims)
                 }
             }
             switch step {
             case .askVolumes:
                 run.sinceMilliseconds = now
-                try attempt(current.purpose, service.askVolumes)
+                try attempt(current.purpose) { try service.askVolumes(of: current.claims) }
             case .wait(let pending): return (nil, pending)
+            case .fail(let reasons): throw BackupError(description: reasons.joined(separator: "; "))
             case .save:
                 if current.name != nil { try source.catchUp() }
                 let snapshot: SnapshotName = try take(cluster, store)
@@ -167,18 +169,20 @@ final class Snapshotter {
         }
         guard let request else { return try open().list() }
         if let name = request.show { return try open().named(name) }
+        let claims: Set<String>? = request.claims.isEmpty ? nil : Set(request.claims)
         guard !request.dryRun else {
             let record: BackupRecord? = try service.describe(
-                at: BackupService.now / 1_000, since: request.since)
+                at: BackupService.now / 1_000, since: request.since, of: claims)
             return KeelsonV1.SnapshotList(items: [KeelsonV1.Snapshot(record: record)])
         }
         if request.savesVolumes, let since = request.since {
             // While it only waits, it needs neither the lock nor a listing of the location.
-            let run = BackupRun(purpose: .named, savesVolumes: true, sinceMilliseconds: since)
+            let run = BackupRun(
+                purpose: .named, savesVolumes: true, claims: claims, sinceMilliseconds: since)
             let now: Int64 = BackupService.now
             if case .wait(let pending) = try run.next(
                 nowMilliseconds: now,
-                contents: { try service.describe(at: now / 1_000, since: since) })
+                contents: { try service.describe(at: now / 1_000, since: since, of: claims) })
             {
                 return KeelsonV1.SnapshotList(now: since, pending: pending)
             }
@@ -198,7 +202,7 @@ final class Snapshotter {
             }
             var run = BackupRun(
                 purpose: request.purpose.flatMap(BackupRecord.Purpose.init) ?? .named,
-                name: (name, seconds), savesVolumes: request.savesVolumes,
+                name: (name, seconds), savesVolumes: request.savesVolumes, claims: claims,
                 sinceMilliseconds: request.since)
             let (taken, pending): (SnapshotName?, [String]) = try advance(&run, cluster, store)
             guard let snapshot = taken else {
@@ -217,9 +221,10 @@ final class Snapshotter {
         throws
     {
         var contents: BackupRecord? = try service.describe(
-            at: snapshot.milliseconds / 1_000, since: run.sinceMilliseconds)
+            at: snapshot.milliseconds / 1_000, since: run.sinceMilliseconds, of: run.claims)
         contents?.parent = service.cluster.withLock { $0.ancestors.first }
-        contents?.since = run.sinceMilliseconds
+        // The other claims may have backups of an earlier release, which `since` would rule out.
+        contents?.since = run.claims == nil ? run.sinceMilliseconds : nil
         try BackupRecords(store, keys: service.keys).add(
             snapshot, contents, purpose: run.purpose, name: run.name)
     }

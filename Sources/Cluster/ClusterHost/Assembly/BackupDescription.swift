@@ -16,11 +16,13 @@ struct BackupDescription: Sendable {
 
     var contents: BackupService.Contents {
         BackupService.Contents(describe: record) {
-            try await VolumeService(store: store, transport: transport).askForBackups()
+            try await VolumeService(store: store, transport: transport).askForBackups(of: $0)
         }
     }
 
-    @Sendable private func record(at seconds: Int64, since: Int64?) async throws -> BackupRecord {
+    @Sendable private func record(at seconds: Int64, since: Int64?, of claims: Set<String>?)
+        async throws -> BackupRecord
+    {
         let client = ObjectClient(transport, manager: "volume-backup")
         func list(_ path: String) async throws -> [JSON] {
             try await client.call(APIRequest("GET", "/apis/" + path))["items"].arrayValue ?? []
@@ -41,7 +43,7 @@ struct BackupDescription: Sendable {
                 return file
             }
         var record: BackupRecord = try await VolumeService(store: store, transport: transport)
-            .describe(at: seconds, since: since, models: models)
+            .describe(at: seconds, since: since, of: claims, models: models)
         record.sets = try await list("keelson.dev/v1alpha1/manifestsets").map {
             KeelsonV1.RecordedSet(name: ManifestSet($0).name, commit: ManifestSet($0).status.commit)
         }

@@ -27,8 +27,9 @@ package struct PrivilegedFeature: Sendable {
             name: "host-image", power: "`image: host` runs a process of the node",
             safeguard: "Pod Security refuses it"),
         PrivilegedFeature(
-            name: "process-runtime", power: "every container of such a node is a process of it",
-            safeguard: "the node does not start it under Pod Security"),
+            name: "process-runtime",
+            power: "a node with this runtime runs every container as a host process",
+            safeguard: "the node does not start pods of a namespace that enforces Pod Security"),
         PrivilegedFeature(
             name: "host-path", power: "a volume is a directory of the node",
             safeguard:
@@ -70,7 +71,8 @@ package struct PrivilegedFeature: Sendable {
             covers: ["gs", "hf", "http", "https", "oci", "s3"].map(Mechanism.modelScheme)),
         PrivilegedFeature(
             name: "model-uploads", power: "an `upload://` model is read from a server",
-            safeguard: "only what the pod's namespace has sent; a digest opens nothing",
+            safeguard:
+                "a pod gets only what its namespace has uploaded, even if it knows another digest",
             covers: [.modelScheme("upload")]),
         PrivilegedFeature(
             name: "model-registry", power: "the controller asks MLflow in its server's network",
@@ -81,14 +83,14 @@ package struct PrivilegedFeature: Sendable {
         PrivilegedFeature(
             name: "model-cache",
             power: "one cache holds the models and Python environments of all namespaces",
-            safeguard: "[a namespace gets what it has fetched](#the-model-cache)",
+            safeguard: "[a namespace can use only what it has fetched itself](#the-model-cache)",
             covers: [
                 .modelScheme("data"), .volumeSource("csi"), .volumeDriver("ModelVolumeDriver"),
             ]),
         PrivilegedFeature(
             name: "gateway", power: "the gateway connects to replicas as the node",
             safeguard:
-                "[NetworkPolicies hold for its client](../guides/NETWORKING.md#through-the-gateway)",
+                "[NetworkPolicies apply to the gateway's client](../guides/NETWORKING.md#through-the-gateway)",
             covers: [.route("route"), .route("namespace")]),
         PrivilegedFeature(
             name: "rollout-webhook", power: "the gateway calls a rollout's webhook",
@@ -96,7 +98,7 @@ package struct PrivilegedFeature: Sendable {
         PrivilegedFeature(
             name: "ingress", power: "all Ingresses share the nodes' ports 80 and 443",
             safeguard:
-                "the same; [a host has an owner](../guides/INGRESS.md#who-owns-a-host); withheld rules refuse",
+                "the backend must be such a pod too; [a host has an owner](../guides/INGRESS.md#who-owns-a-host); a rule whose restrictions cannot be enforced refuses all requests",
             covers: [.route("ingress")]),
         PrivilegedFeature(
             name: "load-balancer", power: "a LoadBalancer Service takes a port of every node",

@@ -5,7 +5,7 @@ internal import Objects
 package import ResourceModel
 internal import SyncPlanning
 
-/// Takes a named backup before a commit, through the routes of `keelson backup now`.
+/// Takes a named backup before a commit. It is the run of `keelson backup now`, limited to the claims of the set.
 package struct CommitBackup: Sendable {
     /// On a stock Kubernetes it leads to the recorder.
     package typealias Route = @Sendable (APIRequest) async throws -> JSON
@@ -27,15 +27,19 @@ package struct CommitBackup: Sendable {
     ) {
         var warnings: [String] = []
         do {
-            // The record names the volume backups that exist by then.
             let outcomes: [Result<String?, any Error>] = await claims.concurrentMap(width: 4) {
-                try await backUp($0)
+                try await exemption(of: $0)
             }
-            for case (let id, let reason?) in zip(claims, try outcomes.map { try $0.get() }) {
-                warnings.append("\(id) was not backed up before the commit: \(reason)")
+            var saved: [MemberID] = []
+            for (id, outcome) in zip(claims, outcomes) {
+                if let reason = try outcome.get() {
+                    warnings.append("\(id) was not backed up before the commit: \(reason)")
+                } else {
+                    saved.append(id)
+                }
             }
-            guard isForObjects || warnings.count < claims.count else { return (nil, warnings) }
-            return (try await snapshot(), warnings)
+            guard isForObjects || !saved.isEmpty else { return (nil, warnings) }
+            return (try await snapshot(with: saved), warnings)
         } catch let failure as APIFailure
             where failure.code == 404 || ServerRefusal.noBackups.matches(failure)
         {
@@ -50,20 +54,32 @@ package struct CommitBackup: Sendable {
         }
     }
 
-    private func snapshot() async throws -> String {
+    private func snapshot(with claims: [MemberID]) async throws -> String {
         let seconds: Int64 = set.status.currentRevision.flatMap { Timestamp.seconds($0.time) } ?? 0
         let name: String =
             "\(Self.prefix)\(set.name.prefix(24))-\(set.uid.prefix(4))-\(set.status.current)-\(seconds % 100_000)"
+        var request = KeelsonV1.SnapshotRequest(
+            name: name, keepSeconds: Self.keepSeconds, purpose: "beforeCommit")
+        if !claims.isEmpty, try await listBackups().savesVolumes {
+            (request.savesVolumes, request.claims) = (
+                true, claims.map { "\($0.namespace)/\($0.name)" }
+            )
+        } else {
+            for id in claims { try await backUpThroughEarlierRecorder(id) }
+        }
         do {
-            try await post(
-                Self.backups,
-                KeelsonV1.SnapshotRequest(
-                    name: name, keepSeconds: Self.keepSeconds, purpose: "beforeCommit"
-                ).json)
+            // The server takes the next step of the run with each request.
+            var backoff: Duration = .milliseconds(100)
+            while case let step = KeelsonV1.SnapshotList(try await post(Self.backups, request.json)),
+                step.items.isEmpty
+            {
+                request.since = step.now
+                try await Task.sleep(for: backoff)
+                backoff = min(backoff * 1.2, .seconds(5))
+            }
         } catch let failure as APIFailure where failure.code == 424 {
             // An earlier attempt may have ended after its request.
-            let list: JSON? = try? await route(APIRequest("GET", Self.backups))
-            guard KeelsonV1.SnapshotList(list ?? .null).items.contains(where: { $0.name == name })
+            guard (try? await listBackups())?.items.contains(where: { $0.name == name }) == true
             else { throw failure }
         }
         var names: [String] = []
@@ -78,13 +94,17 @@ package struct CommitBackup: Sendable {
         return name
     }
 
-    /// - Returns: why the claim gets no backups.
-    private func backUp(_ id: MemberID) async throws -> String? {
-        let path: String = "\(Self.claims)/\(id.namespace)/\(id.name)"
+    private func listBackups() async throws -> KeelsonV1.SnapshotList {
+        KeelsonV1.SnapshotList(try await route(APIRequest("GET", Self.backups)))
+    }
+
+    private func path(of id: MemberID) -> String { "\(Self.claims)/\(id.namespace)/\(id.name)" }
+
+    /// - Returns: why the claim cannot be backed up; nil if it can.
+    private func exemption(of id: MemberID) async throws -> String? {
         do {
-            let row = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path)))
-            if let reason = row.exemption { return reason }
-            if row.isUnmounted { return "no pod has its volume mounted" }
+            let row = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path(of: id))))
+            return row.exemption ?? (row.isUnmounted ? "no pod has its volume mounted" : nil)
         } catch let failure as APIFailure where failure.code == 424 {
             // Only the list has the claims whose kind of volume cannot be backed up.
             let list = KeelsonV1.ClaimList(
@@ -94,27 +114,24 @@ package struct CommitBackup: Sendable {
             }
             return reason
         }
-        var request: String? = KeelsonV1.ClaimResponse(try await post(path + "/backup", [:]))
-            .request
-        // The polls since the claim last showed a backup under way.
-        var idlePolls: Int = 0
+    }
+
+    /// A recorder of an earlier release saves only the objects, with the volume backups that exist by then.
+    private func backUpThroughEarlierRecorder(_ id: MemberID) async throws {
+        var request: String? = KeelsonV1.ClaimResponse(
+            try await post(path(of: id) + "/backup", [:])
+        ).request
         while true {
             try await Task.sleep(for: .milliseconds(250))
-            let row = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path)))
-            if row.outcome.id == request {
-                guard let error = row.outcome.error else { return nil }
-                throw SyncFailure(.backupFailed, "\(id): \(error)")
+            let row = KeelsonV1.ClaimStatus(try await route(APIRequest("GET", path(of: id))))
+            if row.outcome.id == request, row.outcome.error == nil { return }
+            guard row.outcome.id != request, row.action == "backup" else {
+                let reason: String? = row.outcome.id == request ? row.outcome.error : nil
+                throw SyncFailure(
+                    .backupFailed, "\(id): \(reason ?? "another request has replaced the backup")")
             }
             // A later backup saves the same files.
-            idlePolls += 1
-            if row.action == "backup" { (request, idlePolls) = (row.request, 0) }
-            guard row.isNodeReady != false, idlePolls < 120 else {
-                throw SyncFailure(
-                    .backupFailed,
-                    "\(id): "
-                        + (row.isNodeReady == false
-                            ? "its node is not ready" : "another request has replaced the backup"))
-            }
+            request = row.request
         }
     }
 

@@ -71,8 +71,10 @@ struct BackupOptions: ParsableArguments {
         Scheduler.shared.run(seed: seed, in: shell) { [backupFault] in
             var setup = Setup(seed: seed, isFull: false)
             setup.serversRunPods = false
+            let cluster = Cluster(setup, story)
+            if seed % 5 == 0 { cluster.network.volumeWatchLag = .seconds(10) }
             do {
-                try BackupLife(BackupTeam(Cluster(setup, story), fault: backupFault)).run(
+                try BackupLife(BackupTeam(cluster, fault: backupFault)).run(
                     steps: steps)
             } catch {
                 story.fail("request", "\(error)")

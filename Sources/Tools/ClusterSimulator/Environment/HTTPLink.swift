@@ -40,11 +40,17 @@ final class HTTPLink: VirtualConnection {
         self.response = response
         defer { response.close() }
         var heard: Int64 = scheduler.now
+        let lag: Duration? = network.volumeWatchLag.flatMap {
+            scheduler.current.machine?.role == .agent
+                && request.address.firstRange(of: "/persistentvolumes?") != nil
+                && request.address.firstRange(of: "watch=") != nil ? $0 : nil
+        }
         while !isStopped() {
             guard let part = response.arrived.popFirst() else {
                 let left: Int64 = min(deadline, heard + stall) - scheduler.now
                 guard left > 0 else { throw .timedOut }
                 response.wait(nanoseconds: left)
+                if let lag, !response.arrived.isEmpty { block(for: lag) }
                 continue
             }
             heard = scheduler.now

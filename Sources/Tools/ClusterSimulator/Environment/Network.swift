@@ -24,6 +24,8 @@ final class Network: @unchecked Sendable {
     var onDial: (_ from: Machine, _ to: Machine) -> Void = { _, _ in }
     var bucket: SimulatedBucket?
     var backupFault: BackupFault?
+    /// How late a watch of PersistentVolumes delivers its events to an agent, as after a reconnect.
+    var volumeWatchLag: Duration?
     private var verdicts: [[String]: Bool] = [:]
 
     /// Takes the place of NIO's threads and of libcurl.

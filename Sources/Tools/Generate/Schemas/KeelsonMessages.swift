@@ -88,7 +88,7 @@ extension MessageSchema {
               revision:Int64? time isExact:Bool
             SnapshotRequest: The body of `POST history/backups`, which takes a backup unless it prunes.
               name? keepSeconds:Int64? prune:PruneRequest purpose? since:Int64? dryRun:Bool show?
-              recoveryFile:Bool savesVolumes:Bool
+              recoveryFile:Bool savesVolumes:Bool claims:[String]
             PruneRequest: Removes names, and then the backups that retention does not keep.
               names:[String] dryRun:Bool retention:JSON?
             SnapshotList: The response of `history/backups`, newest first. A POST lists what it took or removed.
@@ -215,7 +215,7 @@ extension MessageSchema {
             WorkerMessage: The head of a frame to or from a worker pod.
               do path password relay:Relay? backup isLive:Bool result:JSON? error?
               transferred:Int64? id:Int64? method? target status:Int? length:Int?
-              ageMilliseconds:Int64?
+              ageMilliseconds:Int64? cause? replaces:Bool
             WorkerResult: What a worker pod returns for `open` and `backup`.
               isDirect:Bool hasData:Bool? isPartial:Bool owner:FileOwner? backup hasChanged:Bool? warning?
               room?
