@@ -25,6 +25,9 @@ NO_TEST_MATCHES: int = 69
 # The tests themselves run make, whose results are not ours.
 RESULTS: str | None = os.environ.pop("KEELSON_RESULTS", None)
 PASSED: str | None = os.environ.pop("KEELSON_PASSED", None)
+if PASSED:
+    # A test may run dozens of scenarios, so each of those is noted too.
+    os.environ["KEELSON_PASSED_SCENARIOS"] = PASSED
 PRINTING = threading.Lock()
 
 

@@ -5,11 +5,13 @@ import functools
 import json
 import random
 import re
+import sys
 
 from package_index import Index
 from predictions import python
 from serving import SCRATCH, attempt, get, k, patch, run, same, until, write
 
+FIRST = int(sys.argv.pop()) if sys.argv[-1].isdigit() else 1
 COLUMNS = ["rooms", "area", "age", "floor", "noise"]
 ROWS = [{name: round(random.Random(f"{name}{number}").gauss(0, 1), 3) for name in COLUMNS} for number in range(12)]
 TRAIN = """import json, sys, joblib, numpy, pandas
@@ -123,4 +125,4 @@ def life(seed):
 
 
 k("create", "secret", "generic", "python-index", "--from-literal=UV_INDEX_URL=" + Index("192.0.2.2").url)
-run([life(seed) for seed in (1, 2, 3)], width=3)
+run([life(seed) for seed in range(FIRST, FIRST + 3)], width=3)

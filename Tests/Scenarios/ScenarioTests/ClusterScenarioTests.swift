@@ -39,7 +39,7 @@ struct ClusterScenarioTests {
     }
 }
 
-@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterScenarioTests {
     @Test(arguments: [
         "API/external-store", "Node/pressure", "Backup/backup-policy", "Backup/volume-failures",

@@ -8,7 +8,7 @@ struct DashboardTests {
     @Test func `the pages work in a browser`() throws { try Scenario.run("Dashboard/run", "pages") }
 }
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullDashboardTests {
     @Test func `history is read and restored from the store and from the backup`() throws {
         try Scenario.run("Dashboard/history")

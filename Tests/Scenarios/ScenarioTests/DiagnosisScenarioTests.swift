@@ -13,12 +13,17 @@ struct DiagnosisScenarioTests {
     }
 }
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullDiagnosisScenarioTests {
-    @Test(arguments: [
-        "Diagnosis/run", "Diagnosis/drain", "Diagnosis/commands", "Diagnosis/alerts",
-        "Shop/outages",
-    ])
+    @Test func `status names the cause of each breakage`() throws {
+        try Scenario.run("Diagnosis/run", "--seed=\(Scenario.seed)")
+    }
+
+    @Test func `each outage of the reference application opens, is undone and ends`() throws {
+        try Scenario.run("Shop/outages", "\(Scenario.seed)")
+    }
+
+    @Test(arguments: ["Diagnosis/drain", "Diagnosis/commands", "Diagnosis/alerts"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
     @Test(

@@ -3,7 +3,7 @@ import TestSupport
 import TestThreads
 import Testing
 
-@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullClusterTests {
     @Test func `running servers and agents renew their certificates`() throws {
         try Scenario.run("Cluster/renewal")
@@ -37,8 +37,7 @@ struct FullClusterTests {
     }
 
     @Test func `whatever breaks on a node is repaired or named`() throws {
-        try Scenario.run(
-            "Network/breakage", ProcessInfo.processInfo.environment["KEELSON_SEED"] ?? "1")
+        try Scenario.run("Network/breakage", "\(Scenario.seed)")
     }
 
     @Test func `churn leaves no descriptors or series behind`() throws {

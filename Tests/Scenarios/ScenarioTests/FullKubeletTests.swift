@@ -14,6 +14,6 @@ struct FullKubeletTests {
     }
 
     @Test func `seeded pods live and end as under a kubelet`() throws {
-        try Scenario.run("Node/kubelet-comparison", "1", "128")
+        try Scenario.runSeeded("Node/kubelet-comparison", batch: 128) { [$0, "128"] }
     }
 }

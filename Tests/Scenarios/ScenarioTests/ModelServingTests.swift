@@ -25,7 +25,7 @@ struct ModelServingTests {
     }
 }
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullModelServingTests {
     @Test func `KServe's kinds, MLflow's registry and cloud sources work with mocks`() throws {
         try Scenario.run("Models/run", "containerd", "migration")
@@ -128,7 +128,7 @@ struct FullModelServingTests {
     }
 
     @Test func `clients of every earlier contract get the library's answers`() throws {
-        try Scenario.run("Models/run", "process", "lives")
+        try Scenario.runSeeded("Models/run", batch: 3) { ["process", "lives", $0] }
     }
 
     @Test func `Python models work alike on containerd and on a stock Kubernetes`() throws {

@@ -19,7 +19,7 @@ struct NodeScenarioTests {
     }
 }
 
-@Suite(.ownThreads, .serialized, .enabled(if: TestHost.isRoot, "the pod network needs root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "the pod network needs root"))
 struct FullNodeScenarioTests {
     @Test(arguments: ["Cluster/lifecycle", "Node/newer-features", "Node/shims"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }

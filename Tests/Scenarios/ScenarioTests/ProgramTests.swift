@@ -2,7 +2,7 @@ import TestSupport
 import TestThreads
 import Testing
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullProgramTests {
     @Test(arguments: ["keelson", "kubernetes"])
     func `Spark, Dagster Pipes and Patroni run unchanged`(cluster: String) throws {

@@ -22,7 +22,7 @@ struct FullAddOnTests {
     @Test func `seeded Services behave as under kube-proxy, and planted differences are found`()
         throws
     {
-        try Scenario.run("Network/proxy-comparison", "1", "200", "long")
+        try Scenario.runSeeded("Network/proxy-comparison", batch: 200) { [$0, "200", "long"] }
     }
 
     @Test func `add-ons replace the built-in parts`() throws { try Scenario.run("Network/add-ons") }

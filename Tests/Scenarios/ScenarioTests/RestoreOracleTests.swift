@@ -11,16 +11,16 @@ struct RestoreOracleTests {
 
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullRestoreOracleTests {
-    @Test func `so are those of 300 seeds`() throws {
-        try Scenario.run("Backup/oracle", "history", "300")
+    @Test func `so are those of new seeds`() throws {
+        try Scenario.runSeeded("Backup/oracle", batch: 30) { ["history", "30", $0] }
     }
 
-    @Test func `volumes survive 200 seeds of accidents and disturbed restores`() throws {
-        try Scenario.run("Backup/volume-oracle", "keelson", "200")
+    @Test func `volumes survive seeded accidents and disturbed restores`() throws {
+        try Scenario.runSeeded("Backup/volume-oracle", batch: 20) { ["keelson", "20", $0] }
     }
 
-    @Test(arguments: Array(stride(from: 1, to: 300, by: 10)))
-    func `ten teams lose no committed row that is not reported`(first: Int) throws {
-        try Scenario.run("Backup/team-life", first % 50 == 1 ? "three" : "one", "\(first)", "10")
+    @Test(arguments: ["one", "three"])
+    func `teams lose no committed row that is not reported`(servers: String) throws {
+        try Scenario.runSeeded("Backup/team-life", batch: 10) { [servers, $0, "10"] }
     }
 }

@@ -5,23 +5,58 @@ import Testing
 /// Runs a script of Tests/Scenarios. It has network, mount and PID namespaces of its own, with no
 /// route out, so nothing of the machine changes and no process outlives it.
 enum Scenario {
+    private static let environment = ProcessInfo.processInfo.environment
+
+    /// `make test-full` chooses a new one for each run.
+    static let seed = environment["KEELSON_SEED"].flatMap { Int($0) } ?? 1
+
     static func run(_ name: String, _ arguments: String...) throws {
-        let slot = try takeSlot()
-        defer {
-            flock(slot, LOCK_UN)
-            close(slot)
+        try unlessPassed(name, arguments) { try launch(name, arguments) }
+    }
+
+    /// Runs a seeded script on one batch of seeds after another, until `SEED_SECONDS` are used.
+    /// - Parameter arguments: gives the script's arguments for the first seed of a batch.
+    static func runSeeded(_ name: String, batch: Int, arguments: (String) -> [String]) throws {
+        let budget = Duration.seconds(environment["SEED_SECONDS"].flatMap { Int($0) } ?? 120)
+        try unlessPassed(name, arguments("seeded")) {
+            let start = ContinuousClock.now
+            for first in stride(from: seed, to: .max, by: batch) {
+                guard try launch(name, arguments("\(first)")) else { return false }
+                if start.duration(to: .now) >= budget { break }
+            }
+            return true
         }
+    }
+
+    /// `make test-full` names a directory with a file for each scenario that has passed on this binary.
+    private static func unlessPassed(
+        _ name: String, _ arguments: [String], _ body: () throws -> Bool
+    )
+        throws
+    {
+        let words = ([name] + arguments).joined(separator: " ").suffix(200)
+        let note = environment["KEELSON_PASSED_SCENARIOS"].map {
+            $0 + "/" + words.replacing("/", with: "-")
+        }
+        if let note, FileManager.default.fileExists(atPath: note) {
+            return print("scenario \(name) \(arguments) passed in an earlier run")
+        }
+        let slot = try ScenarioSlot()
+        defer { slot.release() }
+        if try body(), let note { try Data().write(to: URL(fileURLWithPath: note)) }
+    }
+
+    /// - Returns: whether it has passed.
+    private static func launch(_ name: String, _ arguments: [String]) throws -> Bool {
         let log = NSTemporaryDirectory() + "keelson-scenario-" + UUID().uuidString
         _ = FileManager.default.createFile(atPath: log, contents: nil)
         defer { try? FileManager.default.removeItem(atPath: log) }
         let output = try FileHandle(forWritingTo: URL(fileURLWithPath: log))
+        let words =
+            [BuiltPrograms.root + "/Tests/Scenarios/\(name).sh", BuiltPrograms.keelson] + arguments
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/bin/bash")
-        process.arguments =
-            [
-                BuiltPrograms.root + "/Tests/Scenarios/\(name).sh",
-                BuiltPrograms.keelson,
-            ] + arguments
+        process.arguments = words
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = output
         process.standardError = output
@@ -29,22 +64,9 @@ enum Scenario {
         try process.run()
         process.waitUntilExit()
         print("scenario \(name) \(arguments) took \((.now - start).components.seconds) s")
-        let text = try String(contentsOfFile: log, encoding: .utf8)
-        #expect(process.terminationStatus == 0 && text.contains("scenario passed"), "\(text)")
-    }
-
-    /// Waits until fewer than three scenarios for each processor run, in all test processes together.
-    /// With more, a joined cluster gets so little of the processor that its own timeouts expire.
-    private static func takeSlot() throws -> Int32 {
-        while true {
-            for number in 0..<3 * ProcessInfo.processInfo.activeProcessorCount {
-                let path = BuiltPrograms.besideTests("scenario-\(number).lock")
-                let slot = open(path, O_CREAT | O_RDONLY | O_CLOEXEC, 0o644)
-                try #require(slot >= 0, "cannot open \(path)")
-                if flock(slot, LOCK_EX | LOCK_NB) == 0 { return slot }
-                close(slot)
-            }
-            Thread.sleep(forTimeInterval: 0.2)
-        }
+        let text = String(decoding: try Data(contentsOf: URL(fileURLWithPath: log)), as: UTF8.self)
+        let hasPassed = process.terminationStatus == 0 && text.contains("scenario passed")
+        #expect(hasPassed, "repeat with: bash \(words.joined(separator: " "))\n\(text)")
+        return hasPassed
     }
 }

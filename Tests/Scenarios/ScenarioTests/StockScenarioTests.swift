@@ -22,7 +22,7 @@ struct StockScenarioTests {
 }
 
 @Suite(
-    .ownThreads, .serialized,
+    .ownThreads,
     .enabled(
         if: TestHost.isRoot && hasKubernetes, "needs root, and kube-apiserver from `make tools`"))
 struct FullStockScenarioTests {
@@ -39,11 +39,9 @@ struct FullStockScenarioTests {
     }
 
     @Test func `volumes are restored although the recorder and its workers are killed`() throws {
-        try Scenario.run("Backup/oracle", "installed", "8")
-        try Scenario.run("Backup/volume-oracle", "stock", "40")
-        for first in ["1", "11", "21"] {
-            try Scenario.run("Backup/team-life", "stock", first, "10")
-        }
+        try Scenario.runSeeded("Backup/oracle", batch: 8) { ["installed", "8", $0] }
+        try Scenario.runSeeded("Backup/volume-oracle", batch: 10) { ["stock", "10", $0] }
+        try Scenario.runSeeded("Backup/team-life", batch: 10) { ["stock", $0, "10"] }
     }
 
     @Test func `a recorder takes named backups`() throws {
@@ -52,7 +50,7 @@ struct FullStockScenarioTests {
 
     @Test func `seeded mistakes are restored from a recording and from a snapshot of etcd`() throws
     {
-        try Scenario.run("Backup/oracle", "recording,snapshot", "50")
+        try Scenario.runSeeded("Backup/oracle", batch: 15) { ["recording,snapshot", "15", $0] }
     }
 
     @Test func `three members move from etcd and back under kube-apiserver`() throws {
@@ -60,7 +58,7 @@ struct FullStockScenarioTests {
     }
 
     @Test func `seeded histories of etcd move by hand, with steps out of order`() throws {
-        for first in ["1", "26", "51", "76"] { try Scenario.run("Store/histories", first, "25") }
+        try Scenario.runSeeded("Store/histories", batch: 10) { [$0, "10"] }
     }
 
     @Test(arguments: ["Store/cut-over", "Store/static-pod"])

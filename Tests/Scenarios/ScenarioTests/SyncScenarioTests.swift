@@ -19,9 +19,11 @@ struct SyncScenarioTests {
     func `a repository of Flux is followed`() throws { try Scenario.run("Sync/run", "flux") }
 }
 
-@Suite(.serialized, .ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
 struct FullSyncScenarioTests {
-    @Test func `300 seeds pass`() throws { try Scenario.run("Sync/run", "oracle") }
+    @Test func `seeded commits give the objects that kubectl apply gives`() throws {
+        try Scenario.runSeeded("Sync/run", batch: 60) { ["oracle", "--first=\($0)", "--seeds=60"] }
+    }
 
     @Test func `a commit waits for its backup, and goes back with its data`() throws {
         try Scenario.run("Sync/data")
@@ -41,7 +43,9 @@ struct FullSyncScenarioTests {
 
     @Test(.enabled(if: areInstalled("kubernetes"), "Kubernetes is not installed"))
     func `sets work on a stock Kubernetes`() throws {
-        try Scenario.run("Sync/run", "oracle", "--stock", "--seeds=30", "--width=10")
+        try Scenario.runSeeded("Sync/run", batch: 20) {
+            ["oracle", "--stock", "--first=\($0)", "--seeds=20", "--width=10"]
+        }
         try Scenario.run("Sync/run", "sets", "--stock")
     }
 

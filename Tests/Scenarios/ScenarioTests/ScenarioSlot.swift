@@ -1,0 +1,60 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// The right to run one scenario. Lock files share the slots between all test processes.
+/// With too many scenarios at once, a joined cluster gets so little CPU that its own timeouts expire.
+struct ScenarioSlot {
+    private static let processors = ProcessInfo.processInfo.activeProcessorCount
+
+    private let descriptor: Int32
+
+    /// Waits for a slot. There are three for each processor. The scenarios of the suites named Full... differ
+    /// much in their load, so they get four, but all beyond the first only while a processor has idle time.
+    init() throws {
+        let isHeavy = Test.current?.id.nameComponents.first?.hasPrefix("Full") == true
+        // One scenario is admitted at a time, so that the next measurement includes it.
+        let queue = try Self.open("scenario-queue.lock")
+        defer { Self.release(queue) }
+        flock(queue, LOCK_EX)
+        while true {
+            let isBusy = try isHeavy && Self.idleProcessors(during: 3) < 0.25
+            let slots = try (0..<4 * Self.processors).map { try Self.open("scenario-\($0).lock") }
+            let free = slots.filter { flock($0, LOCK_EX | LOCK_NB) == 0 }
+            let limit = Self.processors * (isBusy ? 1 : isHeavy ? 4 : 3)
+            let taken = slots.count - free.count < limit ? free.first : nil
+            for slot in slots where slot != taken { Self.release(slot) }
+            if let taken {
+                descriptor = taken
+                return
+            }
+            Thread.sleep(forTimeInterval: 0.2)
+        }
+    }
+
+    func release() { Self.release(descriptor) }
+
+    /// Closing is not enough, because a child process that is just starting may have a copy of the descriptor.
+    private static func release(_ descriptor: Int32) {
+        flock(descriptor, LOCK_UN)
+        close(descriptor)
+    }
+
+    private static func open(_ name: String) throws -> Int32 {
+        let path = BuiltPrograms.besideTests(name)
+        let descriptor = Glibc.open(path, O_CREAT | O_RDONLY | O_CLOEXEC, 0o644)
+        try #require(descriptor >= 0, "cannot open \(path)")
+        return descriptor
+    }
+
+    private static func idleProcessors(during seconds: Double) throws -> Double {
+        // The second figure of this file is the idle time of all processors together.
+        func idleSeconds() throws -> Double {
+            let text = try String(contentsOfFile: "/proc/uptime", encoding: .utf8)
+            return try #require(Double(text.split(whereSeparator: \.isWhitespace)[1]))
+        }
+        let before = try idleSeconds()
+        Thread.sleep(forTimeInterval: seconds)
+        return try (idleSeconds() - before) / seconds
+    }
+}
