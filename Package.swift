@@ -64,7 +64,7 @@ let fuzzed: [String] =
     Context.environment["KEELSON_FUZZ"] == nil
     ? [] : ["EtcdAPI", "Gateway", "GatewayModel", "Manifests", "NameService", "ObjectCoding", "fuzz"]
 
-/// The module whose lines `make conformance-coverage` counts.
+/// The module whose lines `make conformance-controllers COVERAGE=yes` counts.
 let covered: String? = Context.environment["KEELSON_COVERED"]
 
 /// The development build, which `make run`, `make test` and `make check` share.

@@ -53,15 +53,9 @@ benchmark-instructions: $(if $(KEELSON),,keelson) ## Counts the instructions of 
 benchmark-status: $(if $(KEELSON),,keelson) ## Times keelson status beside get pods -A (FLAGS=--pods=10000)
 	$(API_BENCHMARK)/status.py '$(PROGRAM)' $(FLAGS)
 
-benchmark-problems: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Measures the cost of keeping Problems, beside a release without them (FLAGS=--pods=10000)
-	$(API_BENCHMARK)/problems.py '$(PROGRAM)' '$(abspath $(PREVIOUS))' $(FLAGS)
-
 benchmark-memory: tools $(if $(KEELSON),,keelson) ## Measures memory through a restart, beside kube-controller-manager (FLAGS=)
 	@$(call install,nghttp2-client)
 	$(API_BENCHMARK)/memory.py '$(PROGRAM)' $(FLAGS)
-
-benchmark-placement: tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Measures placing pods among 1,000 nodes beside the last release (PREVIOUS=)
-	$(API_BENCHMARK)/placement.py '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
 OBJECTS ?= 1000 10000
 benchmark-operator: $(if $(KEELSON),,keelson) ## Measures the example operator beside one written with kopf (OBJECTS=counts)
@@ -82,10 +76,6 @@ benchmark-scale: tools $(if $(KEELSON),,keelson) $(NEWER_ETCD) ## Simulates agen
 benchmark-idle: test-deps $(if $(KEELSON),,keelson) ## Measures an idle server's writes and CPU beside the last release's; as root (PREVIOUS=)
 	@$(MAKE) --no-print-directory '$(PREVIOUS)'
 	bash $(BENCHMARKS)/Scale/idle.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
-
-benchmark-archive: test-deps $(if $(KEELSON),,keelson) ## Measures `keelson get` from the archive beside the .deb's; as root
-	@$(call install,$(DIST_PACKAGES))
-	bash $(BENCHMARKS)/Scale/startup.sh '$(PROGRAM)'
 
 SERVICES ?= 100 10000
 benchmark-services: test-deps $(if $(KEELSON),,keelson) ## Measures one change of endpoints among many Services; as root (SERVICES=counts)
@@ -144,13 +134,5 @@ DASHBOARD := bash Tests/Scenarios/Dashboard/run.sh '$(PROGRAM)'
 benchmark-dashboard: tools $(if $(KEELSON),,keelson) ## Measures the dashboard's table of pods, and its memory; as root (FLAGS=--pods=10000)
 	$(DASHBOARD) $(BENCHMARKS)/Dashboard/pod_table $(FLAGS)
 
-benchmark-build: deps ## Measures the first `make keelson` of HEAD beside the last release's (FLAGS=--modules)
-	rm -rf .build/first
-	for commit in cbfe913c HEAD; do mkdir -p .build/first/$$commit && git archive $$commit | tar -x -C .build/first/$$commit; done
-	/usr/bin/python3 $(BENCHMARKS)/Build/first_build.py $(FLAGS) .build/first/cbfe913c .build/first/HEAD
-
-benchmark-sync: tools $(if $(KEELSON),,keelson) ## Compares a ManifestSet with kubectl apply --server-side; as root (FLAGS=--rounds=3)
-	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' $(BENCHMARKS)/Sync/compare $(FLAGS)
-
-benchmark-charts: tools $(if $(KEELSON),,keelson) ## Compares a chart's first sync with helm install; as root (CHARTS=directories)
-	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' $(BENCHMARKS)/Sync/charts $(abspath $(CHARTS)) $(FLAGS)
+benchmark-sync: tools $(if $(KEELSON),,keelson) ## Compares a ManifestSet with kubectl apply --server-side, or with helm install; as root (CHARTS=directories FLAGS=--rounds=3)
+	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' $(BENCHMARKS)/Sync/$(if $(CHARTS),charts $(abspath $(CHARTS)),compare) $(FLAGS)

@@ -10,7 +10,7 @@ RATE ?=
 CONSENSUS ?= raft
 SIMULATE = $(TESTED)/simulate
 
-canary mutants cluster-mutants test-planted test-containment: PLANTED := yes
+mutants cluster-mutants test-planted test-containment: PLANTED := yes
 
 simulate: unit-deps ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
 	@$(call build_only,simulate)
@@ -23,10 +23,6 @@ simulate: unit-deps ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED
 compare-consensus: unit-deps ## Measures Raft, Multi-Paxos and leaderless Paxos in the simulator
 	@$(call build_only,simulate)
 	@$(SIMULATE) compare
-
-canary: unit-deps ## Checks that the checkers catch a build that forgets a write
-	@$(call build_only,simulate)
-	$(SIMULATE) canary
 
 determinism: unit-deps ## Runs each seed twice and compares (SEEDS=count)
 	@$(call build_only,simulate)
@@ -41,9 +37,9 @@ CLUSTER_SIMULATOR := .build/release/ClusterSimulator
 SWIFT_RESOURCES = $(shell $(SWIFT) -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
 BUILD_CLUSTER_SIMULATOR = KEELSON_SWIFT_RESOURCES='$(SWIFT_RESOURCES)' KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE) --product ClusterSimulator
 
-simulate-cluster: unit-deps ## Runs servers and agents under faults (SEEDS=count FIRST_SEED=n or SEED=n; FLAGS=)
+simulate-cluster: unit-deps ## Runs servers and agents under faults (SEEDS=count FIRST_SEED=n or SEED=n, or CENSUS=agents; FLAGS=)
 	@$(BUILD_CLUSTER_SIMULATOR)
-	@$(CLUSTER_SIMULATOR) $(if $(SEED),--seed $(SEED) --shrink,--seed $(FIRST_SEED) --seeds $(SEEDS)) $(FLAGS)
+	@$(CLUSTER_SIMULATOR) $(if $(CENSUS),--census $(CENSUS),$(if $(SEED),--seed $(SEED) --shrink,--seed $(FIRST_SEED) --seeds $(SEEDS))) $(FLAGS)
 
 cluster-mutants: unit-deps ## Searches generated seeds for each planted bug (ONLY=name)
 	@$(call build_only,ClusterSimulator)
@@ -52,8 +48,9 @@ cluster-mutants: unit-deps ## Searches generated seeds for each planted bug (ONL
 
 # The test modules with tests that need a planted bug.
 PLANTED_MODULES ?= $(sort $(shell grep -rl 'if SIMULATION' Tests | cut -d/ -f3))
-test-planted: canary ## Checks that the unit tests and both simulators notice planted bugs
-	@$(call build_only,$(PLANTED_MODULES) ClusterSimulator)
+test-planted: unit-deps ## Checks that the unit tests and both simulators notice planted bugs
+	@$(call build_only,$(PLANTED_MODULES) simulate ClusterSimulator)
+	$(SIMULATE) canary
 	$(TEST)
 	$(TESTED)/ClusterSimulator --seeds 10 --expose forgetsRevocation
 
@@ -71,6 +68,7 @@ cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the dev
 	$(TESTED)/ClusterSimulator --backups --seeds 4
 	$(TESTED)/ClusterSimulator --backups --seed 21
 	$(TESTED)/ClusterSimulator --backups --seed 124
+	$(TESTED)/ClusterSimulator --backups --seed 40
 	$(TESTED)/ClusterSimulator --seed 811296 --steps rotate:s1:2601,crash:s1:20587,rollOut:a1:106,wait:s1:110000
 	$(TESTED)/ClusterSimulator --seed 700807 --steps snapshot:s1:7342,deleteNode:a2:2,snapshot:s1:2637,rollOut:a2:118,add:a2:215,killContainers:a2:17,revert:s1:71,rotate:s1:291,wait:s1:25000,finishRotation:s1:7737,cut:a2:298,revert:s1:14
 
@@ -82,11 +80,6 @@ test-seeds: unit-deps ## Runs both simulators on new seeds, for a time (SEED_SEC
 	@for mode in '' --sets --backups; do \
 	    .ci/for-a-time $(SEED_SECONDS) $(FRESH_SEED) 2 $(TESTED)/ClusterSimulator $$mode --seed || exit; \
 	done
-
-AGENTS ?= 100 300 1000
-cluster-census: unit-deps ## Counts handshakes, requests and bytes after a server's restart (AGENTS=counts)
-	@$(BUILD_CLUSTER_SIMULATOR)
-	@for count in $(AGENTS); do $(CLUSTER_SIMULATOR) --census $$count || exit; done
 
 TARGETS ?= yaml protobuf http1 dns
 FUZZ_SECONDS ?= 600

@@ -38,8 +38,8 @@ DRILLS ?= 100
 ONLY ?=
 FILTER ?=
 
-# What has passed on this commit is noted here, so that a run goes on where the last one stopped.
-PASSED = .build/passed/$(shell { git rev-parse HEAD; git diff HEAD; echo '$(FILTER)$(SHIPPED)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
+# What has passed on this source of the product is noted here, so that a run goes on after a test was repaired.
+PASSED = .build/passed/$(shell { git rev-parse HEAD:Sources HEAD:Package.swift; git diff HEAD Sources Package.swift; echo '$(FILTER)$(SHIPPED)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
 # resume BINARY,PARTS,VARIABLES: builds that target unless KEELSON names a binary, and runs the parts that have not passed yet.
 define resume
 	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)/$@
@@ -111,7 +111,7 @@ test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is
 
 test-heavy: tools application-tools model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
-	$(TEST) --each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' --processes $$(nproc) --no-parallel
+	$(TEST) --each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' --processes $$((5 * $$(nproc)))
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 	@$(call build_only,BackupEndToEndTests)
@@ -208,9 +208,6 @@ conformance-release: tools $(if $(KEELSON),,keelson) ## Checks the kinds against
 	@$(call build_only,BackupsTests)
 	KUBERNETES_FIXTURES='$(abspath $(FIXTURES))' $(TEST) --filter StorageVersionTests
 
-conformance-controllers: tools $(if $(KEELSON),,keelson) ## Compares with Kubernetes' controllers and scheduler (SEED=1 SEQUENCES=100)
-	$(CONFORMANCE)/controllers.py '$(PROGRAM)' $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))
-
-conformance-coverage: tools ## The same, and reports which lines of the workload planners it reaches (SEED=1 SEQUENCES=100)
-	@export KEELSON_COVERED=Planning; $(call build_only,keelson)
-	$(CONFORMANCE)/controllers.py $(TESTED)/keelson --coverage $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))
+conformance-controllers: tools $(if $(KEELSON)$(COVERAGE),,keelson) ## Compares with Kubernetes' controllers and scheduler (SEED=1 SEQUENCES=100 COVERAGE=yes)
+	@$(if $(COVERAGE),export KEELSON_COVERED=Planning; $(call build_only,keelson))
+	$(CONFORMANCE)/controllers.py $(if $(COVERAGE),$(TESTED)/keelson --coverage,'$(PROGRAM)') $(if $(SEED),--seed $(SEED)) $(if $(SEQUENCES),--sequences $(SEQUENCES))
