@@ -2,7 +2,7 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$HERE/stock-volume-helpers.sh"
 stock_with_disks
-must run_python postgres_image "$T/postgres.tar"
+must run_python "$SCENARIOS/Shop/postgres_image" "$T/postgres.tar"
 must k image import --data-dir "$DATA" "$T/postgres.tar"
 restricted shop
 # Only the image names the user.

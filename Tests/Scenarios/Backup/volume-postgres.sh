@@ -1,13 +1,11 @@
-# PostgreSQL under writes is rehearsed, and outlives the deletion of its namespace, the loss of its node, and the loss of every disk.
+# The reference application, with its database under writes, is rehearsed, and outlives the deletion of its namespace, the loss of its node, and the loss of every disk.
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$HERE/volume-helpers.sh"
+. "$SCENARIOS/Shop/shop.sh"
 use_machines
 seaweedfs
 openssl rand -base64 32 > /run/key
-# The checkout may be in a directory that only root can enter.
-mkdir /run/postgresql /run/data
-mount --bind "$ROOT/.build/tools/postgresql" /run/postgresql
-BIN=/run/postgresql/bin
+BIN=$ROOT/.build/tools/postgresql/bin
 export ETCD_ELECTION_TIMEOUT=3000
 plug s1 0 1; plug s2 0 2; plug s3 0 3; plug a1 1 1
 others() {
@@ -20,41 +18,17 @@ with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd \
 others
 cp "$KUBECONFIG" /run/kubeconfig
 
-must k create namespace shop
-must k apply -n shop -f - <<END
-{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: app}, ports: [{port: 5432}]}}
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: app}
-spec:
-  selector: {matchLabels: {app: app}}
-  template:
-    metadata: {labels: {app: app}}
-    spec:
-      terminationGracePeriodSeconds: 2
-      securityContext: {runAsUser: 65534, runAsGroup: 65534}
-      affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100,
-        preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a1]}]}}]}}
-      containers:
-      - name: c
-        image: host
-        env: [{name: PGDATA, value: /run/data/pg}]
-        command:
-        - sh
-        - -ec
-        - |
-          [ -d \$PGDATA ] || { $BIN/initdb -U postgres --data-checksums; echo 'host all all all trust' >> \$PGDATA/pg_hba.conf; }
-          # A container would have a PID namespace, in which the old process ID means nothing.
-          rm -f \$PGDATA/postmaster.pid
-          exec $BIN/postgres -h '*' -k '' -c dynamic_shared_memory_type=mmap -c max_wal_size=64MB
-        volumeMounts: [{name: data, mountPath: /run/data}]
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
-END
+SHOP_ADDRESS=10.9.0.1
+for name in s1 s2 s3; do must k cordon $name; done
+open_shop "$T"/{a1,s1,s2,s3}
+for name in s1 s2 s3; do must k uncordon $name; done
+upload 8
+node_of() { k get pod db-0 -n "$1" -o 'jsonpath={.spec.nodeName}'; }
+back_up() { must k volume backup uploads -n shop; must says frozen k volume backup data-db-0 -n shop; }
 service=$(k get service db -n shop -o 'jsonpath={.spec.clusterIP}')
-client() { on "${MACHINE:-s1}" env PGHOST="$service" PGUSER=postgres PGCONNECT_TIMEOUT=5 "$BIN/$1" "${@:2}"; }
+client() { on "${MACHINE:-s1}" env PGHOST="$service" PGUSER=postgres PGPASSWORD=first PGCONNECT_TIMEOUT=5 "$BIN/$1" "${@:2}"; }
 sql() { client psql -qAtX -v ON_ERROR_STOP=1 -c "$1"; }
-creates sql 'create table orders (id int primary key); create extension amcheck'
+creates sql 'create extension amcheck'
 must client pgbench -qi
 must says '^a1$' node_of shop
 
@@ -76,17 +50,21 @@ has_rows() {
         and (select sum(bbalance) from pgbench_branches) = (select sum(delta) from pgbench_history)'
     must client pg_amcheck --heapallindexed --parent-check postgres
     must says '^0$' sql 'select sum(checksum_failures) from pg_stat_database'
+    # A rehearsal's Ingress is not reached from here.
+    [ -n "${MACHINE:-}" ] || { eventually shop /uploads; shop_has /uploads "$T/uploads"; }
 }
 
 step "a rehearsal on a fifth machine"
 write
 last=$(committed)
-must k volume backup data-app-0 -n shop
+# Unlike the backup of a volume, this also waits for the images.
+must k backup now first
 must k create configmap saved
 eventually with_s3 k snapshot apply s3://bucket/prod configmaps/saved --dry-run --encryption-key-file /run/key
-state() { k get pods,pvc,pv -A -o 'jsonpath={..uid} {..restartCount}'; k volume list data-app-0 -n shop | cut -d' ' -f1; }
+state() { k get pods,pvc,pv -A -o 'jsonpath={..uid} {..restartCount}'; k volume list data-db-0 -n shop | cut -d' ' -f1; }
 state > "$T/state"
 plug r1 2 1
+diagnose() { is_down r1 || KUBECONFIG=$T/r1/kubeconfig k status; }
 must nft -f - <<< 'table ip watch { chain c { type filter hook forward priority 0; ip saddr 10.9.2.1 counter; }; }'
 with_s3 start r1 server --api-listen 10.9.2.1:6443 --runtime containerd --restore-from s3://bucket/prod --rehearsal --encryption-key-file /run/key
 MACHINE=r1 has_rows "$last"
@@ -99,7 +77,7 @@ must with_s3 k snapshot verify s3://bucket/prod --encryption-key-file /run/key
 must test "$(committed)" -gt "$last"
 
 step "the namespace is deleted"
-must says frozen k volume backup data-app-0 -n shop
+back_up
 cat "$T/heard"
 before=$(date -u +%FT%T.%3NZ)
 must k delete namespace shop
@@ -111,14 +89,14 @@ has_rows "$last"
 step "its node is lost"
 write
 last=$(committed)
-must k volume backup data-app-0 -n shop
+back_up
 wipe() {
     stop "$1" -KILL
     eventually on "$1" "$KEELSON" down --purge --data-dir "$T/$1"
     must rm -rf "${T:?}/$1"
 }
 wipe a1
-must k volume move data-app-0 -n shop --to s2
+for claim in uploads data-db-0; do must k volume move $claim -n shop --to s2; done
 cat "$T/said"
 has_rows "$last"
 must says '^s2$' node_of shop
@@ -127,7 +105,7 @@ must k node remove a1
 step "every disk is lost"
 write
 last=$(committed)
-must k volume backup data-app-0 -n shop
+back_up
 must k create configmap last
 eventually with_s3 k snapshot apply s3://bucket/prod configmaps/last --dry-run --encryption-key-file /run/key
 for name in s1 s2 s3; do wipe $name; done
@@ -136,8 +114,8 @@ with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd \
     --restore-from s3://bucket/prod --encryption-key-file /run/key
 others
 has_rows "$last"
-must says 'loses the volume of claim shop/data-app-0; last backup .*keelson volume move data-app-0 -n shop' k node remove s2
-eventually says 'its volume is on node s2, which does not exist.*keelson volume move data-app-0 -n shop' k status
-must k volume move data-app-0 -n shop
+must says 'loses the volume of claim shop/data-db-0; last backup .*keelson volume move data-db-0 -n shop' k node remove s2
+eventually says 'its volume is on node s2, which does not exist.*keelson volume move data-db-0 -n shop' k status
+for claim in uploads data-db-0; do must k volume move $claim -n shop --to s3; done
 has_rows "$last"
 passed

@@ -1,12 +1,10 @@
 # bash outages.sh KEELSON [SEED [PATTERN]]: breaks copies of the reference application on three servers, and kills the leader meanwhile (outages.py).
 . "$(dirname "$0")/../Harness/harness.sh"
+. "$HERE/shop.sh"
 cluster s1 s2 s3
 must k cordon s1
 must k cordon s2
-mkdir "$T/shop-images"
-must /usr/bin/python3 -B "$HERE/shop_images.py" "$T/shop-images"
-for image in "$T"/shop-images/*.tar; do eventually k image import --data-dir "$T/s3" "$image"; done
-rm -r "$T/shop-images"
+import_shop "$T/s3"
 receive_problems
 diagnose() { messages; }
 # The commands go on when the first server is gone.

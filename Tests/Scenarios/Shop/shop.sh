@@ -3,18 +3,20 @@ SHOP=$SCENARIOS/Shop
 # shop PATH [CURL-FLAG...]: a request through the Ingress at $SHOP_ADDRESS.
 shop() { $CURL --max-time 300 --header 'Host: shop.test' "${@:2}" "http://$SHOP_ADDRESS$1"; }
 
-# import_shop: imports the images into the node of $DATA.
+# import_shop [DATA-DIRECTORY...]: imports the images into these nodes, or else into that of $DATA.
 import_shop() {
-    local image
+    local image node
     mkdir "$T/shop-images"
     must /usr/bin/python3 -B "$SHOP/shop_images.py" "$T/shop-images"
     must test "$(du -sm "$T/shop-images" | cut -f 1)" -gt 100
-    for image in "$T"/shop-images/*.tar; do eventually k image import --data-dir "$DATA" "$image"; done
+    for node in "${@:-$DATA}"; do
+        for image in "$T"/shop-images/*.tar; do eventually k image import --data-dir "$node" "$image"; done
+    done
     rm -r "$T/shop-images"
 }
-# open_shop: also applies the manifests, and waits until the application serves.
+# open_shop [DATA-DIRECTORY...]: also applies the manifests, and waits until the application serves.
 open_shop() {
-    import_shop
+    import_shop "$@"
     must k create namespace shop
     must "$ROOT/.build/tools/kubectl/bin/kubectl" apply -k "$SHOP/manifests"
     must k apply -n shop -f "$ROOT/manifests/quickstart/2-model.yaml"

@@ -23,4 +23,4 @@ images.write(
     TARGET + "/api.tar", ["localhost/shop-api:1"],
     {**images.python_files(), **program(psql), **USERS, "bin/sh": shutil.which("busybox"), "app/api.py": HERE + "/api.py"},
     {"User": "999", "Env": [f"PATH={os.path.dirname(psql)}:/bin"], "Entrypoint": [images.PYTHON, "-u", "/app/api.py"]})
-subprocess.run([sys.executable, "-B", HERE + "/../Backup/postgres_image.py", TARGET + "/db.tar"], check=True)
+subprocess.run([sys.executable, "-B", HERE + "/postgres_image.py", TARGET + "/db.tar"], check=True)

@@ -2,6 +2,7 @@ internal import BackupPlan
 internal import BackupScheduling
 internal import ClusterRecords
 internal import HostSystem
+internal import Messages
 internal import ModelKinds
 internal import Objects
 internal import Primitives
@@ -16,9 +17,11 @@ struct RehearsalStore {
 
     /// - Parameter location: the one that it was restored from.
     func isolate(from location: String) async throws {
+        let images: String = RecordKey.savedImages + settings.machine.nodeName
+        try await gatherImages(at: images)
         try await edit(RecordKey.root) { stored in
             let key: String = String(decoding: stored.key, as: UTF8.self)
-            return RecordKey.keptInRehearsal.contains(key)
+            return RecordKey.keptInRehearsal.contains(key) || key == images
                 || PlantedBug.rehearsalKeepsCredentials.isActive
                 ? nil : .deleteRange(DeleteRangeRequest(KeyRange(key: stored.key)))
         }
@@ -36,6 +39,19 @@ struct RehearsalStore {
             return confined == object ? nil : .put(name.key, confined)
         }
         try await replaceCredentials(for: location)
+    }
+
+    /// The one node runs the pods of all nodes, so it restores the images that were imported on any of them.
+    private func gatherImages(at key: String) async throws {
+        var images: [KeelsonV1.SavedImage] = []
+        for (_, list) in try await client.records(RecordKey.savedImages) {
+            for image in KeelsonV1.ImageList(list).items
+            where !image.pieces.isEmpty && !images.contains(where: { $0.id == image.id }) {
+                images.append(image)
+            }
+        }
+        _ = try await client.transaction(
+            TransactionRequest(success: [.put(key, KeelsonV1.ImageList(items: images).json)]))
     }
 
     /// The policy keeps its key, and gets the location and the S3 settings of this restore: those
