@@ -38,7 +38,7 @@ struct CachedDiagnosis: Sendable {
         snapshot.pods = PodGroup.read(pods: snapshot.lists.removeValue(forKey: "Pod") ?? [])
         snapshot.events = warnings.all.map { CoreV1.Event($0.json) }
         snapshot.reported = Self.contained { Self.rules.findings(snapshot) } ?? []
-        snapshot.dismissals = Self.rules.dismissals(snapshot)
+        snapshot.recordedOutages = Self.rules.recordedOutages(snapshot)
         var diagnosis = try await ClusterDiagnosis(
             snapshot, transport, rules: Self.rules, diagnose: Self.diagnose)
         // These Events are many, and matter only for pods in trouble.

@@ -11,7 +11,7 @@ extension DiagnosisRules {
     package static func all(repeatsWorkloads: Bool = false) -> DiagnosisRules {
         var rules: DiagnosisRules = ModelFindings.rules
         rules.kinds += [.manifestSet, .problem]
-        rules.dismissals = { OutagePlanner.dismissals(among: $0.all(Problem.self)) }
+        rules.recordedOutages = { OutagePlanner.recordedOutages(among: $0.all(Problem.self)) }
         rules.findings = { snapshot in
             let ofSets: [Finding] = snapshot.all(ManifestSet.self).flatMap {
                 $0.findings(at: snapshot.now)

@@ -128,11 +128,40 @@ struct OutagePlanner: Sendable {
         return .end(problem)
     }
 
-    static func dismissals(among stored: [Problem]) -> [ObjectID: WallTime] {
-        Dictionary(
-            stored.filter(\.isOfHost).compactMap { one in
-                one.spec.dismissedAt.map { (one.subject, $0) }
-            }, uniquingKeysWith: max)
+    static func recordedOutages(among stored: [Problem]) -> [RecordedOutage] {
+        stored.filter(\.isOfHost).map {
+            RecordedOutage(
+                host: $0.subject, start: $0.start, end: $0.status.endTime,
+                dismissal: $0.spec.dismissedAt)
+        }
+    }
+
+    /// A proxy hides what it depends on. So if only the failing requests explain a host's outage, its causes are the
+    /// outages in its namespace that reach no host and are not older than it. They come first in the result.
+    /// - Parameter start: When a finding began.
+    static func attributingHiddenCauses(_ given: [Finding], start: (Finding) -> WallTime)
+        -> [Finding]
+    {
+        let explained = Set(
+            given.filter { !$0.hasReason(.requestsFail) }.flatMap(\.outages).map(\.id))
+        let unexplained: [Outage] = given.flatMap(\.outages).filter { !explained.contains($0.id) }
+        guard !unexplained.isEmpty else { return given }
+        var (causes, others): ([Finding], [Finding]) = ([], [])
+        for var finding in given {
+            let isHostless: Bool =
+                finding.severity == .outage && finding.outages.isEmpty
+                && !finding.object.namespace.isEmpty
+                && !([finding.object] + finding.affects).contains {
+                    ["Ingress", "Host"].contains($0.kind)
+                }
+            let hidden: [Outage] = unexplained.filter {
+                isHostless && $0.id.namespace == finding.object.namespace
+                    && $0.since.seconds(since: start(finding)) <= openingSeconds
+            }
+            finding.outages += hidden
+            if hidden.isEmpty { others.append(finding) } else { causes.append(finding) }
+        }
+        return causes + others
     }
 
     /// The open outages that no gateway reports, because their visitors have stopped, and those whose reports a tenant may not read.

@@ -37,9 +37,13 @@ package struct ProblemPlanner: Sendable {
 
     /// - Parameter working: When each host began to work again.
     package mutating func observe(
-        _ findings: [Finding], working: [String: WallTime] = [:], stored all: [Problem],
+        _ given: [Finding], working: [String: WallTime] = [:], stored all: [Problem],
         at now: WallTime
     ) {
+        let findings: [Finding] = OutagePlanner.attributingHiddenCauses(given) { finding in
+            all.first { $0.isOpen && $0.identity == finding.key }?.start
+                ?? sightings[finding.key]?.first ?? now
+        }
         outages.observe(findings, working: working, stored: all, at: now)
         let stored: [Problem] = all.filter { !$0.isOfHost }
         var indices: [String: Int] = [:]

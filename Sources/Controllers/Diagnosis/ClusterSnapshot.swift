@@ -53,8 +53,7 @@ package struct ClusterSnapshot: Sendable {
     package var events: [CoreV1.Event] = []
     /// The gateways' reports of failing Ingress backends.
     package var backendReports: [Resource] = []
-    /// When a person last dismissed the outage of each host.
-    package var dismissals: [ObjectID: WallTime] = [:]
+    package var recordedOutages: [RecordedOutage] = []
     /// Whether to connect to the pods behind an Ingress although nothing points to a wrong port.
     package var triesEveryBackend: Bool = true
     package var answers: [Query: Answer] = [:]

@@ -1,4 +1,3 @@
-package import Objects
 package import ResourceModel
 
 /// The rules of subjects that lie above this module.
@@ -6,8 +5,8 @@ package struct DiagnosisRules: Sendable {
     /// The kinds that they need listed.
     package var kinds: [KindDefinition] = []
     package var findings: @Sendable (ClusterSnapshot) -> [Finding] = { _ in [] }
-    /// When a person last dismissed the outage of each host.
-    package var dismissals: @Sendable (ClusterSnapshot) -> [ObjectID: WallTime] = { _ in [:] }
+    /// The recorded outages of hosts, open or ended.
+    package var recordedOutages: @Sendable (ClusterSnapshot) -> [RecordedOutage] = { _ in [] }
     /// The rollout of an object of these kinds, and whether it is being judged by checks of its own.
     package var rollout: @Sendable (JSON) -> (progress: Readiness.Progress, isJudged: Bool)? = {
         _ in nil

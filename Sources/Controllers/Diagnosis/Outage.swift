@@ -33,6 +33,19 @@ package struct Outage: Equatable, Sendable {
     }
 }
 
+/// What a Problem says about an outage of a host.
+package struct RecordedOutage: Sendable {
+    let host: ObjectID
+    let start: WallTime
+    /// Nil while it is open.
+    let end: WallTime?
+    let dismissal: WallTime?
+
+    package init(host: ObjectID, start: WallTime, end: WallTime?, dismissal: WallTime?) {
+        (self.host, self.start, self.end, self.dismissal) = (host, start, end, dismissal)
+    }
+}
+
 extension ClusterSnapshot {
     /// One for each host, from the node that has seen it fail first.
     var outages: [Outage] {
@@ -71,10 +84,10 @@ extension ClusterSnapshot {
 
     /// A dismissal holds until the host has worked again.
     func isDismissed(_ outage: HostOutage) -> Bool {
-        [outage.service.namespace, ""].contains { namespace in
-            dismissals[ObjectID("Host", namespace, outage.host)].map {
-                outage.failure.lastSuccess ?? $0 <= $0
-            } == true
+        recordedOutages.contains { record in
+            record.host.name == outage.host
+                && [outage.service.namespace, ""].contains(record.host.namespace)
+                && record.dismissal.map { outage.failure.lastSuccess ?? $0 <= $0 } == true
         }
     }
 }

@@ -50,7 +50,7 @@ package struct SnapshotReader: Sendable {
         try await readLists(adding: rules.kinds)
         await tryAdmission(in: snapshot.namespace.isEmpty ? home : snapshot.namespace)
         snapshot.reported = rules.findings(snapshot)
-        snapshot.dismissals = rules.dismissals(snapshot)
+        snapshot.recordedOutages = rules.recordedOutages(snapshot)
     }
 
     static func path(_ kind: KindDefinition, _ namespace: String, _ name: String = "") -> String {

@@ -51,6 +51,29 @@ extension Cluster {
         #expect(cluster.texts[1].contains("Cause: deployment/db"))
     }
 
+    @Test(arguments: [false, true])
+    func `what fails behind a proxy is the cause, unless it is older than the outage`(isOlder: Bool)
+    {
+        var cluster = Cluster()
+        let hidden = cause("db", isVisited: false)
+        if isOlder { cluster.run([hidden], for: 100) }
+        var requests = Finding(ObjectID("Deployment", "shop", "web"), .requestsFail, "get 503")
+        requests.outages = [
+            Outage(
+                id: ObjectID("Host", "shop", "shop.test"),
+                service: ObjectID("Service", "shop", "web"), route: nil, status: 503,
+                since: cluster.now, lastSuccess: cluster.now, formerIngress: nil)
+        ]
+        cluster.run([requests] + (isOlder ? [hidden] : []), for: 40)
+        cluster.run([requests, hidden], for: 90)
+        cluster.repair()
+        #expect(
+            cluster.firstWords
+                == (isOlder
+                    ? ["Outage", "Outage", "Ended", "Ended"] : ["Outage", "Update", "Ended"]))
+        #expect(cluster.texts[1].contains("Cause: deployment/" + (isOlder ? "web" : "db")))
+    }
+
     @Test func `an outage outlasts its visitors and its controller`() {
         var cluster = Cluster()
         cluster.working["shop.test"] = WallTime(seconds: 500)

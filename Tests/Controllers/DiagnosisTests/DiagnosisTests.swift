@@ -140,6 +140,13 @@ private let breakages: [(String, [String])] = [
             "HorizontalPodAutoscaler/h: {spec: {scaleTargetRef: {kind: Deployment, name: web}, metrics: [{resource: {name: cpu, target: {type: Utilization}}}]}}"
         ]
     ),
+    (
+        "the nodeName `gone`, which is no node",
+        [
+            creating, isNew,
+            "Deployment/web: {status: {readyReplicas: 0, availableReplicas: 0}, spec: {template: {spec: {nodeName: gone}}}}",
+        ]
+    ),
     ("cannot be drained", [budget, "Node/n: {spec: {unschedulable: true}}"]),
     ("finalizers a/b", ["Pod/web: {metadata: {deletionTimestamp: OLD, finalizers: [a/b]}}"]),
     (

@@ -174,6 +174,68 @@ private let stories: [([String], String?)] = [
         #expect(change?.undo == command.map { "keelson \($0) -n shop --to r9" })
     }
 
+    @Test(arguments: [(1_000, true), (1_002, true), (1_003, false), (2_000, false), (2_001, true)])
+    func `a state from an earlier outage of the host is not good`(seconds: Int64, isGood: Bool)
+        throws
+    {
+        let site = try Site([owned, refusal(404)])
+        var snapshot = site.snapshot
+        let report = site.diagnose()
+        let finding = try #require(report.findings.first { !$0.outages.isEmpty })
+        snapshot.recordedOutages = [
+            RecordedOutage(
+                host: finding.outages[0].id, start: WallTime(seconds: 1_000),
+                end: WallTime(seconds: 2_000), dismissal: nil)
+        ]
+        let past = PastState(
+            revision: 9, time: WallTime(seconds: seconds), objects: try Site([owned]).all)
+        #expect(Undo(finding, in: report, of: snapshot).isGood(past, []) == isGood)
+    }
+
+    @Test func `the undo deletes the stuck pod of a StatefulSet that it includes`() throws {
+        let selects = "StatefulSet/db: {spec: {selector: {matchLabels: {app: db}}}}"
+        let edits = [
+            selector("wbe"), "StatefulSet/db: {spec: {template: {spec: {hostname: other}}}}",
+            "Pod/db: {status: {conditions: []}}",
+        ]
+        let (good, now) = (try Site([owned, selects]), try Site([owned, selects] + edits))
+        let report = now.diagnose()
+        let finding = try #require(report.findings.first { $0.object.kind == "Service" })
+        let writes = [("StatefulSet", "db", 11), ("Service", "web", 10)].map {
+            HistoricWrite(
+                ObjectID($0, "shop", $1), .changed, revision: Int64($2),
+                time: "1970-01-01T00:59:39Z")
+        }
+        let change = Undo(finding, in: report, of: now.snapshot).change(
+            from: PastState(revision: 9, time: now.snapshot.now, objects: good.all),
+            to: PastState(revision: 19, time: now.snapshot.now, objects: now.all), writes,
+            flags: .init())
+        #expect(
+            change?.undo
+                == "keelson restore service/web statefulset/db -n shop --to r9 --no-wait && keelson delete pod db -n shop"
+        )
+    }
+
+    @Test func `an autoscaler without a target is no outage, and its undo deletes it`() throws {
+        let autoscaler =
+            "HorizontalPodAutoscaler/h: {spec: {scaleTargetRef: {kind: Deployment, name: wbe}}}"
+        let (before, after) = (try Site([owned]), try Site([owned, autoscaler]))
+        let report = after.diagnose()
+        #expect(report.findings.map(\.severity) == [.atRisk])
+        let undo = Undo(try #require(report.findings.first), in: report, of: after.snapshot)
+        let writes = [
+            HistoricWrite(
+                ObjectID("HorizontalPodAutoscaler", "shop", "h"), .created, revision: 10,
+                time: "1970-01-01T00:10:00Z")
+        ]
+        let good = PastState(revision: 9, time: after.snapshot.now, objects: before.all)
+        let now = PastState(revision: 19, time: after.snapshot.now, objects: after.all)
+        #expect(!undo.predates(good) && undo.isGood(good, writes))
+        #expect(
+            undo.change(from: good, to: now, writes, flags: .init())?.undo
+                == "keelson delete horizontalpodautoscaler/h -n shop")
+    }
+
     @Test func `a new object is credited to its creation, not to a later edit`() throws {
         let (before, after) = (try Site([owned]), try Site([owned, quota + isRefused]))
         let report = after.diagnose()
@@ -223,7 +285,10 @@ private let stories: [([String], String?)] = [
         #expect(findings.map(\.key) == [key])
         #expect(findings.flatMap(\.outages).map(\.symptom) == ["* in shop answers 404"])
         var snapshot = site.snapshot
-        snapshot.dismissals[try #require(findings.first?.outages.first?.id)] = snapshot.now
+        let outage = try #require(findings.first?.outages.first)
+        snapshot.recordedOutages = [
+            RecordedOutage(host: outage.id, start: outage.since, end: nil, dismissal: snapshot.now)
+        ]
         #expect(DiagnosisReport(snapshot).findings.allSatisfy { $0.hasReason(.notFound) })
     }
 

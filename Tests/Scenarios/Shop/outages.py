@@ -1,7 +1,7 @@
 """Each copy of the reference application gets one seeded breakage, or one healthy operation.
 
 A client that knows nothing of the cluster says when a copy is down. Each outage must get one opening within a minute,
-and one ending after the repair. The repair is the opening's undo line, followed by a replacement of every pod."""
+and one ending after the repair. The repair is the opening's undo line, and must last through a replacement of every pod."""
 
 import concurrent.futures
 import http.client
@@ -187,12 +187,14 @@ def repair(copy, undo):
     assert not copy.messages("Ended"), "an ending was sent while the site was down"
     # The killed leader's controllers are replaced within seconds.
     until("the undo", lambda: run("sh", "-c", f'keelson() {{ [ "$1" != restore ] || set -- "$@" --yes --no-wait; {KEELSON} "$@"; }}; ' + undo), ignoring=AssertionError, pause=3, patience=30)
-    copy.k("delete", "pods", "-l", "app in (web, api, db)")
     until("the repair", lambda: copy.request() == 200, pause=1)
     until("the ending", lambda: copy.messages("Ended"), pause=1)
     assert copy.get("configmap/theme")["data"]["colour"] == "blue", "the undo took back the neighbour's change"
     time.sleep(20)
     assert [len(copy.messages(word)) for word in ("Outage", "Ended")] == [1, 1], copy.messages("")
+    # On a busy machine this takes so long that it is an outage of its own, so the messages are counted first.
+    copy.k("delete", "pods", "-l", "app in (web, api, db)")
+    until("the site with new pods", lambda: copy.request() == 200, pause=1)
 
 
 def trial(step):

@@ -9,9 +9,11 @@ extension Analyzer {
             let target: ObjectID = id.sibling(
                 autoscaler.spec.scaleTargetRef.kind, autoscaler.spec.scaleTargetRef.name)
             if Workload.kinds.contains(target.kind) {
-                guard let found = require(target, for: id, fields: ["scaleTargetRef"]),
-                    !Workload(found).isIdle
-                else { continue }
+                // No request fails because of an autoscaler that has nothing to scale.
+                let found: Resource? = require(target, for: id, fields: ["scaleTargetRef"]) {
+                    $0.isLatent = true
+                }
+                guard let found, !Workload(found).isIdle else { continue }
                 // A LimitRange can give pods the requests that their template lacks.
                 if objects("LimitRange", in: id.namespace).isEmpty,
                     let problem = Self.missingRequest(autoscaler, Workload(found))

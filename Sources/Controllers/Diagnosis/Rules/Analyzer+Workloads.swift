@@ -17,6 +17,7 @@ extension Analyzer {
             checkLastJob(of: workload)
             guard !workload.isIdle else { continue }
             checkPodCreation(of: workload)
+            checkPinnedNode(of: workload)
             checkReplicas(of: workload)
             checkBlockedSchedule(of: workload)
         }
@@ -56,6 +57,20 @@ extension Analyzer {
             return
         }
         finding.explainedBy = [workload.id]
+        finding.sparesUsers = workload.isServing()
+        report(finding)
+    }
+
+    /// Pods that are bound to a missing node are deleted and created again, so none gets old enough to be a finding itself.
+    private func checkPinnedNode(of workload: Workload) {
+        let name: String = workload.template.spec.nodeName
+        guard !name.isEmpty, let (desired, ready) = workload.replicas, ready < desired,
+            isMissing(ObjectID("Node", "", name))
+        else { return }
+        var finding = Finding(
+            workload.id, .nodeMissing, "its pods have the nodeName `\(name)`, which is no node")
+        finding.suspects = [Suspect(workload.id, ["nodeName"])]
+        finding.nextCommand = "keelson edit " + workload.id.arguments
         finding.sparesUsers = workload.isServing()
         report(finding)
     }

@@ -167,6 +167,7 @@ extension Undo {
         }
         let restarts: [String] =
             others.map { "rollout restart " + $0.arguments } + restarts(after: steps, good)
+            + deletionsOfStuckPods(after: steps, now)
         for group in Dictionary(grouping: restored.sorted(), by: \.namespace).sorted(by: {
             $0.key < $1.key
         }).map(\.value) {
@@ -204,6 +205,22 @@ extension Undo {
                 return !pods.isEmpty && (isStale || changed.contains(id))
                     ? "delete pod " + pods.joined(separator: " ") + id.namespaceFlag : nil
             }
+    }
+
+    /// The same for the other StatefulSets whose template goes back, and whose pods are no part of the finding.
+    private func deletionsOfStuckPods(after steps: [PrecedingChange], _ now: PastState) -> [String]
+    {
+        steps.compactMap { step in
+            let id: ObjectID = step.object
+            guard id.kind == "StatefulSet", let workload = now.objects[id],
+                step.fields.contains(where: { $0.path.hasPrefix("spec.template") }),
+                !finding.path.contains(id) || finding.pods.isEmpty
+                    || finding.hasReason(.requestsFail)
+            else { return nil }
+            let stuck: [String] = now.pods(of: workload).filter { !$0.isReady }.map(\.name).sorted()
+            return stuck.isEmpty
+                ? nil : "delete pod " + stuck.joined(separator: " ") + id.namespaceFlag
+        }
     }
 
     /// What a user sets on a Node or a Namespace.

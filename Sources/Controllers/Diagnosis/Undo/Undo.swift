@@ -126,7 +126,8 @@ package struct Undo: Sendable {
         ).needed
         func matters(_ id: ObjectID) -> Bool { isSuspect(id) || needed.contains(id) }
         let ingresses: [Resource] = state.objects.filter { $0.key.kind == "Ingress" }.map(\.value)
-        guard !state.objects.contains(where: { matters($0.key) && $0.value.isTerminating }),
+        guard !wasDown(at: state.time),
+            !state.objects.contains(where: { matters($0.key) && $0.value.isTerminating }),
             finding.outages.allSatisfy({
                 $0.service.namespace != namespace || ingresses.contains(where: $0.isNamed)
             })
@@ -152,6 +153,15 @@ package struct Undo: Sendable {
             finding.hasReason(.requestsFail)
             ? needed.sorted() : finding.pods.isEmpty && guards.isEmpty ? [] : finding.path
         return doubted.allSatisfy { isProven($0, in: state, writes, guards: guards) }
+    }
+
+    /// Whether a host that fails now had an outage then too. Going back there would revert the repair of that outage.
+    private func wasDown(at time: WallTime) -> Bool {
+        present.recordedOutages.contains { record in
+            // The write that caused an outage can be dated a little after its start, by another clock.
+            finding.outages.contains { $0.id == record.host }
+                && time.seconds(since: record.start) > 2 && time <= record.end ?? time
+        }
     }
 
     private func existsNow(_ id: ObjectID) -> Bool {
