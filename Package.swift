@@ -281,6 +281,7 @@ let controllers: [Module] = [
         .controllers, "Sync", .library, "CCredentials Certificates DiagnosisClient HTTPClient HealthPages Manifests Reconciliation SyncPlanning Transport",
         release: "-Osize"),
     module(.controllers, "SyncPlanningTests", .tests, "Manifests SyncPlanning"),
+    module(.controllers, "SyncTests", .tests, "Sync"),
     module(.controllers, "DiagnosisTests", .tests, "DiagnosisClient Manifests"),
     module(.controllers, "KeelsonWebhooks", .library, "APIClient Certificates HealthPages Transport", release: "-Onone"),
     module(.controllers, "Operators", .library, "Reconciliation"),
@@ -435,7 +436,7 @@ let tools: [Module] = [
     module(.tools, "PaxosTests", .tests, "Paxos", exclude: ["Traces"]),
     module(
         .tools, "Benchmarks", .executable, "ArgumentParser ReplicatedStore",
-        exclude: ["API", "Backup", "Build", "Containers", "Dashboard", "Etcd", "Headline", "Models", "Operator", "Scale", "Sync"]),
+        exclude: ["API", "Backup", "Containers", "Dashboard", "Etcd", "Headline", "Models", "Operator", "Scale", "Sync"]),
     module(.tools, "nodesim", .executable, "ArgumentParser Certificates Joining NodeAgent NodeCache"),
     module(.tools, "history", .executable, "EtcdClient Verification"),
     module(.tools, "Verification", .pure, "StoreModel"),

@@ -6,7 +6,7 @@ DOWNLOADS := clients
 # The test modules with real clocks, sockets or processes.
 LIVE_MODULES := $(addsuffix Tests,APIClient APIServer Backups Certificates Cluster ClusterConnection ClusterHost Controllers EtcdServer $\
 	HTTPClient HostSystem ModelStorage NameServer NodeAgent NodeCache ObjectStorage Reconciliation $\
-	Runtimes ServiceProxy Transport)
+	Runtimes ServiceProxy Sync Transport)
 # Those that also need root or a peer.
 INTEGRATION_MODULES := $(addsuffix Tests,Container EtcdClient EtcdSurface Gateway Hostile Scenario)
 # A pattern for the tests of these modules.
