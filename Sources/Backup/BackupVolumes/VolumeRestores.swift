@@ -91,7 +91,8 @@ package struct VolumeRestores {
                 step.note =
                     step.note ?? "its data cannot be checked, because node \(node) is not ready"
             }
-            return label + "keeps its data on node \(node); --overwrite-volumes would restore "
+            return label
+                + "keeps its data on node \(node), unless that is lost; then, or with --overwrite-volumes, it gets "
                 + Self.text(backup)
         }
 

@@ -35,7 +35,9 @@ package struct PodNetworkHost: Sendable {
         if let missing = Self.missingProgram() { return missing }
         if geteuid() != 0 { return "the pod network needs root" }
         if let other = otherOwner() {
-            return "this machine's pod network belongs to another data directory. Remove it with: "
+            return
+                "this machine's pod network belongs to another data directory, and a machine has only one. "
+                + "If the cluster there is no longer needed, stop it and its pods with: "
                 + "keelson down --purge --data-dir \(other.dropLast("/node".count))"
         }
         do {

@@ -82,8 +82,13 @@ package actor ServiceAgent {
     package func checkPaths() async -> [String] {
         // Nodes do not watch each other's readiness: a change of all would cost the square of their number.
         await podNetwork?.checkPaths { [client] name in
-            let node: JSON? = try? await client.get(ObjectClient.Address(.node, name: name))
-            return node != nil && !Conditions(of: node).isTrue("Ready")
+            do throws(APIFailure) {
+                let node: JSON = try await client.get(ObjectClient.Address(.node, name: name))
+                return !Conditions(of: node).isTrue("Ready")
+            } catch {
+                // A node that has been removed is down too. After any other error, its state is unknown.
+                return error.code == 404
+            }
         } ?? []
     }
 

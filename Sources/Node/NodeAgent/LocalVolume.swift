@@ -31,9 +31,11 @@ struct LocalVolume {
     /// Why no pod may use it, with the remedy; nil if pods may.
     var obstacle: String? {
         guard !isNew, !HostFiles.isFolder(path) else { return nil }
+        let claim: CoreV1.ObjectReference = volume.spec.claimRef ?? .absent
         return "volume \(volume.name) has been in use, but its directory is missing on node "
-            + "\(settings.name). Mount its disk, put its data back at \(path), or run keelson volume "
-            + "restore. To start with an empty volume, run there: mkdir -p -m 777 \(path)"
+            + "\(settings.name). Mount its disk, or put its data back at \(path). "
+            + "For its last backup, run: keelson restore pvc/\(claim.name) -n \(claim.namespace) --to 1s. "
+            + "To start with an empty volume, run on that node: mkdir -p -m 777 \(path)"
     }
 
     /// Whether it has its directory, and the store does not say so yet.

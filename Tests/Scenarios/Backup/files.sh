@@ -51,6 +51,16 @@ must k "${undo[@]}" --yes
 eventually says '^tuesday new $' inside 'cat rows other | tr "\n" " "'
 must fails_with 'keelson create namespace other' files --to monday --to-namespace other --yes
 
+step "status prints the command that brings back a lost directory"
+must k backup now whole
+must k scale statefulset/app -n shop --replicas 0
+must k wait pod/app-0 -n shop --for delete
+must rm -r "$DATA/node/volumes/$(volume_of shop)"
+must k scale statefulset/app -n shop --replicas 1
+eventually says 'For its last backup, run: keelson restore pvc/data-app-0 -n shop --to 1s\.' k status
+must says 'unless that is lost' files --to 1s --yes
+eventually says '^tuesday$' inside 'cat rows'
+
 step "the list says what would come back, and knows of a test restore"
 must says 'pvc/data-app-0 .* ago .* B' k backup list
 must says 'claim shop/data-app-0: read all files' k backup verify --test-restore

@@ -108,7 +108,9 @@ package struct CommitJudge: Sendable {
         case .failed(let text):
             return facts.worse.map { .fail($0.first?.summary ?? text) } ?? .inspect
         case .waiting(let text), .held(let text):
-            guard isLate else { return .wait(facts.pods.starting ?? text) }
+            guard isLate else {
+                return .wait(facts.pods.restarted?.text ?? facts.pods.starting ?? text)
+            }
             guard let worse = facts.worse else { return .inspect }
             return Self.blame(worse) ?? (facts.health == .held(text) ? .hold(text) : .fail(text))
         case .ready(let hasPods):
