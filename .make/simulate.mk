@@ -69,6 +69,7 @@ cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the dev
 	$(TESTED)/ClusterSimulator --backups --seed 21
 	$(TESTED)/ClusterSimulator --backups --seed 124
 	$(TESTED)/ClusterSimulator --backups --seed 40
+	$(TESTED)/ClusterSimulator --backups --seed 9162
 	$(TESTED)/ClusterSimulator --seed 811296 --steps rotate:s1:2601,crash:s1:20587,rollOut:a1:106,wait:s1:110000
 	$(TESTED)/ClusterSimulator --seed 700807 --steps snapshot:s1:7342,deleteNode:a2:2,snapshot:s1:2637,rollOut:a2:118,add:a2:215,killContainers:a2:17,revert:s1:71,rotate:s1:291,wait:s1:25000,finishRotation:s1:7737,cut:a2:298,revert:s1:14
 

@@ -331,12 +331,16 @@ struct VolumeBackupState: Sendable {
             order.prefersKept = request.action == .restore && !request.overwrites
             order.mayStartEmpty = request.source != nil && (isNew || isMounted) && !hasData
             (order.kept, order.path) = (request.kept, request.path)
-            // After a failed backup, the user has given --allow-data-loss. The target of a move has at most an outdated copy.
+            // The last request was for the restore point. If that has failed, the user has given --allow-data-loss.
+            // A scheduled backup that has failed since then shows no such thing.
+            let allowsDataLoss: Bool =
+                volume.lastOutcome.error != nil && annotation(VolumeKeys.error) != nil
+            // The target of a move has at most an outdated copy.
             order.savesFirst =
                 request.overwrites && policy?.backsUpVolumes == true
                 && request.target == nil
                 && (annotation(Self.restorePointsSince) != nil || exemption == nil)
-                && annotation(VolumeKeys.error) == nil
+                && !allowsDataLoss
         } else if !hasData, isClaimRestored || isClusterRestored {
             order.action = .restore
             order.prefersKept = true

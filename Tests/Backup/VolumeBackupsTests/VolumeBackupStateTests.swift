@@ -42,6 +42,23 @@ import VolumeProtocol
         #expect(try after.source() == nil)
     }
 
+    @Test(
+        arguments: [
+            (#"{"message": "backed up"}"#, nil, true),
+            (#"{"message": "backed up"}"#, "the server is away", true),
+            (#"{"error": "no space left"}"#, "no space left", false),
+            (#"{"error": "no space left"}"#, nil, true),
+        ] as [(String, String?, Bool)])
+    func `an overwrite skips its final backup only while its restore point cannot be taken`(
+        outcome: String, error: String?, savesFirst: Bool
+    ) throws {
+        var request = VolumeRequest(.restore)
+        request.overwrites = true
+        let situation = try situation(
+            volume: [VolumeKeys.outcome: outcome, VolumeKeys.error: error], request: request)
+        #expect(situation.order(hasData: true).savesFirst == savesFirst)
+    }
+
     @Test func `a volume made after a restore of the cluster is not restored`() throws {
         let situation = try situation(
             policy: [BackupPolicy.restoredToAnnotation: Timestamp.text(seconds: 1)])

@@ -61,6 +61,16 @@ eventually says 'For its last backup, run: keelson restore pvc/data-app-0 -n sho
 must says 'unless that is lost' files --to 1s --yes
 eventually says '^tuesday$' inside 'cat rows'
 
+step "a volume that cannot be backed up is overwritten only with --allow-data-loss"
+must inside 'echo lost > rows'
+must mount --bind "$BACKUPS" "$BACKUPS"
+must mount -o remount,ro,bind "$BACKUPS"
+must fails_with 'Give --allow-data-loss' files --to whole --overwrite-volumes --yes
+must says 'the undo does not cover its data' files --to whole --overwrite-volumes --allow-data-loss --yes
+eventually says '^tuesday$' inside 'cat rows'
+must umount "$BACKUPS"
+eventually k backup now
+
 step "the list says what would come back, and knows of a test restore"
 must says 'pvc/data-app-0 .* ago .* B' k backup list
 must says 'claim shop/data-app-0: read all files' k backup verify --test-restore
