@@ -4,6 +4,7 @@ import EtcdServer
 import Foundation
 import MVCC
 import MockS3
+import ObjectHistory
 import ObjectStorage
 import Primitives
 import Storage
@@ -196,6 +197,23 @@ private struct Model: Equatable {
         try FileManager.default.removeItem(at: files[2])
         #expect(refusal().contains("revisions 4 to 4 are missing; the last revision that can be"))
         #expect(try Model(try rebuild(.revision(Revision(3))).snapshot).keys.count == 2)
+    }
+
+    @Test func `history is still read after retention has removed segments that it had listed`()
+        async throws
+    {
+        let times = try await writeFiveSegments()
+        let store = DirectoryStore(location)
+        let timeline = try #require(try Timeline.all(in: store).first)
+        let reader = ArchiveReader(store, cluster: timeline.cluster, keys: BackupKeys()) {
+            fatalError("\($0)")
+        }
+        #expect(try reader.state(atOrBefore: .revision(Revision(.max)))?.revision == Revision(6))
+        try store.remove(timeline.segments[2...].map(\.text))
+        let state = try reader.relistingAfterRetention {
+            try $0.state(atOrBefore: .time(milliseconds: times[1]))
+        }
+        #expect(state?.revision == Revision(3))
     }
 
     @Test func `a late upload of a deposed leader changes nothing`() async throws {

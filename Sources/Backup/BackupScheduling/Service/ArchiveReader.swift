@@ -33,6 +33,14 @@ final class ArchiveReader {
         self.ancestors = ancestors
     }
 
+    /// Retention may have removed a file since it was listed. The work then starts again on a new listing.
+    func relistingAfterRetention<Value>(_ work: (ArchiveReader) throws -> Value) throws -> Value {
+        for _ in 0..<2 {
+            do { return try work(self) } catch DiskError.notFound { listed = nil }
+        }
+        return try work(self)
+    }
+
     func revision(at time: Int64) throws -> Revision {
         let timeline: Timeline = try timeline()
         guard let snapshot = timeline.snapshots.last(where: { $0.milliseconds <= time }) else {

@@ -192,7 +192,7 @@ package final class ArchivedHistory: HistoryArchive {
                 }
                 open?.used = .now
                 guard let reader = open?.reader else { throw APIFailure.pageNotFound }
-                return try work(reader)
+                return try reader.relistingAfterRetention(work)
             }
         }.get()
     }
