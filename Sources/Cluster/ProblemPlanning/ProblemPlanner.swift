@@ -29,6 +29,8 @@ package struct ProblemPlanner: Sendable {
 
     /// When the findings were first and last seen, by key. A new controller starts without them.
     private var sightings: [String: (first: WallTime, last: WallTime)] = [:]
+    /// The keys of the sightings that were last seen as notes.
+    private var notes: Set<String> = []
     private var present: [Finding] = []
     private var outages = OutagePlanner()
     package var silences = PlannedSilences()
@@ -47,6 +49,10 @@ package struct ProblemPlanner: Sendable {
         outages.observe(findings, working: working, stored: all, at: now)
         let stored: [Problem] = all.filter { !$0.isOfHost }
         var indices: [String: Int] = [:]
+        // A problem begins when its finding stops being a note.
+        for finding in findings where finding.severity != .note && notes.contains(finding.key) {
+            sightings[finding.key] = nil
+        }
         present = []
         // No object can have a longer name, and a Problem's size is bounded.
         for finding in findings
@@ -64,6 +70,8 @@ package struct ProblemPlanner: Sendable {
             open.contains($0.key) || seen.contains($0.key)
                 || now.seconds(since: $0.value.last) <= Self.quietSeconds
         }
+        notes = notes.filter { sightings[$0] != nil }.union(present.filter(\.isNote).map(\.key))
+            .subtracting(findings.filter { !$0.isNote }.map(\.key))
         for key in seen { sightings[key] = (min(sightings[key]?.first ?? now, now), now) }
         for key in open where sightings[key] == nil { sightings[key] = (now, now) }
         // An outage that has a new cause goes on.
@@ -97,6 +105,7 @@ package struct ProblemPlanner: Sendable {
                     finding.severity != last.severity && finding.severity != .note
                     && last.severity != .outage
                 guard isWorse || !last.isOpen else { continue }
+                if isWorse, last.severity == .note { last.status.startTime = first }
                 if !last.isOpen { last.status.recurrences += 1 }
                 if isWorse || last.notification == .ended {
                     last.notification = last.notification == .opened ? .pending : nil

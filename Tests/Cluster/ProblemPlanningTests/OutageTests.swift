@@ -41,6 +41,26 @@ extension Cluster {
         #expect(Set(cluster.stored.map(\.status.reason)) == ["CrashLoop", "RequestsFail"])
     }
 
+    @Test(arguments: [30, 100])
+    func `a cause that began as a note still waits for its host`(seconds: Int) {
+        var cluster = Cluster()
+        var note = cause("web", isVisited: false)
+        note.isNote = true
+        cluster.run([note], for: seconds)
+        cluster.run([], for: 10)
+        var finding = cause("web")
+        finding.outages = finding.outages.map {
+            Outage(
+                id: $0.id, service: $0.service, route: nil, status: 503, since: cluster.now,
+                lastSuccess: cluster.now, formerIngress: nil)
+        }
+        let start = cluster.now
+        cluster.run([finding], for: 90)
+        cluster.repair()
+        #expect(cluster.messages == [["+shop.test"], ["-shop.test"]])
+        #expect(cluster.stored.allSatisfy { $0.start >= start })
+    }
+
     @Test func `a new cause is an update, unless it passes`() {
         var cluster = Cluster()
         cluster.run([cause("web")], for: 60)

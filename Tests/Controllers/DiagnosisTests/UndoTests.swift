@@ -192,6 +192,20 @@ private let stories: [([String], String?)] = [
         #expect(Undo(finding, in: report, of: snapshot).isGood(past, []) == isGood)
     }
 
+    /// The last request succeeded at 00:59:39.
+    @Test(arguments: [("00:59:35", 9), ("00:59:20", nil)] as [(String, Int64?)])
+    func `a write is cleared only by requests that succeed well after it`(
+        time: String, revision: Int64?
+    ) throws {
+        let site = try Site([owned, refusal(404)])
+        let report = site.diagnose()
+        let undo = Undo(try #require(report.findings.first), in: report, of: site.snapshot)
+        let write = HistoricWrite(
+            ObjectID("Service", "shop", "web"), .changed, revision: 10, time: "1970-01-01T\(time)Z")
+        let now = PastState(revision: 19, time: site.snapshot.now, objects: site.all)
+        #expect(try #require(undo.candidates([write], now: now).first).revision == revision)
+    }
+
     @Test func `the undo deletes the stuck pod of a StatefulSet that it includes`() throws {
         let selects = "StatefulSet/db: {spec: {selector: {matchLabels: {app: db}}}}"
         let edits = [

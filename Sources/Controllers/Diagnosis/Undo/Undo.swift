@@ -22,6 +22,8 @@ package struct Undo: Sendable {
     private static let stableSeconds: Int64 = 600
     /// Pods that are being replaced get no request after this time.
     private static let drainSeconds: Int64 = 2
+    /// On a busy cluster, a write can take this long to reach the endpoints and the rules of all nodes.
+    private static let propagationSeconds: Int64 = 10
 
     let finding: Finding
     package let namespace: String
@@ -93,7 +95,7 @@ package struct Undo: Sendable {
         }
         // What has worked after a write clears it.
         let cleared: Int64? =
-            lastSuccess.map { $0.seconds - Self.drainSeconds }
+            lastSuccess.map { $0.seconds - Self.propagationSeconds }
             ?? (mayFailUnchanged && !finding.hasReason(.requestsFail)
                 ? onset.seconds - Self.stableSeconds : nil)
         var moments: [Moment] = []
