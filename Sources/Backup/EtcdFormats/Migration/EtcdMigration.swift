@@ -233,7 +233,8 @@ package final class EtcdMigration {
         }
         guard members.contains(where: { $0.id == log.memberID.rawValue }) else {
             throw EtcdFileError(
-                "\(source.path) does not list its own member: it was removed, or etcd did not finish its first start"
+                "\(source.path) does not list its own member: it was removed, or etcd did not finish its first start. "
+                    + "If no member has moved yet, start etcd, and run this command again. Otherwise remove this member, and add it again with an empty directory"
             )
         }
         let backend: any Backend = try target.backends(onFault: onFault).open()
