@@ -17,7 +17,7 @@ step "a name whose data is lost is refused"
 lose
 last=$(find "$BACKUPS/volumes" -path '*/backups/*' -type f | sort | tail -1)
 rm "$last"
-must fails_with 'tuesday has lost the data of claim shop/data-app-0. For its objects' k recover "$T/recovery" --to tuesday
+must fails_with 'tuesday has lost the data of claim shop/data-app-0. Put volumes/[0-9a-f]+ back, .*. For its objects' k recover "$T/recovery" --to tuesday
 touch "$last"
 must not says 'does not survive' k recover "$T/recovery" --to tuesday
 holds tuesday
@@ -53,7 +53,7 @@ sleep 2
 lose
 must fails_with 'An earlier claim of this name has one' k recover "$T/recovery"
 cp "$T/heard" "$T/report"
-must fails_with 'has no directory' k backup now thursday
+must fails_with 'cannot back up .*its directory is missing' k backup now thursday
 must not says 'kept since' k volume list -A
 obey "$T/report"
 holds monday
