@@ -151,9 +151,9 @@ rm -r "$data"
 must k scale statefulset app --replicas=1
 eventually says 'its directory is missing' k get events
 must k volume restore data-app-0
-# The pod goes on writing while the directory is removed.
-must mv "$data" "$T/lost-while-in-use"
-eventually rm -rf "$T/lost-while-in-use"
+# The pod goes on writing while the directory is removed. Only a rename within its file system takes it away at once.
+must mv "$data" "$T/a1/node/volumes/.lost-while-in-use"
+eventually rm -rf "$T/a1/node/volumes/.lost-while-in-use"
 must not says undo k volume restore data-app-0 --overwrite
 running default
 must test "$(cksum < "$data/file")" = "$sum"
