@@ -139,18 +139,22 @@ struct OutagePlanner: Sendable {
     /// A proxy hides what it depends on. So if only the failing requests explain a host's outage, its causes are the
     /// outages in its namespace that reach no host and are not older than it. They come first in the result.
     /// - Parameter start: When a finding began.
-    static func attributingHiddenCauses(_ given: [Finding], start: (Finding) -> WallTime)
-        -> [Finding]
-    {
+    static func attributingHiddenCauses(
+        _ given: [Finding], stored: [Problem], start: (Finding) -> WallTime
+    ) -> [Finding] {
         let explained = Set(
             given.filter { !$0.hasReason(.requestsFail) }.flatMap(\.outages).map(\.id))
         let unexplained: [Outage] = given.flatMap(\.outages).filter { !explained.contains($0.id) }
         guard !unexplained.isEmpty else { return given }
+        // A finding that was sent by itself had an undo for itself alone, so the host still needs a message of its own.
+        let open: [Problem] = stored.filter(\.isOpen)
+        let sent: Set<String> = Set(open.filter { $0.notification != nil }.map(\.identity))
+            .subtracting(open.map(\.status.causeKey))
         var (causes, others): ([Finding], [Finding]) = ([], [])
         for var finding in given {
             let isHostless: Bool =
                 finding.severity == .outage && finding.outages.isEmpty
-                && !finding.object.namespace.isEmpty
+                && !finding.object.namespace.isEmpty && !sent.contains(finding.key)
                 && !([finding.object] + finding.affects).contains {
                     ["Ingress", "Host"].contains($0.kind)
                 }

@@ -42,7 +42,8 @@ package struct ProblemPlanner: Sendable {
         _ given: [Finding], working: [String: WallTime] = [:], stored all: [Problem],
         at now: WallTime
     ) {
-        let findings: [Finding] = OutagePlanner.attributingHiddenCauses(given) { finding in
+        let findings: [Finding] = OutagePlanner.attributingHiddenCauses(given, stored: all) {
+            finding in
             all.first { $0.isOpen && $0.identity == finding.key }?.start
                 ?? sightings[finding.key]?.first ?? now
         }

@@ -94,6 +94,16 @@ extension Cluster {
         #expect(cluster.texts[1].contains("Cause: deployment/" + (isOlder ? "web" : "db")))
     }
 
+    @Test func `a hidden cause that was sent first does not replace the host's message`() {
+        var cluster = Cluster()
+        let hidden = cause("db", isVisited: false)
+        var requests = Finding(ObjectID("Deployment", "shop", "web"), .requestsFail, "get 503")
+        requests.outages = cause("web").outages
+        cluster.run([hidden], for: 40)
+        cluster.run([requests, hidden], for: 60)
+        #expect(cluster.messages == [["+db"], ["+shop.test"]])
+    }
+
     @Test func `an outage outlasts its visitors and its controller`() {
         var cluster = Cluster()
         cluster.working["shop.test"] = WallTime(seconds: 500)
