@@ -139,6 +139,7 @@ package struct ProblemController: Sendable {
         }
         planner.silences = PlannedSilences(
             ClusterSettings(settings ?? .null).spec.silences, nodes: snapshot.all(Node.self))
+        planner.publicNamespaces = Set(snapshot.lists["Ingress", default: []].map(\.namespace))
         planner.observe(
             findings.joined().filter { namespaces.contains($0.problemNamespace) },
             working: snapshot.workingHosts, stored: stored, at: now)

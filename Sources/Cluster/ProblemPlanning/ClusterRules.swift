@@ -18,9 +18,26 @@ extension DiagnosisRules {
             }
             .filter { repeatsWorkloads || $0.reason != SyncFailure.Reason.unhealthy.rawValue }
             return MachineFindings.all(in: snapshot) + ModelFindings.all(in: snapshot) + ofSets
-                + OutagePlanner.findings(unreportedIn: snapshot)
+                + OutagePlanner.findings(unreportedIn: snapshot) + missingNodes(in: snapshot)
         }
         return rules
+    }
+
+    /// A tenant may not list nodes, and so learns from the recorded Problem that a workload is pinned to a missing one.
+    private static func missingNodes(in snapshot: ClusterSnapshot) -> [Finding] {
+        guard snapshot.lists["Node"] == nil else { return [] }
+        return snapshot.all(Problem.self).compactMap { problem in
+            guard problem.isOpen, problem.status.reason == Finding.Reason.nodeMissing.rawValue,
+                let workload = snapshot.lists[problem.subject.kind]?.first(where: {
+                    ObjectID($0) == problem.subject
+                })
+            else { return nil }
+            let node: String = Deployment(workload.json).spec.template.spec.nodeName
+            var finding = Finding(problem.subject, pinnedTo: node)
+            finding.sparesUsers = problem.severity != .outage
+            // The Problem outlasts a repair by some seconds.
+            return finding.summary == problem.status.message ? finding : nil
+        }
     }
 }
 

@@ -24,6 +24,8 @@ package struct ProblemPlanner: Sendable {
     private static let quietSeconds: Int64 = 20
     /// A message waits this long, for the problem to pass or for related ones to open.
     private static let announcementSeconds: Int64 = 20
+    /// A gateway reports within this time that the requests to a host fail.
+    private static let reportSeconds: Int64 = 30
     /// The message about a pod that may only be slow to start waits this long.
     private static let startSeconds: Int64 = 150
 
@@ -34,6 +36,8 @@ package struct ProblemPlanner: Sendable {
     private var present: [Finding] = []
     private var outages = OutagePlanner()
     package var silences = PlannedSilences()
+    /// The namespaces that have an Ingress.
+    package var publicNamespaces: Set<String> = []
 
     package init() {}
 
@@ -192,12 +196,20 @@ package struct ProblemPlanner: Sendable {
         }
         // A cause waits for the outage that is about to open.
         let awaited = Set(present.filter { foldsCauses && !$0.outages.isEmpty }.map(\.key))
+        // The gateways may not have reported that outage yet.
+        let exposed = Set(
+            present.filter {
+                foldsCauses && $0.severity == .outage
+                    && publicNamespaces.contains($0.object.namespace)
+            }.map(\.key))
         let starting = Set(present.filter(\.mayBeStarting).map(\.key))
         let ready: [Problem] = untold.filter {
             !starting.contains($0.identity) || now.seconds(since: $0.start) >= Self.startSeconds
         }.filter {
             !awaited.contains($0.identity)
                 || now.seconds(since: $0.start) >= 2 * Self.announcementSeconds
+        }.filter {
+            !exposed.contains($0.identity) || now.seconds(since: $0.start) >= Self.reportSeconds
         }
         let due: [Problem] = ready.filter {
             !$0.isOpen || now.seconds(since: $0.start) >= Self.announcementSeconds

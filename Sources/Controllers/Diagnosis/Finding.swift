@@ -108,6 +108,13 @@ package struct Finding: Sendable {
         suspects = []
     }
 
+    /// A workload whose pods are bound to a node that does not exist.
+    package init(_ workload: ObjectID, pinnedTo node: String) {
+        self.init(workload, .nodeMissing, "its pods have the nodeName `\(node)`, which is no node")
+        suspects = [Suspect(workload, ["nodeName"])]
+        nextCommand = "keelson edit " + workload.arguments
+    }
+
     package var headline: String { needsSubject ? "\(object): \(message)" : message }
     package var severity: Severity { isNote ? .note : isLatent || sparesUsers ? .atRisk : .outage }
     /// The headline without `output`, for messages that leave the cluster.

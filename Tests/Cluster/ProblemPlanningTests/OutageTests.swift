@@ -104,6 +104,27 @@ extension Cluster {
         #expect(cluster.messages == [["+db"], ["+shop.test"]])
     }
 
+    @Test func `a hidden cause does not join another message before its host is reported`() {
+        var cluster = Cluster()
+        cluster.planner.publicNamespaces = ["shop"]
+        let other = Finding(ObjectID("Deployment", "blog", "blog"), .crashLoop, "crashes")
+        let hidden = cause("db", isVisited: false)
+        var requests = Finding(ObjectID("Deployment", "shop", "web"), .requestsFail, "get 503")
+        requests.outages = cause("web").outages
+        cluster.run([other], for: 6)
+        cluster.run([other, hidden], for: 24)
+        cluster.run([other, requests, hidden], for: 60)
+        #expect(cluster.messages == [["+blog"], ["+shop.test"]])
+        #expect(cluster.texts[1].contains("Cause: deployment/db"))
+    }
+
+    @Test func `an outage of a site without visitors is sent within a minute`() {
+        var cluster = Cluster()
+        cluster.planner.publicNamespaces = ["shop"]
+        cluster.run([cause("db", isVisited: false)], for: 36)
+        #expect(cluster.messages == [["+db"]])
+    }
+
     @Test func `an outage outlasts its visitors and its controller`() {
         var cluster = Cluster()
         cluster.working["shop.test"] = WallTime(seconds: 500)

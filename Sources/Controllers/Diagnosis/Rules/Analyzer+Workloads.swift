@@ -67,10 +67,7 @@ extension Analyzer {
         guard !name.isEmpty, let (desired, ready) = workload.replicas, ready < desired,
             isMissing(ObjectID("Node", "", name))
         else { return }
-        var finding = Finding(
-            workload.id, .nodeMissing, "its pods have the nodeName `\(name)`, which is no node")
-        finding.suspects = [Suspect(workload.id, ["nodeName"])]
-        finding.nextCommand = "keelson edit " + workload.id.arguments
+        var finding = Finding(workload.id, pinnedTo: name)
         finding.sparesUsers = workload.isServing()
         report(finding)
     }
