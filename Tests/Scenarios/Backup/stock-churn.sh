@@ -53,5 +53,17 @@ done
 step "$equal of $moments moments are equal, and the others in a gap"
 must test $((equal * 2)) -gt "$moments"
 must diff <(list) <(list --from backups 2> /dev/null)
+
+step "a recorder that is killed right after a snapshot leaves no gap in its segments"
+snapshots() { ls backups/*.snapshot | wc -l; }
+wanted=$(($(snapshots) + 2))
+record backups --backup-interval 5s --backup-keep 1000 --backup-segment-interval 3s
+until [ "$(snapshots)" -ge "$wanted" ]; do churn; done
+end "$RECORDER" -KILL
+record backups "${flags[@]}"
+churn
+is_recorded() { [ "$(list)" = "$(list --from backups 2> /dev/null)" ]; }
+eventually is_recorded
+end "$RECORDER"
 must k snapshot verify backups
 passed

@@ -273,6 +273,8 @@ final class Mirror: ChangeSource {
 
     // MARK: ChangeSource
 
+    var keepsChanges: Bool { false }
+
     func state() -> BackupSource.State {
         content.withLock {
             BackupSource.State(

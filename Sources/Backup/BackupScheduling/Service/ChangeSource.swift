@@ -16,6 +16,12 @@ package protocol ChangeSource: Sendable {
     func unfollow() throws
     /// - Throws: `BackupSource.Failure.compacted` if the next ones are lost.
     func takeChanges() throws -> [RevisionChange]
+    /// Whether changes that have not been archived can be read again after this process was killed.
+    var keepsChanges: Bool { get }
+}
+
+extension ChangeSource {
+    package var keepsChanges: Bool { true }
 }
 
 extension BackupSource: ChangeSource {}

@@ -195,7 +195,8 @@ final class Snapshotter {
             guard let name = request.name, NamedBackup.isValid(name),
                 let seconds = request.keepSeconds, (1...1 << 32).contains(seconds)
             else {
-                throw APIFailure.badRequest("a backup needs a valid name, and a time to keep it")
+                throw APIFailure.badRequest(
+                    "a named backup needs a valid name and a retention time")
             }
             guard !catalog.has(name) else {
                 throw BackupError(description: "a backup named \(name) exists already")
@@ -270,6 +271,19 @@ final class Snapshotter {
         }
     }
 
+    /// A recorder that restarts continues from its newest snapshot, so the segments must reach that first, or they
+    /// would have a gap. If they fail or are late, the snapshot is saved without them.
+    private func awaitArchive(through revision: Revision) {
+        let deadline: ContinuousClock.Instant = .now + .seconds(5)
+        while service.report.withLock({
+            $0.archivedMilliseconds != nil && $0.problems[.segment] == nil
+                && $0.archivedRevision < revision
+        }), .now < deadline {
+            service.needsFlush.store(true, ordering: .relaxed)
+            guard service.sleep(milliseconds: 20) else { return }
+        }
+    }
+
     private func take(_ cluster: String, _ store: any BackupStore) throws -> SnapshotName {
         let member: String = SnapshotName.plain(service.member)
         if let directory = store as? DirectoryStore {
@@ -291,6 +305,7 @@ final class Snapshotter {
             guard !service.isStopping else { throw BackupSource.Failure.stopped }
             try upload?.write(bytes)
         }
+        if !source.keepsChanges { awaitArchive(through: name.revision) }
         try upload?.finish()
         // Only a snapshot that reads back may displace older ones.
         let bytes: Int
