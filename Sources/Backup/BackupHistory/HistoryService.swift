@@ -167,7 +167,7 @@ package final class HistoryService: APIRoutes {
     {
         try Self.check(namespace, name)
         if resource.kind.resource == "events", !resource.isCustom, store.client is SplitStore {
-            throw .badRequest("Events have no history, since they are in a store of their own")
+            throw .badRequest("Events have no history, because they are kept in a separate store")
         }
         var scope: HistoryScope = HistoryScope()
         try await scope.add(

@@ -13,7 +13,9 @@ extension ClaimRoutes {
         // Nodes may update their own volumes, but must not take or give away any.
         try await call.authorize("delete", "persistentvolumes", "", situation.name)
         guard !situation.isMounted else {
-            throw VolumeError("a CSI or NFS volume is on no node: it follows its pods")
+            throw VolumeError(
+                "a CSI or NFS volume is not tied to a node, so it cannot be moved: move its pods instead"
+            )
         }
         var request: VolumeRequest = VolumeRequest(.handOver)
         let pods: [Pod] = try await service.replaceablePods(of: situation.identity)

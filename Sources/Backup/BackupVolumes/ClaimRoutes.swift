@@ -321,7 +321,7 @@ struct ClaimRoutes {
     {
         try await call.authorize("delete", "persistentvolumes", "", situation.name)
         guard !situation.isMounted else {
-            throw VolumeError("a kept directory fits only a local-path volume")
+            throw VolumeError("a kept directory can be restored only into a local-path volume")
         }
         let name: String = try call.message(KeelsonV1.ClaimRequest.self).kept ?? ""
         guard

@@ -54,7 +54,7 @@ struct ImageRoutes {
         where try await list(of: node).items.contains(where: { $0.pieces.contains(digest) }):
             let uploads = UploadBackups(locations: try await service.locations())
             guard let piece = try await runBlocking({ try uploads.piece(digest) }) else {
-                throw VolumeError("the backup location has lost a piece of it")
+                throw VolumeError("a part of its backup is missing in the backup location")
             }
             return piece
         case ("POST", let digest?) where VolumeBackup.isID(digest):
@@ -136,7 +136,7 @@ struct ImageRoutes {
         found.update(piece)
         // The location may have it already, and only its bytes prove that the node has it too.
         guard found.text == digest else {
-            throw APIFailure.badRequest("the piece has another digest")
+            throw APIFailure.badRequest("the uploaded part does not match its digest")
         }
         let uploads = UploadBackups(locations: try await service.locations())
         try await VolumeArchive.with(uploads.locations.own) { archive in

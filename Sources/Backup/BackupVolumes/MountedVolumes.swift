@@ -49,7 +49,7 @@ extension VolumeService {
     /// - Returns: the pods that the restore has to wait for, on any node.
     func vacate(_ situation: VolumeBackupState) async throws -> [Pod] {
         guard situation.isRestorePending else {
-            throw VolumeError("the restore is no longer wanted")
+            throw VolumeError("the restore was cancelled or replaced")
         }
         let (claim, overwrites): (ClaimIdentity, Bool) = (
             situation.identity, situation.request?.overwrites == true

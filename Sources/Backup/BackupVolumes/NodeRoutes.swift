@@ -45,7 +45,7 @@ struct NodeRoutes {
                     file, of: saved.repository.claim, call)
             }
             guard let source = try situation.source() else {
-                throw VolumeError("the restore is no longer wanted")
+                throw VolumeError("the restore was cancelled or replaced")
             }
             let locations: VolumeLocations = try await service.locations()
             let ancestor: VolumeLocation? = locations.ancestors.first {
@@ -249,7 +249,7 @@ struct NodeRoutes {
                 password: saved.repository.password, backup: saved.backup.name)
         }
         guard let source = try situation.source() else {
-            throw VolumeError("the restore is no longer wanted")
+            throw VolumeError("the restore was cancelled or replaced")
         }
         let empty: String =
             situation.isMounted
@@ -364,7 +364,10 @@ struct NodeRoutes {
     /// Deletes the volume's pods, which only a user's request allows.
     private func release(_ situation: VolumeBackupState) async throws -> KeelsonV1.VolumeRelease {
         guard let request = situation.request, request.overwrites || request.action == .handOver
-        else { throw VolumeError("the volume has data, which no request allows to replace") }
+        else {
+            throw VolumeError(
+                "the volume has data, and the restore was not given --overwrite-volumes")
+        }
         let isHeld: Bool =
             request.action == .restore && situation.annotation(VolumeKeys.hold) != nil
         _ = try await service.replaceablePods(of: situation.identity, isHeld: isHeld)

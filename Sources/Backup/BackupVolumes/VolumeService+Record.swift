@@ -52,7 +52,7 @@ extension VolumeService {
         }
         return try await Self.isReady(state.node, in: store)
             ? nil
-            : "its node \(state.node) is not ready: keelson volume move brings the volume up on another"
+            : "its node \(state.node) is not ready: to restore the volume on another node, run keelson volume move"
     }
 
     /// The claims and imported images of a backup's record, as the location has them at a moment.

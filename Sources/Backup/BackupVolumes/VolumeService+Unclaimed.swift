@@ -88,7 +88,7 @@ extension VolumeService {
         -> Bool
     {
         guard !situation.isMounted else {
-            throw VolumeError("a kept directory fits only a local-path volume")
+            throw VolumeError("a kept directory can be restored only into a local-path volume")
         }
         guard request.target == nil,
             let kept = try await KeptDirectory.all(in: store).first(where: {

@@ -111,7 +111,7 @@ package struct VolumeService: Sendable {
         var record: StoredDocument = try await store.document(VolumeKeys.keptPrefix + node)
         record.value = .object(list)
         guard try await store.save([record]) else {
-            throw APIFailure(409, .conflict, "the list was changed meanwhile")
+            throw APIFailure(409, .conflict, "another writer changed the list at the same time")
         }
     }
 
@@ -367,7 +367,7 @@ package struct VolumeService: Sendable {
             guard var moved = volume.value.map(PersistentVolume.init),
                 VolumeBackupState.node(of: moved) == situation.node
             else {
-                throw VolumeError("the volume has changed meanwhile")
+                throw VolumeError("the volume was changed by another request: try again")
             }
             let earlier: [String] = (moved.annotation(VolumeKeys.movedFrom) ?? "")
                 .split(separator: ",").map(String.init)

@@ -36,7 +36,8 @@ func openVolumeStorage(_ place: VolumeLocation, isStopped: @escaping () -> Bool 
 }
 
 private struct ReadOnlyVolumes: VolumeStorage {
-    private static let refusal: VolumeError = VolumeError("this cluster only reads there")
+    private static let refusal: VolumeError = VolumeError(
+        "this cluster has read-only access to that backup location")
 
     let storage: any VolumeStorage
 

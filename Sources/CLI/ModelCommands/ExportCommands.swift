@@ -103,7 +103,7 @@ struct ExportModelCommand: ClusterCommand {
             != serving.deployment.status.latestReadyRevision
         {
             Standard.complain(
-                "Warning: the newest revision has not been promoted, so this is the one that serves: model/\(export.model.name)"
+                "Warning: the newest revision has not been promoted, so the serving revision is exported: model/\(export.model.name)"
             )
         }
         var lines: [String] = export.instructions(file: isUpload ? save ?? "FILE" : nil)

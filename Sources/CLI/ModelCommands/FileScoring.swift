@@ -107,7 +107,8 @@ struct FileScoring: ParsableArguments {
         for input in try type.map(ModelsV1alpha1.ModelInput.init(flag:)) {
             guard input.type != "datetime" else {
                 throw CommandFailure(
-                    "a column becomes a datetime only by the --type of `model serve`")
+                    "--type cannot make a column a datetime here: give that type to `keelson model serve`"
+                )
             }
             items.append("type=" + ObjectClient.escaped(input.name + "=" + input.type))
         }

@@ -124,7 +124,7 @@ struct ServeCommand: ClusterCommand {
             try !["", digest].contains(served.fetchedDigest())
         {
             Standard.complain(
-                "Warning: the file at the URI has changed since a node downloaded it, and the earlier content serves. Run this command again."
+                "Warning: the file at the URI has changed since a node downloaded it, and the earlier content is still served. Run this command again."
             )
         }
         let given: ExampleRequest? = draft.check.map(ModelsV1alpha1.ModelCheck.init).map {

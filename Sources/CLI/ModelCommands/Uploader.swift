@@ -89,7 +89,7 @@ struct Uploader {
             } catch let failure as APIFailure where [404, 500, 502, 503].contains(failure.code) {
                 guard !waiting.isOver else {
                     throw CommandFailure(
-                        "the pod that takes the upload does not run. It needs a default StorageClass; "
+                        "the pod that receives the upload is not running. It needs a default StorageClass; "
                             + "see: kubectl describe deployment,pvc \(name)")
                 }
                 line.show("Waiting for Deployment \(name) and its claim")
@@ -138,7 +138,9 @@ extension LocalModel {
             guard let reached = offset, (0...sizeBytes).contains(reached),
                 isPatient || reached > furthest
             else {
-                throw CommandFailure("the upload makes no progress: use the address of one server")
+                throw CommandFailure(
+                    "the upload makes no progress: connect to one server directly, not through a load balancer"
+                )
             }
             if reached > furthest { (furthest, lastGain) = (reached, .now) }
         }

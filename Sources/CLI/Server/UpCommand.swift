@@ -155,7 +155,10 @@ struct UpCommand: ParsableCommand {
                 StandardStream.error.offer(
                     "warning: this server takes no backups; \(ExternalStore.backupAdvice)\n")
             }
-            print("keelson is up at \(url) (runtime: \(usesContainerd ? "containerd" : "process"))")
+            let local: String = url.replacing("//0.0.0.0:", with: "//127.0.0.1:")
+            print(
+                "keelson is up at \(local) (runtime: \(usesContainerd ? "containerd" : "process"))")
+            if local != url { print("It listens on every address of this machine.") }
             print("It runs in the background, and does not start at boot.")
             print("kubeconfig: \(directory.path)/kubeconfig")
             Self.addContext(of: directory, named)

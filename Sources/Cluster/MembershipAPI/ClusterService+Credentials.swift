@@ -16,7 +16,7 @@ extension ClusterService {
         do {
             try await cluster.certificates.refresh(store.client)
         } catch {
-            throw .internalError("cannot take up the cluster CA: \(error)")
+            throw .internalError("cannot load the cluster CA: \(error)")
         }
         await cluster.noteAuthorities()
         await refreshPeerAuthority(cluster)
@@ -150,7 +150,10 @@ extension ClusterService {
             guard
                 case .done = try await store.write(
                     value, to: AuthorityRecord.key, expecting: revision)
-            else { throw APIFailure(409, .conflict, "the CA was changed meanwhile") }
+            else {
+                throw APIFailure(
+                    409, .conflict, "another client changed the CA at the same time: try again")
+            }
         case "token-key":
             let began: Int64? = try await tokens.rotationSeconds()
             let left: Int64 = (began ?? 0) + TokenIssuer.tokenSeconds - surroundings.now()

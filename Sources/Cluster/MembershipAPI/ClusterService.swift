@@ -129,7 +129,7 @@ struct ClusterService: Sendable {
         guard let seconds = body.ttlSeconds, (1...315_360_000).contains(seconds)
         else { throw .badRequest("the TTL of a token must be between a second and ten years") }
         guard cluster.hooks.rehearsal == nil else {
-            throw .badRequest("a rehearsal runs on one machine: none can join it")
+            throw .badRequest("a rehearsal runs on one machine, so no other machine can join it")
         }
         guard role == .agent || cluster.hooks.administration != nil else {
             throw .badRequest(Self.externalStoreAdvice)

@@ -82,7 +82,7 @@ package struct ExampleFile {
             json.encoded.count <= ExampleRequest.bodyBytesMax
         else {
             throw ModelFailure.invalid(
-                "this runtime takes no rows: --example must be the JSON body of a request, or "
+                "this runtime does not accept tabular rows: --example must be the JSON body of a request, or "
                     + #"{"request": BODY, "response": BODY, "path": PATH}"#
                     + ", of at most \(ExampleRequest.bodyBytesMax >> 10) KiB")
         }

@@ -111,7 +111,7 @@ extension ModelDownload {
             }
             next = "&pageToken=" + ObjectClient.escaped(token)
         }
-        throw ModelFailure.unavailable("the bucket's file list never ends")
+        throw ModelFailure.unavailable("the bucket's file list has too many pages")
     }
 
     /// Exchanges a signed assertion for an access token (RFC 7523).

@@ -226,7 +226,7 @@ struct ModelDownload {
         var visited: Set<String> = []
         while let address = next {
             guard visited.insert(address).inserted, visited.count < 2_000 else {
-                throw ModelFailure.unavailable("the hub's file list never ends")
+                throw ModelFailure.unavailable("the hub's file list has too many pages")
             }
             let listing: (json: JSON, next: String?) = try await source.page(address, headers)
             all += try HubFile.all(in: listing.json)

@@ -21,7 +21,9 @@ package struct ModelAdmission: Sendable {
         let given: JSON = request["object"] ?? .emptyObject
         let old: JSON? = request["oldObject"].flatMap { $0.isNull ? nil : $0 }
         guard let (kind, rules) = kinds.first(where: { $0.0.kind == given["kind"].stringValue })
-        else { return Self.refusal(.badRequest("this is no kind of models.keelson.dev")) }
+        else {
+            return Self.refusal(.badRequest("this kind is not in the API group models.keelson.dev"))
+        }
         var object: JSON = given
         (object["status"], object["metadata"]) = (nil, ["name": given["metadata"]["name"] ?? ""])
         do throws(APIFailure) {

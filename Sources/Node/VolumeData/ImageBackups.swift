@@ -176,7 +176,7 @@ actor ImageBackups {
             let piece: Bytes = try await send("GET", "/" + digest)
             try await runBlocking {
                 guard Self.digest(of: piece) == digest else {
-                    throw VolumeError("a piece of its backup has another digest")
+                    throw VolumeError("a part of its backup does not match its digest")
                 }
                 try HostFiles.write(piece, to: file.number, path: path)
             }

@@ -119,7 +119,8 @@ struct Restic: Sendable {
             try await run(["dump", "--no-lock", backup.snapshot, "/"], outputPath: "/dev/null")
         } catch let error as VolumeError {
             throw VolumeError(
-                "\(backup.summary) cannot be read whole, so the volume's files stay: \(error)")
+                "\(backup.summary) cannot be read completely, so the volume was not changed: \(error)"
+            )
         }
     }
 

@@ -34,7 +34,7 @@ must says 'frozen' k volume backup share
 must says 'pvc/share +[0-9a-z]+ ago' k backup status
 echo second > "$T/share/rows"; touch "$T/share/later"
 must fails_with 'give --overwrite-volumes' k volume restore share
-must fails_with 'follows its pods' k volume move share
+must fails_with 'not tied to a node' k volume move share
 must k volume restore share --overwrite
 must test "$(ls -A "$T/share") $(cat "$T/share/rows")" = 'rows first'
 eventually says '^first first$' sh -c "'$KEELSON' logs -l app=app | paste -sd ' '"

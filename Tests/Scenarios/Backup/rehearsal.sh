@@ -43,7 +43,7 @@ must says '^true$' copy get cronjob invoices -o 'jsonpath={.spec.suspend}'
 must says 'This cluster is a rehearsal' copy status
 must not says 'backup.*(overdue|failed)|not joined' copy status
 must fails_with 'takes no backups' copy volume backup data-app-0 -n shop
-must fails_with 'none can join' copy token create --role agent
+must fails_with 'no other machine can join' copy token create --role agent
 
 step "it reaches nothing"
 must says '^keelson.dev/rehearsal$' copy get pod outside -o 'jsonpath={.spec.schedulingGates[0].name}{.spec.nodeName}'

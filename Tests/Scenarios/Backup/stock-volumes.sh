@@ -3,7 +3,7 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$HERE/stock-volume-helpers.sh"
 stock_with_disks
-must fails_with 'a directory would be lost' k backup install --to backups
+must fails_with 'a local directory would be lost' k backup install --to backups
 openssl rand -base64 32 > "$T/key"
 with_s3 k backup install --to s3://bucket/files --encryption-key-file "$T/key" --backup-keep 50 --groups system:authenticated --dry-run -o yaml > "$T/install.yaml"
 must k apply -f "$T/install.yaml"

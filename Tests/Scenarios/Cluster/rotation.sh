@@ -61,7 +61,7 @@ for version in 1.1 2; do
     pollers+=" $!"
     eventually grep -x '200 0' "$T/polls-$version"
 done
-eventually says 'kubeconfig is refused from now on' k certificate rotate ca --finish --kubeconfig "$T/first"
+eventually says 'no longer accepts your kubeconfig' k certificate rotate ca --finish --kubeconfig "$T/first"
 for version in 1.1 2; do eventually grep '^401' "$T/polls-$version"; done
 kill $pollers
 has_only_new() { [ "$(grep -c BEGIN "$T/$1/pki/peer-ca.crt")" = 1 ] && cmp "$T"/{s1,$1}/pki/peer-ca.crt; }

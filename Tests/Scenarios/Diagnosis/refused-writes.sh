@@ -2,7 +2,7 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 cluster s1
 receive_problems
-must fails_with 'The earlier setting stays' k problem notify --format ntfy --url http://10.9.0.254:1/
+must fails_with 'The previous setting was kept' k problem notify --format ntfy --url http://10.9.0.254:1/
 must k problem test
 must k apply -f - <<'END'
 {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: everything}, webhooks: [

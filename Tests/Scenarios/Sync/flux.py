@@ -51,7 +51,7 @@ def kustomizations_become_sets_in_their_order(site):
 
     apps = f"{site.name}-{site.name}-apps"
     site.commit(files={**files, "apps/web.yaml": json.dumps(workload("web", "app:${REPLICAS^^}"))})
-    says("no substitution that a set knows", site.k("sync", "trigger", apps, code=1))
+    says("not a supported substitution", site.k("sync", "trigger", apps, code=1))
     cluster.await_set(site.name, "Unhealthy")
     site.commit(files={**files, "base/variables.yaml": files["base/variables.yaml"].replace('"2"', '"3"')})
     for name in site.name + "-base", apps:

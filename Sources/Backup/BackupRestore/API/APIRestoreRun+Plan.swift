@@ -115,7 +115,8 @@ extension APIRestoreRun {
             guard write.record.writes, makesPods,
                 let claim = unfilled.first(where: { $0.namespace == step.name.namespace })
             else { return }
-            throw BackupError(description: "it is held back until claim \(claim.name) has its data")
+            throw BackupError(
+                description: "it is not created until claim \(claim.name) has its data")
         }
         var claim = try PersistentVolumeClaim(JSON(parsing: step.value))
         unfilled.insert(step.name)

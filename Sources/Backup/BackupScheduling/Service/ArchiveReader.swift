@@ -107,7 +107,7 @@ final class ArchiveReader {
         }
         for segment in chain {
             guard ContinuousClock.now < deadline else {
-                throw APIFailure.timeout("reading the backup takes long: try again")
+                throw APIFailure.timeout("the backup is still being read: try again")
             }
             for change in try events(in: segment)
             where change.revision > snapshot.revision && change.revision <= revision {

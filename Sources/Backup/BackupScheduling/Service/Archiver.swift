@@ -160,7 +160,7 @@ final class Archiver {
         position.allowanceBytes = trim.allowanceBytes
         guard trim.allowanceBytes >= 0 else {
             throw ArchiveError.failed(
-                "the changes since the last snapshot fill spec.retention.maxLocalArchiveSize: archiving goes on after the next snapshot"
+                "the changes since the last snapshot fill spec.retention.maxLocalArchiveSize: archiving resumes after the next snapshot"
             )
         }
     }

@@ -40,7 +40,9 @@ extension EtcdMigration {
                 guard led.duration(to: .now) > Self.absenceTime else { continue }
                 guard hasServed else {
                     _ = try await checkEndpoint()
-                    throw EtcdFileError("etcd grants no lease, so the other members cannot be told")
+                    throw EtcdFileError(
+                        "etcd does not grant a lease, so the cut-over cannot be announced to the other members"
+                    )
                 }
                 return report("etcd has no leader any more, so this member moves now.")
             }

@@ -87,7 +87,8 @@ extension EtcdMigration {
         guard !target.hasKnownLeader else {
             try await service.startStore()
             throw EtcdFileError(
-                "the store has found a leader meanwhile, and runs again: repeat this command")
+                "the store has elected a leader in the meantime, and is running again: repeat this command"
+            )
         }
         try await finish(service)
     }
@@ -129,7 +130,7 @@ extension EtcdMigration {
         // A user who may not take the snapshot must not stop the writes for it.
         _ = try await client.range(Self.probe, isSerializable: true)
         guard let restore = restorer.restore else {
-            throw EtcdFileError("the way back needs etcd's etcdutl or etcdctl: install one of them")
+            throw EtcdFileError("--roll-back needs etcd's etcdutl or etcdctl: install one of them")
         }
         if let other = members.first(where: { $0.isLearner || $0.attributes.name.isEmpty }) {
             throw EtcdFileError(
@@ -226,7 +227,7 @@ extension EtcdMigration {
                 try disk.removeDirectory(draftPath)
                 _ = try await client.disarm()
                 throw EtcdFileError(
-                    "the way back was called off on another member, and the store takes writes again"
+                    "the rollback was cancelled on another member, and the store accepts writes again"
                 )
             }
             let names: String = members.filter {
@@ -256,7 +257,7 @@ extension EtcdMigration {
         guard !isCurrent else { return }
         try await service.startStore()
         throw EtcdFileError(
-            "the store has gone on since the way back was interrupted, and runs again: repeat this command once it serves"
+            "the store has accepted writes since the rollback was interrupted, and is running again: repeat this command once it serves"
         )
     }
 

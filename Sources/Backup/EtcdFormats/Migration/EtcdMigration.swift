@@ -300,7 +300,8 @@ package final class EtcdMigration {
             try refuseRestartedEtcd(record)
             guard !target.hasDiverged else {
                 throw EtcdFileError(
-                    "the store has other data than the majority of the members, and has stopped")
+                    "the store has stopped, because its data differs from that of the majority of the members"
+                )
             }
             do {
                 let status: Answered<WireStatus> = try await client.status()

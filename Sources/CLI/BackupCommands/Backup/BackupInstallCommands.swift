@@ -175,7 +175,7 @@ struct BackupInstallCommand: ClusterCommand {
         try checkBackupScheme(location)
         guard isBucketLocation(location) else {
             throw CommandFailure(
-                "a directory would be lost with the recorder's pod: give a URL with s3, gs, azblob or sftp"
+                "a local directory would be lost with the recorder's pod: give a URL with s3, gs, azblob or sftp"
             )
         }
         result.variables = try variables(for: location, result)

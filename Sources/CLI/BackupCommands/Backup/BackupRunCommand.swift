@@ -187,7 +187,8 @@ struct BackupRunCommand: ClusterCommand {
         }
         if scope.namespaces.isEmpty, try Self.isConfined(session) {
             Standard.complain(
-                "Recording only namespace \(session.namespace): this user may not list others")
+                "Recording only namespace \(session.namespace): this user may not list the other namespaces"
+            )
             scope.namespaces = [session.namespace]
         }
         return .api(

@@ -103,7 +103,8 @@ struct BackupVerifyCommand: LocationCommand {
                 "PATCH", BackupPolicy.path + "/status", ["status": ["lastDrill": result.json]])
         } catch {
             Standard.complain(
-                "Warning: the cluster has not noted the test restore: " + session.describe(error))
+                "Warning: the result of the test restore could not be recorded in the cluster: "
+                    + session.describe(error))
         }
     }
 

@@ -80,7 +80,7 @@ struct FileRestore {
         }
         guard command.backup.flags.isEmpty else {
             throw CommandFailure(
-                "a file goes into its claim only from the cluster's own backups. With --from, give --to-directory, and copy it with keelson cp"
+                "a file can be restored into its claim only from the cluster's own backups. With --from, give --to-directory, and copy it with keelson cp"
             )
         }
         let named: KeelsonV1.Snapshot? = try command.namedBackup(session)

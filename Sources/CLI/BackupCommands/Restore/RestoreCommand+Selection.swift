@@ -59,7 +59,9 @@ extension RestoreCommand {
             }
         }
         guard objects.isEmpty || !filter.narrows else {
-            throw CommandFailure("names cannot be combined with a selector or with resources")
+            throw CommandFailure(
+                "object names cannot be combined with --selector, --include-resources or --exclude-resources"
+            )
         }
         return filter
     }
@@ -82,7 +84,7 @@ extension RestoreCommand {
         }
         guard backup.from == nil || to != nil || !overwriteVolumes else {
             throw CommandFailure(
-                "--overwrite-volumes needs --to: the newest backup may be of the data that is to be replaced"
+                "--overwrite-volumes needs --to: the newest backup may already contain the data that you want to replace"
             )
         }
         guard undo != nil || all != (session.namespaceIsGiven || !objects.isEmpty) else {

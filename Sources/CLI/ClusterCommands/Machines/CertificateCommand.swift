@@ -124,7 +124,7 @@ package struct CertificateCommand: ParsableCommand {
             } catch {
                 guard (error as? APIFailure)?.code == 401 else { return }
                 Standard.complain(
-                    "Warning: your kubeconfig is refused from now on. Copy a server's kubeconfig again"
+                    "Warning: the cluster no longer accepts your kubeconfig. Copy a server's kubeconfig again"
                 )
             }
         }

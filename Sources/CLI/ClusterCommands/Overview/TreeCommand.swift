@@ -23,7 +23,7 @@ package struct TreeCommand: ClusterCommand {
     func run(_ session: Session) throws {
         let places = try ResourceArguments.places(resources, session)
         guard let place = places.first, places.count == 1 else {
-            throw CommandFailure("one object is shown at a time")
+            throw CommandFailure("keelson tree takes exactly one object")
         }
         let object = place.kind.naming(try session.get(place))
         var family = try Family(place.namespace, session)

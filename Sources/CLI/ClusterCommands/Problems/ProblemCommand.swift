@@ -95,7 +95,7 @@ struct ProblemNotifyCommand: ClusterCommand {
                     settings, ["spec": ["notifications": value]], type: .merge, manager: "keelson")
             }
             Standard.complain(
-                "The earlier setting stays. To replace it all the same, first run: keelson problem notify --off"
+                "The previous setting was kept. To replace it anyway, first run: keelson problem notify --off"
             )
             throw error
         } catch {

@@ -47,7 +47,10 @@ package struct UpgradeCommand: ClusterCommand {
         }
         guard !files.isEmpty || batchSize == nil && timeout == nil && !skipBackup && !ignoreStatus,
             requests == 1 || !noWait
-        else { throw CommandFailure("these flags need the file of a release") }
+        else {
+            throw CommandFailure(
+                "these flags need a release file: give the archive or the .deb to upgrade to")
+        }
         let releases: [LocalRelease] = try files.map(LocalRelease.init)
         let client: ClusterClient = session.client
         guard let list = try client.callIfFound("GET", "/keelson/v1/releases") else {

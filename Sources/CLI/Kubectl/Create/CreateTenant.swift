@@ -28,7 +28,7 @@ struct CreateTenantCommand: ClusterCommand {
     func run(_ session: Session) throws {
         guard let name = draft.name else { throw CommandFailure("exactly one NAME is required") }
         guard !session.namespaceIsGiven || session.namespace == name else {
-            throw CommandFailure("a tenant's namespace has its name; omit --namespace")
+            throw CommandFailure("a tenant's namespace is named after the tenant: omit --namespace")
         }
         var tenant: TenantDraft = TenantDraft(name: name)
         (tenant.role, tenant.quota) = (clusterrole, quota.apart)

@@ -20,7 +20,9 @@ extension AgentSettings {
             throw FlagError(
                 "unknown flag \(unknown.prefix { $0 != "=" }); see keelson agent --help")
         }
-        guard machine.manifests == nil else { throw FlagError("--manifests is for servers") }
+        guard machine.manifests == nil else {
+            throw FlagError("--manifests is a flag of keelson server, not of an agent")
+        }
         self.init(machine: machine, dataDirectory: values["data-dir"] ?? "agent.keelson")
         self.join = join
         logLevel = values["log-level"] ?? "info"
@@ -39,7 +41,11 @@ extension AgentSettings {
             dataDirectory: dataDirectory)
         guard request.pods == nil, request.services == nil, request.nodePrefixBits == nil,
             !request.migrates
-        else { throw FlagError("an agent takes the network's ranges from the cluster's servers") }
+        else {
+            throw FlagError(
+                "an agent gets its pod and Service CIDRs from the servers: leave out the flags that set them"
+            )
+        }
         networkMode = request.mode ?? .loopback
         guard let text = values["listen"] else { return }
         let parts: [Substring] = text.split(separator: ":")

@@ -27,7 +27,9 @@ extension ServerSettings {
         arguments.removeAll(where: ["--rehearsal", "--rehearsal-egress"].contains)
         let disabled: [String] = try DisableFlags.take(from: &arguments)
         guard disabled.isEmpty || !isRehearsal else {
-            throw FlagError("--rehearsal is confined by the built-in parts: leave out --disable")
+            throw FlagError(
+                "--rehearsal cannot be combined with --disable: the built-in network components are what isolates a rehearsal"
+            )
         }
         let security: SecuritySettings = try SecuritySettings(taking: &arguments, &api)
         let (external, tls): (RemoteSettings?, ClientTLSFiles?) = try ExternalStore.settings(

@@ -162,7 +162,8 @@ struct RecoverCommand: ParsableCommand {
         guard isBucketLocation(file) || HostFiles.isFolder(file) else {
             guard encryptionKeyFile == nil else {
                 throw LifecycleError(
-                    "a recovery file has its key, so --encryption-key-file needs a location")
+                    "--encryption-key-file applies only to a backup location, because a recovery file contains its own key"
+                )
             }
             return try RecoveryFile(reading: file)
         }

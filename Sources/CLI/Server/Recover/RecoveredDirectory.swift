@@ -78,7 +78,7 @@ struct RecoveredDirectory {
         var lasting: [String] = try recovery.flags.filter { flag in
             guard RecoveryFlags.isCarried(RecoveryFlags.name(of: flag)) else {
                 throw LifecycleError(
-                    "the recovery file has the flag --\(RecoveryFlags.name(of: flag)), which this release does not carry over"
+                    "the recovery file has the flag --\(RecoveryFlags.name(of: flag)), which this release cannot use"
                 )
             }
             let isOfProduction: Bool = ["manifests", "api-listen", "audit-log-path"].contains(

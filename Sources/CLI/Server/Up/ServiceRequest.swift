@@ -86,7 +86,7 @@ struct ServiceRequest: Equatable {
         }
         guard !has("cluster") || has("restore-from") else {
             throw FlagError(
-                "--cluster starts a further cluster in the background: leave out --service")
+                "--cluster cannot be combined with --service: a named cluster runs without systemd")
         }
     }
 

@@ -34,7 +34,7 @@ struct EtcdUnit: EtcdService {
         }
         unit = try Self.property("Id", of: name)
         guard unit != Self.store else {
-            throw CommandFailure.badArguments("--unit takes the unit of etcd")
+            throw CommandFailure.badArguments("--unit must name etcd's systemd unit, not Keelson's")
         }
         database = etcdDirectory + "/member/snap/db"
         self.dataDirectory = dataDirectory
@@ -90,7 +90,7 @@ struct EtcdUnit: EtcdService {
         do {
             _ = try StoreFlags.parse(["--config-file", Self.configuration])
         } catch {
-            throw CommandFailure(message: "the store cannot take etcd's settings: \(error)")
+            throw CommandFailure(message: "the store does not accept etcd's settings: \(error)")
         }
         guard let user = process.identifiers("Uid").first,
             let group = process.identifiers("Gid").first

@@ -49,7 +49,7 @@ package struct MigrateCommand: ParsableCommand {
 
     private func migrate() async throws {
         guard !source.isEmpty, !dataDir.isEmpty else {
-            throw CommandFailure.badArguments("a directory's name is empty")
+            throw CommandFailure.badArguments("a directory flag has an empty value")
         }
         guard connection.writeOut == nil, !connection.hex else {
             throw CommandFailure.badArguments("--write-out and --hex do not apply to this command")
@@ -95,7 +95,7 @@ package struct MigrateCommand: ParsableCommand {
             throw CommandFailure.badArguments("give --unit or --static-pod, but not both")
         }
         guard staticPod == nil ? image == nil : image?.isEmpty == false || rollBack else {
-            throw CommandFailure.badArguments("--static-pod and --image go together")
+            throw CommandFailure.badArguments("--static-pod and --image must be given together")
         }
         if let unit { return try EtcdUnit(unit, etcdDirectory: etcd, dataDirectory: store) }
         if let staticPod {

@@ -143,7 +143,7 @@ struct SnapshotPruneCommand: ParsableCommand {
 }
 
 func openLocation(_ text: String) throws -> any BackupStore {
-    guard !text.isEmpty else { throw CommandFailure.badArguments("the location has no name") }
+    guard !text.isEmpty else { throw CommandFailure.badArguments("the backup location is empty: give a directory or a bucket URL") }
     return try openBackupStore(text)
 }
 

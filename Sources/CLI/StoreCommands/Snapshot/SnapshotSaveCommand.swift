@@ -31,7 +31,7 @@ struct SnapshotSaveCommand: ParsableCommand {
 
     private func save() async throws {
         let settings = try connection.settings(processEnvironment)
-        guard !file.isEmpty else { throw CommandFailure.badArguments("the file has no name") }
+        guard !file.isEmpty else { throw CommandFailure.badArguments("the file name is empty") }
         let isPacked: Bool = isBucketLocation(file) || key.encryptionKeyFile != nil
         let compression: String = compression ?? (isPacked ? "zstd" : "none")
         guard ["zstd", "none"].contains(compression) else {

@@ -78,7 +78,8 @@ struct SystemdInstallation: Installation {
         guard let place = HostMounts.canonical(directory.path),
             !place.contains(where: { "\"\\%$\n".contains($0) })
         else {
-            throw LifecycleError("the path of its data directory cannot stand in a systemd unit")
+            throw LifecycleError(
+                "the path of its data directory has characters that a systemd unit cannot contain")
         }
         guard let shell = HostProgram("sh") else { throw LifecycleError("it has no sh") }
         let settings: [(String, String)] = [

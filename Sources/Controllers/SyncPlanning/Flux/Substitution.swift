@@ -134,7 +134,7 @@ package struct Substitution: Sendable {
                 change.2, with: change.3, maxReplacements: change.1 == "/" ? 1 : .max)
         }
         throw .invalid(
-            "${\(name)\(operation)} is no substitution that a set knows. To keep the text, begin it with $$"
+            "${\(name)\(operation)} is not a supported substitution. To keep the text, begin it with $$"
         )
     }
 }

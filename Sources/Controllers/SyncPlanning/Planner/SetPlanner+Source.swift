@@ -16,7 +16,8 @@ extension SetPlanner {
         guard !isRestored else {
             return beginFailure(
                 Failure(
-                    cause: "it was taken back with its data by keelson restore", policy: "Always"))
+                    cause: "keelson restore has rolled it back, together with its data",
+                    policy: "Always"))
         }
         lookAtSource()
         guard let look = source.look, let result = look.result else { return .enforce }
