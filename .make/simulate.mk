@@ -84,9 +84,10 @@ test-seeds: unit-deps ## Runs both simulators on new seeds, for a time (SEED_SEC
 
 TARGETS ?= yaml protobuf http1 dns
 FUZZ_SECONDS ?= 600
+BUILD_FUZZER = KEELSON_FUZZ=yes KEELSON_ONLY=fuzz $(BUILD) --scratch-path .build-fuzz $(LOOP) --product fuzz
 # The corpus grows from run to run. An input that fails is kept beside it.
 fuzz: deps ## Runs libFuzzer on the parsers (TARGETS=yaml protobuf http1 dns; FUZZ_SECONDS=each)
-	KEELSON_FUZZ=yes KEELSON_ONLY=fuzz $(BUILD) --scratch-path .build-fuzz $(LOOP) --product fuzz
+	$(BUILD_FUZZER)
 	@for target in $(TARGETS); do \
 	    echo "== $$target"; mkdir -p .build-fuzz/corpus/$$target; \
 	    .build-fuzz/debug/fuzz $$target .build-fuzz/corpus/$$target -max_total_time=$(FUZZ_SECONDS) \

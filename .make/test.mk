@@ -18,8 +18,9 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # The parts of `make test-full` and of `make release-check`; each is a target of its own too.
-FULL_PARTS := test-heavy test-etcd test-containerd2 test-upgrade test-upgrade-earlier drill faults test-seeds $\
-	test-benchmarks test-planted test-containment mutants fuzz
+# The heavy suites start a scenario whenever a processor is idle, so the other parts run beside them, one after the other.
+FULL_PARTS := test-heavy --and test-upgrade test-upgrade-earlier faults test-etcd test-containerd2 drill test-seeds $\
+	test-planted mutants test-containment fuzz
 RELEASE_PARTS := test-smoke test-machine test-arm64
 # The subjects or test modules of `make check`. Without it, those that the uncommitted changes can affect.
 AREA ?=
@@ -40,10 +41,10 @@ FILTER ?=
 
 # What has passed on this source of the product is noted here, so that a run goes on after a test was repaired.
 PASSED = .build/passed/$(shell { git rev-parse HEAD:Sources HEAD:Package.swift; git diff HEAD Sources Package.swift; echo '$(FILTER)$(SHIPPED)'; cat /dev/null $(KEELSON); } | sha256sum | cut -c 1-12)
-# resume BINARY,PARTS,VARIABLES: builds that target unless KEELSON names a binary, and runs the parts that have not passed yet.
+# resume BUILDS,PARTS,VARIABLES: makes these targets, and runs the parts that have not passed yet.
 define resume
 	@$(if $(AGAIN),rm -rf .build/passed &&) mkdir -p $(PASSED)/$@
-	@$(3) KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED))/$@ .ci/tally --first tools $(if $(KEELSON),,$(1)) test-build \
+	@$(3) KEELSON='$(PROGRAM)' KEELSON_PASSED=$(abspath $(PASSED))/$@ .ci/tally --first tools $(1) test-build \
 	    --then $(or $(PARTS),$(2))
 endef
 
@@ -51,14 +52,15 @@ endef
 FRESH_SEED := $(or $(KEELSON_SEED),$(shell shuf -i 1-1000000000 -n 1))
 test-full: ## All other scenarios and long runs, on the optimised binary; resumes a stopped run (PARTS= AGAIN=yes)
 	@echo "to repeat this run: make test-full KEELSON_SEED=$(FRESH_SEED)"
-	$(call resume,keelson,$(FULL_PARTS),KEELSON_SEED=$(FRESH_SEED) MINUTES=6 FUZZ_SECONDS=60)
+	$(call resume,$(if $(KEELSON),,keelson) $(if $(PARTS),,full-builds test-benchmarks),$(FULL_PARTS),$\
+	    KEELSON_SEED=$(FRESH_SEED) MINUTES=6 FUZZ_SECONDS=60)
 
 release-check: ## The binary of make dist, on emulated machines and on arm64; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
 	$(call resume,$(SHIPPED),$(RELEASE_PARTS))
 
-test-benchmarks: unit-deps ## Runs the unit tests of the benchmark program
-	@$(MAKE) --no-print-directory check AREA=BenchmarkTests IS_BUILT=
-	@$(MAKE) --no-print-directory test-build IS_BUILT=
+# This replaces the test program, so `make test-full` runs it before it builds the other tests.
+test-benchmarks: unit-deps
+	@$(MAKE) --no-print-directory check AREA=BenchmarkTests
 
 test-build: unit-deps ## Builds all tests, and the programs that they run
 	$(call build_only,tests keelson simulate ClusterSimulator copier websites)
@@ -154,6 +156,12 @@ test-upgrade: application-tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrade
 	bash Tests/Scenarios/Sync/run.sh '$(PROGRAM)' previous '$(abspath $(PREVIOUS))'
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
 	bash Tests/Scenarios/Upgrades/recorder-in-flight.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
+
+.PHONY: full-builds test-benchmarks
+full-builds: PLANTED := yes
+full-builds: application-tools model-servers $(RELEASED) $(EARLIER) $(PREVIOUS)
+	$(call build_only,$(PLANTED_MODULES) simulate ClusterSimulator keelson)
+	$(BUILD_FUZZER)
 
 test-upgrade-earlier: tools $(if $(KEELSON),,keelson) $(EARLIER) ## Upgrades the runtimes and pod routing of an earlier release; as root (EARLIER=)
 	bash Tests/Scenarios/Upgrades/upgrade-libraries.sh '$(PROGRAM)' '$(abspath $(EARLIER))'

@@ -48,10 +48,12 @@ struct ScenarioSlot {
     }
 
     private static func idleProcessors(during seconds: Double) throws -> Double {
-        // The second figure of this file is the idle time of all processors together.
+        // The first line has the user, nice, system and idle ticks of all processors. Niced work yields, so it counts as idle.
         func idleSeconds() throws -> Double {
-            let text = try String(contentsOfFile: "/proc/uptime", encoding: .utf8)
-            return try #require(Double(text.split(whereSeparator: \.isWhitespace)[1]))
+            let text = try String(contentsOfFile: "/proc/stat", encoding: .utf8)
+            let ticks = text.prefix { $0 != "\n" }.split(separator: " ").compactMap { Double($0) }
+            try #require(ticks.count >= 4)
+            return (ticks[1] + ticks[3]) / Double(sysconf(Int32(_SC_CLK_TCK)))
         }
         let before = try idleSeconds()
         Thread.sleep(forTimeInterval: seconds)
