@@ -120,14 +120,14 @@ endef
 # Shell that only unpacks a Debian package in $(TOOLS): installing it could start a server on this machine.
 unpack = { [ -d $(TOOLS)/$(1) ] || (cd $(TOOLS) && apt-get download $(1) && dpkg-deb -x $(1)_*.deb $(1) && rm $(1)_*.deb); }
 
-application-tools: tools ## Fetches Traefik, Redis, PostgreSQL, Patroni, Spark, Dagster and client-go for the suites named Full...
+application-tools: tools ## Fetches Traefik, PostgreSQL, Patroni, Spark, Dagster and client-go for the suites named Full...
 	@[ -d $(TOOLS)/patroni ] || $(PINNED_PIP) --target $(TOOLS)/patroni 'patroni[etcd3]~=4.0' psycopg2-binary
 	@$(call conda,postgresql,postgresql=17)
 	@$(call conda,traefik,traefik=3.7.1)
 	@$(MAKE) --no-print-directory --silent $(NEWER_ETCD)
 	@$(call conda,golang,go-nocgo=1.26.3)
 	@[ -d $(TOOLS)/client-go ] || $(MACHINE)/debian.py trixie golang-k8s-client-go-dev+ $(TOOLS)/client-go
-	@$(call install,default-jre-headless redis-tools)
+	@$(call install,default-jre-headless)
 	@$(call venv,programs,'pyspark~=4.0' 'dagster~=1.13' 'dagster-k8s~=0.29' dagster-pipes 'patroni[kubernetes]~=4.0' psycopg2-binary)
 
 SMOLLM := https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/main

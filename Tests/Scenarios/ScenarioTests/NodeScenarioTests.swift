@@ -50,7 +50,7 @@ struct FullNodeScenarioTests {
 @Suite(.ownThreads, .enabled(if: TestHost.isRoot, "containers need root"))
 struct FullApplicationTests {
     @Test func `a chart is installed, and an application is updated, killed and restored`() throws {
-        try Scenario.run("Cluster/application")
+        try Scenario.run("Shop/operations")
     }
 
     @Test func `the package is installed, restored and removed under systemd`() throws {

@@ -25,7 +25,8 @@ struct FullSyncScenarioTests {
         try Scenario.runSeeded("Sync/run", batch: 60) { ["oracle", "--first=\($0)", "--seeds=60"] }
     }
 
-    @Test func `a commit waits for its backup, and goes back with its data`() throws {
+    @Test(.enabled(if: areInstalled("postgresql"), "PostgreSQL is not installed"))
+    func `a commit waits for its backup, and goes back with its data`() throws {
         try Scenario.run("Sync/data")
     }
 

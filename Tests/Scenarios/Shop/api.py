@@ -7,6 +7,7 @@ import http.server
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 import urllib.request
@@ -64,4 +65,5 @@ class Handler(http.server.BaseHTTPRequestHandler):
 if sys.argv[1:] == ["migrate"]:
     sql("create table if not exists orders (id int primary key)")
 else:
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     http.server.ThreadingHTTPServer(("", 8000), Handler).serve_forever()
