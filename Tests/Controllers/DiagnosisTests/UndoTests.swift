@@ -206,6 +206,22 @@ private let stories: [([String], String?)] = [
         #expect(try #require(undo.candidates([write], now: now).first).revision == revision)
     }
 
+    /// The last request succeeded at 00:59:39.
+    @Test(arguments: [("00:59:20", true), ("00:59:39", false)])
+    func `a release before a failed repair is good only if its pods have served`(
+        ready: String, isGood: Bool
+    ) throws {
+        let site = try Site([owned, refusal(404), "Service/web: null"])
+        let report = site.diagnose()
+        let undo = Undo(try #require(report.findings.first), in: report, of: site.snapshot)
+        let pod =
+            "Pod/web: {status: {conditions: [{type: Ready, status: 'True', lastTransitionTime: '1970-01-01T\(ready)Z'}]}}"
+        let past = PastState(revision: 19, time: site.snapshot.now, objects: try Site([owned, pod]).all)
+        let release = HistoricWrite(
+            ObjectID("Deployment", "shop", "web"), .changed, revision: 10, time: "1970-01-01T00:59:15Z")
+        #expect(undo.isGood(past, [release]) == isGood)
+    }
+
     @Test func `the undo deletes the stuck pod of a StatefulSet that it includes`() throws {
         let selects = "StatefulSet/db: {spec: {selector: {matchLabels: {app: db}}}}"
         let edits = [

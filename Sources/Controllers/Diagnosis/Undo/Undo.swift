@@ -151,10 +151,22 @@ package struct Undo: Sendable {
         let guards: Set<ObjectID> = Set(writes.map(\.object)).filter {
             ["LimitRange", "Namespace"].contains($0.kind) && isSuspect($0)
         }
-        let doubted: [ObjectID] =
-            finding.hasReason(.requestsFail)
-            ? needed.sorted() : finding.pods.isEmpty && guards.isEmpty ? [] : finding.path
-        return doubted.allSatisfy { isProven($0, in: state, writes, guards: guards) }
+        let awaitingRequests: Set<ObjectID> =
+            finding.hasReason(.requestsFail) ? needed : needed.intersection(lastChanged(by: writes))
+        let doubted: Set<ObjectID> = awaitingRequests.union(
+            finding.pods.isEmpty && guards.isEmpty ? [] : finding.path)
+        return doubted.allSatisfy {
+            isProven(
+                $0, in: state, writes, guards: guards, needsRequest: awaitingRequests.contains($0))
+        }
+    }
+
+    /// What was changed shortly before a host's outage. The cause that was found may be only a failed repair of that change.
+    private func lastChanged(by writes: [HistoricWrite]) -> [ObjectID] {
+        guard let success = finding.outages.map(\.lastSuccess).min() else { return [] }
+        return writes.filter {
+            $0.action == .changed && $0.seconds >= success.seconds - Self.stableSeconds
+        }.map(\.object)
     }
 
     /// Whether a host that fails now had an outage then too. Going back there would revert the repair of that outage.
@@ -172,7 +184,8 @@ package struct Undo: Sendable {
     }
 
     private func isProven(
-        _ id: ObjectID, in state: PastState, _ writes: [HistoricWrite], guards: Set<ObjectID>
+        _ id: ObjectID, in state: PastState, _ writes: [HistoricWrite], guards: Set<ObjectID>,
+        needsRequest: Bool
     ) -> Bool {
         guard Self.rollingKinds.contains(id.kind),
             let workload = state.objects[id].map(Workload.init), !workload.isIdle
@@ -191,7 +204,7 @@ package struct Undo: Sendable {
         guard wasReplaced || finding.path.contains(id) else { return true }
         return state.currentPods(of: workload.object).contains { pod in
             // While a rollout lasts, the requests that succeed may be those of the old pods.
-            if wasReplaced, finding.hasReason(.requestsFail), let lastSuccess,
+            if wasReplaced, needsRequest, let lastSuccess,
                 let ready = pod.condition("Ready", is: "True")?.lastTransitionTime,
                 ready.seconds + Self.drainSeconds > lastSuccess.seconds
             {
