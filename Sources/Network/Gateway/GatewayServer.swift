@@ -263,10 +263,12 @@ final class GatewayServer: @unchecked Sendable {
     }
 
     private func context(for host: String) throws -> TLSContext {
-        guard let path = configuration.ingress?.certificate(for: host) else {
-            hosts.counter(for: host)?.noteMissingCertificate()
-            throw ChannelError.operationUnsupported
+        var offered: String? = configuration.ingress?.namedCertificate(for: host)
+        if offered == nil {
+            offered = configuration.ingress?.certificate(for: host)
+            hosts.counter(for: host)?.noteMissingCertificate(hasDefault: offered != nil)
         }
+        guard let path = offered else { throw ChannelError.operationUnsupported }
         if let known = contexts[path] { return known }
         let context: TLSContext = try TLSContext(
             server: TLSContext.Identity(certificate: path, key: path),

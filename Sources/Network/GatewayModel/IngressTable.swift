@@ -90,10 +90,16 @@ package struct IngressTable: Codable, Equatable, Sendable {
 
     /// A client that names no known host gets the first certificate.
     package func certificate(for host: String) -> String? {
+        namedCertificate(for: host) ?? certificates[""]
+            ?? certificates.min { $0.key < $1.key }?.value
+    }
+
+    /// The certificate of a TLS section that names the host, as opposed to a default.
+    package func namedCertificate(for host: String) -> String? {
         let own: [String] = Self.patterns(of: host)
         let main: String = hostRedirects?[own[0]] ?? canonical(host)
-        return (own.dropLast() + Self.patterns(of: main)).lazy.compactMap { certificates[$0] }.first
-            ?? certificates.min { $0.key < $1.key }?.value
+        return (own + Self.patterns(of: main)).lazy.filter { !$0.isEmpty }
+            .compactMap { certificates[$0] }.first
     }
 
     /// The host whose rules serve a request. One that has rules or an owner of its own is no alias.

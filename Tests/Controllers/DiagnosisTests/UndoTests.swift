@@ -216,9 +216,11 @@ private let stories: [([String], String?)] = [
         let undo = Undo(try #require(report.findings.first), in: report, of: site.snapshot)
         let pod =
             "Pod/web: {status: {conditions: [{type: Ready, status: 'True', lastTransitionTime: '1970-01-01T\(ready)Z'}]}}"
-        let past = PastState(revision: 19, time: site.snapshot.now, objects: try Site([owned, pod]).all)
+        let past = PastState(
+            revision: 19, time: site.snapshot.now, objects: try Site([owned, pod]).all)
         let release = HistoricWrite(
-            ObjectID("Deployment", "shop", "web"), .changed, revision: 10, time: "1970-01-01T00:59:15Z")
+            ObjectID("Deployment", "shop", "web"), .changed, revision: 10,
+            time: "1970-01-01T00:59:15Z")
         #expect(undo.isGood(past, [release]) == isGood)
     }
 

@@ -192,3 +192,14 @@ add("ready-wrong-repair", "deployment/web.*requests through the Ingress", BAD_MO
 add("ready-restart-in-vain", "deployment/web.*requests through the Ingress",
     merge("service/db", spec={"ports": [{"port": 5433, "targetPort": 5432}]}), pause, pause, RESTART)
 add("ready-ingress-deleted", "ingress/shop.*deleted while it had traffic", run("delete ingress shop"))
+
+
+def other_site(shop):
+    """Its certificate becomes the default, which the visitors of the first site refuse."""
+    host = "other-" + shop.host
+    shop.apply(thing("v1", "Secret", "other-tls", type="kubernetes.io/tls", data=shop.certificate(host=host)),
+               thing("networking.k8s.io/v1", "Ingress", "other", spec={
+                   "tls": [{"hosts": [host], "secretName": "other-tls"}], "rules": shop.rules("db", {"number": 5432}, host)}))
+
+
+add("ready-ingress-deleted-beside-another", "ingress/shop.*deleted while it had traffic", other_site, pause, run("delete ingress shop"))

@@ -8,8 +8,6 @@ import subprocess
 import threading
 import time
 
-from harness import until
-
 SCRATCH, KEELSON = os.environ["T"], os.environ["KEELSON"]
 PASSWORD = "correct-horse"
 # Like most applications, it exits when it cannot log in to its database.
@@ -123,9 +121,6 @@ class Shop:
         if self.stays_ready:
             threading.Thread(target=visit, daemon=True).start()
             time.sleep(12)
-            # A route counts as visited after three successes, which a busy machine may not have had yet.
-            for _ in range(3):
-                until("a visit", self.serves)
         try:
             yield
         finally:

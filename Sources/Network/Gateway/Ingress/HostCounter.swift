@@ -11,6 +11,8 @@ final class HostCounter {
     private(set) var microseconds: Int64 = 0
     /// Whether it has had a certificate, so that its visitors expect one.
     var expectsTLS: Bool = false
+    /// Whether a TLS section has named it. Its visitors then refuse the certificate of another host.
+    var expectsOwnCertificate: Bool = false
 
     init(host: String) { traffic = HostTraffic(host: host) }
 
@@ -44,8 +46,10 @@ final class HostCounter {
         }
     }
 
-    func noteMissingCertificate() {
-        if expectsTLS { traffic.noteMissingCertificate(atSeconds: HostClock.unixSeconds) }
+    /// - Parameter hasDefault: Whether the client is offered a default certificate in its place.
+    func noteMissingCertificate(hasDefault: Bool) {
+        guard hasDefault ? expectsOwnCertificate : expectsTLS else { return }
+        traffic.noteMissingCertificate(atSeconds: HostClock.unixSeconds)
     }
 
     func noteNewPods(of route: Route) { traffic.noteNewPods(of: (route.namespace, route.name)) }
@@ -74,6 +78,8 @@ final class HostCounters {
                 counters[rule.host] ?? HostCounter(host: rule.host.isEmpty ? "*" : rule.host)
             counter.namespace = rule.namespace ?? ""
             counter.expectsTLS = counter.expectsTLS || table.certificate(for: rule.host) != nil
+            counter.expectsOwnCertificate =
+                counter.expectsOwnCertificate || table.namedCertificate(for: rule.host) != nil
             counters[rule.host] = counter
         }
     }
