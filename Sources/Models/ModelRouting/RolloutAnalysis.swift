@@ -131,7 +131,10 @@ package enum RolloutAnalysis {
     /// Why a stable revision that was never cleared is no baseline; nil if nothing speaks against it.
     package static func doubtOfStable(_ trial: CanaryReport, _ margins: RolloutMargins) -> String? {
         let failures: Int = trial.evidence.reduce(0) { $0 &+ $1.stableFailures &+ $1.excused }
-        guard failures >= errorsMin, !clearsStable(trial, margins) else { return nil }
+        // Its failures may be its clients' bad input. They matter only if they could excuse the candidate's.
+        guard failures >= errorsMin, trial.candidate.errors >= errorsMin,
+            !clearsStable(trial, margins)
+        else { return nil }
         return "\(failures) requests failed before it was cleared"
     }
 

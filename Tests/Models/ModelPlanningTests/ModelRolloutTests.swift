@@ -232,6 +232,15 @@ import Testing
         #expect(cluster.state == ["1 100% 1", "3 0% 0"])
     }
 
+    @Test func `bad input to an uncleared revision does not bring back the fallback`() throws {
+        var cluster = try Cluster(["rollout": ["verifySeconds": 100]])
+        cluster.set("spec.model.version", "2")
+        cluster.pass(seconds: 120)
+        cluster.set("spec.model.version", "3")
+        try cluster.report(stable: (10, 8))
+        #expect(cluster.state == ["1 0% 0", "2 0% 1", "3 100% 1"])
+    }
+
     @Test func `going back to the fallback does not make the uncleared revision one`() throws {
         var cluster = try Cluster([:])
         for version in ["2", "1"] {
