@@ -57,8 +57,8 @@ must diff <(list) <(list --from backups 2> /dev/null)
 step "a recorder that is killed right after a snapshot leaves no gap in its segments"
 snapshots() { ls backups/*.snapshot | wc -l; }
 wanted=$(($(snapshots) + 2))
-record backups --backup-interval 5s --backup-keep 1000 --backup-segment-interval 3s
-until [ "$(snapshots)" -ge "$wanted" ]; do churn; done
+record backups --backup-interval 5s --backup-keep 1000
+until [ "$(snapshots)" -ge "$wanted" ]; do must kill -0 "$RECORDER"; churn; done
 end "$RECORDER" -KILL
 record backups "${flags[@]}"
 churn

@@ -86,10 +86,10 @@ def what_cannot_be_served_is_said():
     ingress("foreign", "foreign.test", root, ingressClassName="nginx")
     ingress("locked", "locked.test", root, annotations={"nginx.ingress.kubernetes.io/auth-type": "basic"})
     ingress("wrong", "wrong.test", root, ("/none", "Prefix", backend("none")), ("/port", "Prefix", backend("web", 1)),
-            annotations={"nginx.ingress.kubernetes.io/enable-cors": "true"})
+            annotations={"nginx.ingress.kubernetes.io/enable-opentracing": "true"})
     ingress("rival", "a.test", ("/model", "Prefix", backend("web", 8000)))
     for name, text in (("locked", "cannot enforce"), ("wrong", "Service none does not exist"), ("wrong", "no TCP port 1"),
-                       ("wrong", "enable-cors"), ("rival", "An earlier rule")):
+                       ("wrong", "enable-opentracing"), ("rival", "An earlier rule")):
         warns(name, text)
     gives("http://wrong.test/", "the web")
     gives("http://wrong.test/none", "503", "-i")
