@@ -10,7 +10,7 @@ RATE ?=
 CONSENSUS ?= raft
 SIMULATE = $(TESTED)/simulate
 
-mutants cluster-mutants test-planted test-containment: PLANTED := yes
+mutants cluster-mutants test-planted test-containment full-builds: PLANTED := yes
 
 simulate: unit-deps ## Runs simulated clusters (SEEDS=count FIRST_SEED=n or SEED=n; CONSENSUS=paxos)
 	@$(call build_only,simulate)

@@ -59,7 +59,7 @@ release-check: ## The binary of make dist, on emulated machines and on arm64; re
 	$(call resume,$(SHIPPED),$(RELEASE_PARTS))
 
 # This replaces the test program, so `make test-full` runs it before it builds the other tests.
-test-benchmarks: unit-deps
+test-benchmarks: unit-deps ## Runs the unit tests of the benchmark program
 	@$(MAKE) --no-print-directory check AREA=BenchmarkTests
 
 test-build: unit-deps ## Builds all tests, and the programs that they run
@@ -157,9 +157,7 @@ test-upgrade: application-tools $(if $(KEELSON),,keelson) $(PREVIOUS) ## Upgrade
 	bash Tests/Scenarios/Upgrades/upgrade-runtimes.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))' 1
 	bash Tests/Scenarios/Upgrades/recorder-in-flight.sh '$(PROGRAM)' '$(abspath $(PREVIOUS))'
 
-.PHONY: full-builds test-benchmarks
-full-builds: PLANTED := yes
-full-builds: application-tools model-servers $(RELEASED) $(EARLIER) $(PREVIOUS)
+full-builds: application-tools model-servers $(RELEASED) $(EARLIER) $(PREVIOUS) ## Builds what `make test-full` needs besides the binary and the tests
 	$(call build_only,$(PLANTED_MODULES) simulate ClusterSimulator keelson)
 	$(BUILD_FUZZER)
 

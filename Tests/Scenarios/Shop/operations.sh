@@ -12,7 +12,7 @@ push_nginx "$(helm template "$T/chart" | grep -o 'nginx:[0-9.]*')"
 layer
 push busybox:latest sh
 up() { says 'runtime: containerd' k up $MIRROR; }
-page() { on outside $CURL --max-time 30 "http://$SHOP_ADDRESS:30080/${1:-}"; }
+page() { on outside $CURL --max-time 30 "http://$SHOP_ADDRESS:30080/"; }
 
 step "the chart is installed, tested, upgraded and uninstalled"
 must up
