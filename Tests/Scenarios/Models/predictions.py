@@ -5,6 +5,7 @@ import concurrent.futures
 import csv
 import io
 import json
+import os
 import shlex
 import subprocess
 import sys
@@ -20,8 +21,10 @@ def call(name, body, *flags):
 
 
 def python(packages, *words):
+    """Keeps bytecode outside the checkout. Compiling pandas and scikit-learn takes longer than most scripts do."""
+    variables = {**os.environ, "PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": os.environ["T"] + "/bytecode"}
     subprocess.run([releases.UV, "run", "--quiet", "--no-project", "--python=/usr/bin/python3", "--no-index", "--find-links", releases.WHEELS,
-                    "--with=" + packages, "python", "-B", *words], check=True, cwd=HERE)
+                    "--with=" + packages, "python", *words], check=True, cwd=HERE, env=variables)
 
 
 def compare(name, path):

@@ -40,9 +40,10 @@ ENVIRONMENTS = {
 
 
 def install(name):
+    """Scenarios write no bytecode, so without it each of their Python processes would compile its imports."""
     home = TOOLS / name
     if not (home / "complete").exists() or (home / "complete").read_text() != ENVIRONMENTS[name]:
-        for words in (["venv", "--clear", "--no-project", "--python=/usr/bin/python3", home], ["pip", "install", "--python", home, PINNED, *ENVIRONMENTS[name].split()]):
+        for words in (["venv", "--clear", "--no-project", "--python=/usr/bin/python3", home], ["pip", "install", "--compile-bytecode", "--python", home, PINNED, *ENVIRONMENTS[name].split()]):
             subprocess.run([UV, *words, "--quiet"], check=True, env={**os.environ, "UV_CACHE_DIR": str(CACHE)})
         (home / "complete").write_text(ENVIRONMENTS[name])
 
