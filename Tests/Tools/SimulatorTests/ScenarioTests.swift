@@ -206,11 +206,14 @@ import Testing
 
     #if SIMULATION
     // RELIABILITY B35: the log goes only behind what the backend has durably.
-    @Test func `a log released too early is caught`() {
-        let checker = killer(of: .releasesLogBeforeDurable, seeds: 85...94) { seed, mutation in
+    @Test func `a log released too early is caught`() throws {
+        func make(_ seed: UInt64, _ mutation: Mutation?) -> RunPlan {
             RunPlan(RunRequest(seed: seed, profile: .crashes, mutation: mutation))
         }
-        #expect(checker == "R6")
+        // About one seed in a hundred shows it, and any change of the store's timing changes which.
+        let seed = try #require(
+            (1...1_000).first { run(make($0, .releasesLogBeforeDurable)).failure?.checker == "R6" })
+        #expect(run(make(seed, nil)).failure == nil, "seed \(seed) fails without the bug")
     }
     #endif
 
