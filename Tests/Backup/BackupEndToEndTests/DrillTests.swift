@@ -65,9 +65,12 @@ private final class Drill {
         scratch = try Scratch()
         // All of 127.0.0.0/8 is this machine; another run takes another part of it.
         network = "127.\(200 + Int(getpid()) % 50).\(Int(getpid()) / 50 % 250 + 1)."
-        let programs = [Programs.keelson, Programs.kubectls.last!.path].map {
-            ($0 as NSString).deletingLastPathComponent
-        }
+        // The guide calls it `keelson`, whatever the name of the tested binary is.
+        try FileManager.default.createSymbolicLink(
+            atPath: scratch.path + "/keelson", withDestinationPath: Programs.keelson)
+        let programs = [
+            scratch.path, (Programs.kubectls.last!.path as NSString).deletingLastPathComponent,
+        ]
         for number in 1...3 {
             let shell = try ChildProcess(
                 ["/bin/bash"],
