@@ -62,7 +62,7 @@ import Testing
         let script = World.directory.appending(path: "live.py").path
         let answer = try ChildProcess.run(
             [
-                "/usr/bin/python3", script, "\(plane.apiPort)", plane.certificateAuthority,
+                "/usr/bin/python3", "-B", script, "\(plane.apiPort)", plane.certificateAuthority,
                 ControlPlane.token, part, argument,
             ],
             within: .seconds(3_600))
