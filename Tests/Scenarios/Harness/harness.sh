@@ -120,6 +120,11 @@ purge() {
 }
 # Those of a node's own containerd. A scenario that starts another one is responsible for that.
 shims() { pgrep --list-full --full '^[^ ]*containerd-shim-runc-v2 .*-address /run/keelson/'; }
+# The CPU time of the scenario's processes, and of the children that they have waited for.
+cpu_seconds() {
+    cat /proc/[0-9]*/stat 2> /dev/null \
+        | awk -v ticks="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); sum += $12 + $13 + $14 + $15 } END { print int(sum / ticks) }'
+}
 finish() {
     local code=$? end left=
     # A shell error or a bare `exit` has not been through `fail`.
@@ -136,6 +141,7 @@ finish() {
         code=1 left=yes
     done
     if [ -n "${HAS_MACHINES:-}" ]; then umount --lazy "$T"; rmdir "$T"; else rm -rf --one-file-system "$T"; fi
+    step "used $(cpu_seconds) s of CPU" >&2
     # Without `exit`, the scenario keeps its own exit code.
     [ -z "$left" ] || exit 1
 }

@@ -63,8 +63,10 @@ enum Scenario {
         let start = ContinuousClock.now
         try process.run()
         process.waitUntilExit()
-        print("scenario \(name) \(arguments) took \((.now - start).components.seconds) s")
+        let seconds = (.now - start).components.seconds
         let text = String(decoding: try Data(contentsOf: URL(fileURLWithPath: log)), as: UTF8.self)
+        let cost = text.matches(of: /used \d+ s of CPU/).last.map { " and \($0.output)" } ?? ""
+        print("scenario \(name) \(arguments) took \(seconds) s\(cost)")
         let hasPassed = process.terminationStatus == 0 && text.contains("scenario passed")
         #expect(hasPassed, "repeat with: bash \(words.joined(separator: " "))\n\(text)")
         return hasPassed
