@@ -156,6 +156,8 @@ def main() -> int:
             runs = [run for run in runs if run.status != NO_TEST_MATCHES or not options.within]
         elif options.each_test:
             names: list[str] = subprocess.check_output([*command, "--list-tests"], text=True).splitlines()
+            # The other tests are few and long. If they began last, they would end alone.
+            names.sort(key=lambda name: name.startswith("ScenarioTests."))
             runs = list(pool.map(lambda name: run_once(command, name), filter(re.compile(options.each_test).search, names)))
         else:
             runs = [run_process(command, options.silence, True)]

@@ -60,6 +60,8 @@ enum SweepRunner {
         }
         var memory = rlimit(rlim_cur: memoryBytesMax, rlim_max: memoryBytesMax)
         setrlimit(.init(RLIMIT_DATA.rawValue), &memory)
+        // The whole sweep has no deadline, so it takes the time that the scenarios beside it leave.
+        if isWhole { setpriority(.init(PRIO_PROCESS.rawValue), 0, 19) }
         let sweep = try Sweep(seed: seed, isWhole: isWhole)
         var accepted = 0
         for (index, test) in sweep.cases.enumerated().dropFirst(start) {
