@@ -73,7 +73,10 @@ final class GatewayServer: @unchecked Sendable {
         peers.network = new.peers
         for (key, live) in routes where new.routes[key] == nil {
             var empty: Route = Route()
-            empty.name = live.balancer.route.name
+            // The requests in flight are still counted and logged as the Service's.
+            (empty.namespace, empty.name) = (
+                live.balancer.route.namespace, live.balancer.route.name
+            )
             live.update(empty)
             leaving.append(live)
             routes[key] = nil

@@ -722,5 +722,27 @@ class Ingress(Case):
         self.assertIn("no Ingress rule", get("a.test", "/headers"))
         self.assertIn("must not contain ..", get("b.test", "/headers/../x"))
 
+    def test_an_outage_names_the_service_that_was_deleted_during_a_request(self):
+        port = free_port()
+        rule = {"host": "", "path": "/", "isExact": False, "target": {"route": {"key": "n/m", "port": "http"}}}
+        self.route({"a": 100}, {"rules": [rule], "certificates": {}}, [(port, {"ingress": {"usesTLS": False}})])
+        client = self.client(port)
+        for _ in range(3):
+            self.assertEqual(self.ask("/", None, client, "GET"), (200, "a"))
+        client.request("GET", "/held")
+        until("the request", lambda: "/held" in self.servers["a"].seen)
+        deleted = {"routes": {}, "listeners": self.configuration["listeners"][-1:], "ingress": {"rules": [], "certificates": {}}}
+        self.control.sendall(json.dumps({"apply": {"_0": deleted}}).encode() + b"\n")
+        until("the deletion", lambda: self.stored() == deleted)
+        self.servers["a"].go.set()
+        self.assertEqual(client.getresponse().status, 200)
+
+        def failing_hosts():
+            self.assertEqual(self.ask("/", None, self.client(port), "GET")[0], 404)
+            return self.report(lambda _: True).get("failingHosts")
+
+        (failure,) = until("the outage", failing_hosts)
+        self.assertEqual((failure["namespace"], failure["service"], failure["status"]), ("n", "m", 404))
+
 
 unittest.main()
