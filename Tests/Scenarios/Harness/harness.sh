@@ -42,12 +42,13 @@ run_python() {
 
 must() { "$@" > "$T/said" 2>&1 || fail "$*: $(cat "$T/said")"; }
 eventually() {
-    local end=$((SECONDS + PATIENCE)) input=
+    local end=$((SECONDS + PATIENCE)) slower=$((SECONDS + 5)) input=
     # Each attempt of a command with the argument `-` gets the whole input.
     if [[ " $* " = *" - "* ]] && [ ! -c /dev/stdin ]; then input=$T/input.$BASHPID; cat > "$input"; fi
     until if [ -z "$input" ]; then "$@"; else "$@" < "$input"; fi > "$T/said" 2>&1; do
         [ $SECONDS -lt $end ] || fail "not in time: $*: $(cat "$T/said")"
-        sleep 0.3
+        # An attempt can cost 0.1 s of CPU, which a long wait would take from the scenarios beside it.
+        if [ $SECONDS -lt $slower ]; then sleep 0.3; else sleep 1; fi
     done
 }
 # creates COMMAND...: repeats a create until it succeeds. An attempt that has failed may have been committed all the same,
