@@ -4,12 +4,15 @@ import argparse
 import os
 import random
 import resource
+import shutil
 import subprocess
 import sys
 import tempfile
 import time
 import traceback
 from collections.abc import Callable
+from concurrent.futures import ProcessPoolExecutor
+from functools import partial
 from pathlib import Path
 
 import checks
@@ -58,6 +61,10 @@ BARE_STEPS: list[str] = ["archive", "wireguard"]
 OF_ARCHIVE: set[str] = {*BARE_STEPS, "selinux"}
 # The others get the machine that the step before them left, or else a new one with a server.
 BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "rolling", "recovery", *OF_ARCHIVE}
+# The releases run side by side, except in these steps, whose four machines need all processors.
+RUN_ALONE: set[str] = {"recovery"}
+# `make release-check` names a directory with a file for each step that has passed, which lists the blocks that it followed.
+PASSED: str | None = os.environ.pop("KEELSON_PASSED", None)
 
 
 def parse() -> argparse.Namespace:
@@ -65,8 +72,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--keelson", type=Path, required=True)
     parser.add_argument("--previous", type=Path, help=f"the binary of commit {PREVIOUS_COMMIT}")
     parser.add_argument("--cache", type=Path, default=ROOT / ".build/machine")
-    parser.add_argument("--releases", nargs="+", choices=debian.CODENAMES, default=debian.CODENAMES)
-    parser.add_argument("--steps", nargs="+", choices=STEPS, default=STEPS)
+    parser.add_argument("--releases", nargs="+", choices=debian.CODENAMES, default=list(debian.CODENAMES))
+    parser.add_argument("--steps", nargs="+", choices=STEPS, default=list(STEPS))
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     options: argparse.Namespace = parser.parse_args()
     if list(options.releases) == [image.BARE_RELEASE]:
@@ -129,6 +136,7 @@ def cpu_seconds(lab: Lab) -> float:
 def run_step(lab: Lab, name: str) -> bool:
     start, cpu = time.monotonic(), cpu_seconds(lab)
     checks.mismatches.clear()
+    manual.followed.clear()
     ended_early: list[str] = []
     try:
         if name not in BRING_THEIR_MACHINE and lab.client is None:
@@ -151,33 +159,58 @@ def run_step(lab: Lab, name: str) -> bool:
     return passed
 
 
+def run_release(options: argparse.Namespace, work: Path, steps: list[str], release: str) -> list[set[str] | None]:
+    """Moves this process into a network of its own. Returns the blocks that each step has followed, or None if it failed."""
+    results: list[set[str] | None] = []
+    with tempfile.TemporaryDirectory(dir=work) as name:
+        files: Path = shutil.copytree(work / "files", Path(name, "files"), copy_function=os.link)
+        network.isolate()
+        peer = network.Peer(files, files / "hello.tar")
+        lab = Lab(release, image.cached(release, options.cache), options.keelson.resolve(), peer, Path(name), options.seed)
+        try:
+            for step in steps:
+                if release == image.BARE_RELEASE and step not in BARE_STEPS:
+                    continue
+                note: Path | None = Path(PASSED, f"debian-{release}-{step}") if PASSED else None
+                if note and note.exists():
+                    print(f"Debian {release} {step:<11} passed in an earlier run")
+                    results.append(set(note.read_text().split()))
+                elif run_step(lab, step):
+                    results.append(set(manual.followed))
+                    if note:
+                        note.write_text(" ".join(manual.followed))
+                else:
+                    results.append(None)
+        finally:
+            lab.close()
+    return results
+
+
 def main() -> int:
     sys.stdout.reconfigure(line_buffering=True)
     options: argparse.Namespace = parse()
-    cache: Path = options.cache.resolve()
-    cache.mkdir(parents=True, exist_ok=True)
-    images: dict[str, image.Image] = {each: image.cached(each, cache) for each in options.releases}
-    results: list[bool] = []
-    with tempfile.TemporaryDirectory(prefix="run-", dir=cache) as name:
-        work: Path = Path(name)
+    options.cache = options.cache.resolve()
+    options.cache.mkdir(parents=True, exist_ok=True)
+    for release in options.releases:
+        image.cached(release, options.cache)
+    results: list[set[str] | None] = []
+    with tempfile.TemporaryDirectory(prefix="run-", dir=options.cache) as name:
+        work = Path(name)
         make_packages(options, work)
-        archive: Path = work / "files/hello.tar"
-        subprocess.check_call([ROOT / "manifests/quickstart/containers/build-image", archive])
-        network.isolate()
-        peer: network.Peer = network.Peer(work / "files", archive)
-        for release, disk in images.items():
-            lab: Lab = Lab(release, disk, options.keelson.resolve(), peer, work, options.seed)
-            steps: list[str] = [step for step in options.steps if release != image.BARE_RELEASE or step in BARE_STEPS]
-            try:
-                results += [run_step(lab, step) for step in steps]
-            finally:
-                lab.close()
-    untested: set[str] = set(manual.BLOCKS) - manual.followed
-    if untested and all(results) and set(options.steps) == set(STEPS):
+        subprocess.check_call([ROOT / "manifests/quickstart/containers/build-image", work / "files/hello.tar"])
+        for is_alone in False, True:
+            steps: list[str] = [step for step in options.steps if (step in RUN_ALONE) == is_alone]
+            with ProcessPoolExecutor(1 if is_alone else len(os.sched_getaffinity(0))) as pool:
+                for each in pool.map(partial(run_release, options, work, steps), options.releases if steps else []):
+                    results += each
+    passed: list[set[str]] = [blocks for blocks in results if blocks is not None]
+    failures: int = len(results) - len(passed)
+    untested: set[str] = set(manual.BLOCKS).difference(*passed)
+    if untested and not failures and set(options.steps) == set(STEPS):
         print(f"error: no step follows these blocks of docs/guides/INSTALLING.md: {sorted(untested)}")
-        results.append(False)
-    print(f"{results.count(True)} passed, {results.count(False)} failed")
-    return 0 if all(results) else 1
+        failures += 1
+    print(f"{len(passed)} passed, {failures} failed")
+    return 1 if failures else 0
 
 
 if __name__ == "__main__":
