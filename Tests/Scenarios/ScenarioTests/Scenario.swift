@@ -41,7 +41,7 @@ enum Scenario {
         if let note, FileManager.default.fileExists(atPath: note) {
             return print("scenario \(name) \(arguments) passed in an earlier run")
         }
-        let slot = try ScenarioSlot()
+        let slot = try ScenarioSlot(for: name)
         defer { slot.release() }
         if try body(), let note { try Data().write(to: URL(fileURLWithPath: note)) }
     }
@@ -55,8 +55,10 @@ enum Scenario {
         let words =
             [BuiltPrograms.root + "/Tests/Scenarios/\(name).sh", BuiltPrograms.keelson] + arguments
         let process = Process()
-        process.executableURL = URL(fileURLWithPath: "/bin/bash")
-        process.arguments = words
+        // Linux shares the processor between sessions, and each machine of a scenario has one. In the
+        // session of the tests, all heavy scenarios' own commands together would get one such share.
+        process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
+        process.arguments = (ScenarioSlot.isHeavy ? ["setsid", "--wait"] : []) + ["bash"] + words
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = output
         process.standardError = output

@@ -7,12 +7,24 @@ import Testing
 struct ScenarioSlot {
     private static let processors = ProcessInfo.processInfo.activeProcessorCount
 
-    private let descriptor: Int32
+    /// Whether the scenario belongs to a suite named Full...
+    static var isHeavy: Bool { Test.current?.id.nameComponents.first?.hasPrefix("Full") == true }
+
+    /// Each of these runs dozens of pods or several machines under load, and takes all processors at times.
+    /// Two of them together would miss their deadlines, so they run one after the other.
+    private static let demanding: Set<String> = [
+        "Diagnosis/run", "Node/kubelet-comparison", "Shop/outages", "Upgrades/rolling",
+    ]
+
+    private let descriptors: [Int32]
 
     /// Waits for a slot. There are three for each processor. The scenarios of the suites named Full... differ
     /// much in their load, so they get four, but all beyond the first only while a processor has idle time.
-    init() throws {
-        let isHeavy = Test.current?.id.nameComponents.first?.hasPrefix("Full") == true
+    init(for scenario: String) throws {
+        let isHeavy = Self.isHeavy
+        let isDemanding = isHeavy && Self.demanding.contains(scenario)
+        let turns = isDemanding ? [try Self.open("scenario-demanding.lock")] : []
+        for turn in turns { flock(turn, LOCK_EX) }
         // One scenario is admitted at a time, so that the next measurement includes it.
         let queue = try Self.open("scenario-queue.lock")
         defer { Self.release(queue) }
@@ -25,14 +37,14 @@ struct ScenarioSlot {
             let taken = slots.count - free.count < limit ? free.first : nil
             for slot in slots where slot != taken { Self.release(slot) }
             if let taken {
-                descriptor = taken
+                descriptors = turns + [taken]
                 return
             }
             Thread.sleep(forTimeInterval: 0.2)
         }
     }
 
-    func release() { Self.release(descriptor) }
+    func release() { for descriptor in descriptors { Self.release(descriptor) } }
 
     /// Closing is not enough, because a child process that is just starting may have a copy of the descriptor.
     private static func release(_ descriptor: Int32) {
@@ -48,12 +60,13 @@ struct ScenarioSlot {
     }
 
     private static func idleProcessors(during seconds: Double) throws -> Double {
-        // The first line has the user, nice, system and idle ticks of all processors. Niced work yields, so it counts as idle.
+        // The first line has the user, nice, system and idle ticks of all processors. Niced work is not idle
+        // time, because it yields only to its own session.
         func idleSeconds() throws -> Double {
             let text = try String(contentsOfFile: "/proc/stat", encoding: .utf8)
             let ticks = text.prefix { $0 != "\n" }.split(separator: " ").compactMap { Double($0) }
             try #require(ticks.count >= 4)
-            return (ticks[1] + ticks[3]) / Double(sysconf(Int32(_SC_CLK_TCK)))
+            return ticks[3] / Double(sysconf(Int32(_SC_CLK_TCK)))
         }
         let before = try idleSeconds()
         Thread.sleep(forTimeInterval: seconds)
