@@ -17,11 +17,14 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # Suites with heavy peers or long runs are named Full..., and left to `make test-full`.
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
+# Of those, the suites named FullRelease... are left to `make release-check`.
+HEAVY_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk|Release)[A-Z]
+RELEASE_TESTS := ^[A-Za-z0-9]+\.FullRelease[A-Z]
 # The parts of `make test-full` and of `make release-check`; each is a target of its own too.
 # The heavy suites start a scenario whenever a processor is idle, so the other parts run beside them, one after the other.
 FULL_PARTS := test-heavy --and test-upgrade test-upgrade-earlier faults test-etcd test-containerd2 drill test-seeds $\
 	test-planted mutants test-containment fuzz
-RELEASE_PARTS := test-smoke test-machine test-arm64
+RELEASE_PARTS := test-smoke test-machine test-arm64 test-release
 # The subjects or test modules of `make check`. Without it, those that the uncommitted changes can affect.
 AREA ?=
 END_TO_END := ^[A-Za-z]*EndToEndTests\.
@@ -55,7 +58,7 @@ test-full: ## All other scenarios and long runs, on the optimised binary; resume
 	$(call resume,$(if $(KEELSON),,keelson) $(if $(PARTS),,full-builds test-benchmarks),$(FULL_PARTS),$\
 	    KEELSON_SEED=$(FRESH_SEED) MINUTES=6 FUZZ_SECONDS=60)
 
-release-check: ## The binary of make dist, on emulated machines and on arm64; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
+release-check: ## The binary of make dist, on emulated machines and on arm64, and the longest suites; resumes a stopped run (PARTS= AGAIN=yes TUNE=no)
 	$(call resume,$(SHIPPED),$(RELEASE_PARTS))
 
 # This replaces the test program, so `make test-full` runs it before it builds the other tests.
@@ -111,9 +114,14 @@ test-etcd: tools ## Runs end-to-end tests on a three-member etcd whose leader is
 	KEELSON_TEST_ETCD=$(KILL_SECONDS) $(TEST) --experimental-maximum-parallelization-width 4 \
 	    --filter '$(END_TO_END)$(call tagged,externalEtcd)$(if $(FILTER),.*$(FILTER))' --skip 'from a backup'
 
+side_by_side = $(TEST) --each-test '$(1)$(if $(FILTER),.*$(FILTER))' --processes $$((5 * $$(nproc)))
 test-heavy: tools application-tools model-servers ## Runs the suites named Full... (FILTER=pattern)
 	@$(call build_only,tests keelson copier websites)
-	$(TEST) --each-test '$(FULL_TESTS)$(if $(FILTER),.*$(FILTER))' --processes $$((5 * $$(nproc)))
+	$(call side_by_side,$(HEAVY_TESTS))
+
+test-release: tools model-servers ## Runs the suites named FullRelease... (FILTER=pattern)
+	@$(call build_only,tests keelson)
+	$(call side_by_side,$(RELEASE_TESTS))
 
 drill: tools ## Saves, wipes and restores stores, 100 times each (DRILLS=count)
 	@$(call build_only,BackupEndToEndTests)

@@ -1,18 +1,25 @@
+import Foundation
 import TestThreads
 import Testing
 
-private func endings(of count: UInt64, worse: Double, isFast: Bool) -> [SeededRollout.Ending: Int] {
-    (0..<count).reduce(into: [:]) { endings, seed in
-        var rollout = SeededRollout(seed: seed, worse: worse, isFast: isFast)
-        endings[rollout.run(), default: 0] += 1
+/// Rolls out a sound version and a worse one for each seed from `first` on, until there are
+/// `least` of each and `budget` is used.
+private func expectFigures(
+    of least: Int, from first: UInt64 = 0, budget: Duration = .zero, isFast: Bool = false
+) {
+    var (sound, worse) = ([SeededRollout.Ending: Int](), [SeededRollout.Ending: Int]())
+    var count = 0
+    let end = ContinuousClock.now + budget
+    while count < least || ContinuousClock.now < end {
+        func ending(worse: Double) -> SeededRollout.Ending {
+            var rollout = SeededRollout(seed: first + UInt64(count), worse: worse, isFast: isFast)
+            return rollout.run()
+        }
+        sound[ending(worse: 0), default: 0] += 1
+        worse[ending(worse: 0.2), default: 0] += 1
+        count += 1
     }
-}
-
-private func expectFigures(of count: UInt64, isFast: Bool = false) {
-    let (sound, worse) = (
-        endings(of: count, worse: 0, isFast: isFast), endings(of: count, worse: 0.2, isFast: isFast)
-    )
-    print("of \(count) rollouts, sound: \(sound); 20 points worse: \(worse)")
+    print("of \(count) rollouts from seed \(first), sound: \(sound); 20 points worse: \(worse)")
     #expect(
         sound[.rolledBack, default: 0] <= count / 100 && worse[.kept, default: 0] <= count / 100)
     // A judge that never decides would pass the line above.
@@ -30,10 +37,21 @@ private func expectFigures(of count: UInt64, isFast: Bool = false) {
     }
 }
 
+/// The least counts keep chance from crossing the limits.
 @Suite(.heavy) struct FullJudgeTests {
-    @Test func `the figures of the manual hold over 10,000 rollouts`() { expectFigures(of: 10_000) }
+    private let seed = ProcessInfo.processInfo.environment["KEELSON_SEED"].flatMap { UInt64($0) }
+    private let budget = Duration.seconds(
+        ProcessInfo.processInfo.environment["SEED_SECONDS"].flatMap { Int($0) } ?? 120)
+
+    @Test func `the limits hold for new seeds`() {
+        expectFigures(of: 2_000, from: seed ?? 0, budget: budget)
+    }
 
     @Test func `they hold at thousands of requests a second`() {
-        expectFigures(of: 500, isFast: true)
+        expectFigures(of: 500, from: seed ?? 0, budget: budget, isFast: true)
     }
+}
+
+@Suite(.heavy) struct FullReleaseJudgeTests {
+    @Test func `the figures of the manual hold over 10,000 rollouts`() { expectFigures(of: 10_000) }
 }

@@ -113,8 +113,10 @@ struct FullModelServingTests {
         try Scenario.run("Models/stock", "stock_guide")
     }
 
-    @Test func `models of three releases of each library answer as in training`() throws {
-        try Scenario.run("Models/online", "predictions")
+    @Test func `models of the newest release of each library answer as in training`() throws {
+        try Scenario.run(
+            "Models/online", "predictions", "sklearn-3", "xgboost-3", "lightgbm-3", "onnx-3",
+            "mlflow-3", "own-3", "others", "torch-3")
     }
 
     @Test(.enabled(if: areInstalled("model-libraries"), "needs `make model-servers`"))
@@ -168,5 +170,12 @@ struct FullModelServingTests {
 
     @Test func `Python models get their own packages, inputs and examples`() throws {
         try Scenario.run("Models/run", "process", "environments")
+    }
+}
+
+@Suite(.ownThreads, .enabled(if: TestHost.isRoot, "network namespaces need root"))
+struct FullReleaseModelServingTests {
+    @Test func `models of three releases of each library answer as in training`() throws {
+        try Scenario.run("Models/online", "predictions")
     }
 }

@@ -12,6 +12,13 @@ import Testing
 }
 
 @Suite struct FullSweepTests {
+    /// `make test-full` gives each run a new seed, which picks other values.
+    @Test func `nor do the values of a new seed`() async throws {
+        try await SweepRunner.sweep(isWhole: false)
+    }
+}
+
+@Suite struct FullReleaseSweepTests {
     @Test func `nor does any value in any place`() async throws {
         try await SweepRunner.sweep(isWhole: true)
     }
@@ -60,8 +67,6 @@ enum SweepRunner {
         }
         var memory = rlimit(rlim_cur: memoryBytesMax, rlim_max: memoryBytesMax)
         setrlimit(.init(RLIMIT_DATA.rawValue), &memory)
-        // The whole sweep has no deadline, so it takes the time that the scenarios beside it leave.
-        if isWhole { setpriority(.init(PRIO_PROCESS.rawValue), 0, 19) }
         let sweep = try Sweep(seed: seed, isWhole: isWhole)
         var accepted = 0
         for (index, test) in sweep.cases.enumerated().dropFirst(start) {

@@ -10,7 +10,10 @@ struct FullOperatorTests {
     @Test func `the example works on kube-apiserver across restarts and a compaction`() throws {
         try WebsiteStory.runOnKubernetes()
     }
+}
 
+@Suite(.ownThreads, .enabled(if: !Programs.kubernetes.isEmpty, "needs Kubernetes from micromamba"))
+struct FullReleaseOperatorTests {
     /// It builds the last commit, not the working tree.
     @Test(.enabled(if: TestHost.isRoot, "needs root to mount the service account"))
     func `the example builds as a package of its own, without the store`() throws {
