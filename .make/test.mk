@@ -18,8 +18,8 @@ LIVE_WIDTH := --experimental-maximum-parallelization-width 8
 # FullDiskTests is about full disks.
 FULL_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk)[A-Z]
 # Of those, the suites named FullRelease... are left to `make release-check`.
-HEAVY_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk|Release)[A-Z]
-RELEASE_TESTS := ^[A-Za-z0-9]+\.FullRelease[A-Z]
+HEAVY_TESTS := ^[A-Za-z0-9]+\.Full(?!Disk|Release)(?=[A-Z])
+RELEASE_TESTS := ^[A-Za-z0-9]+\.FullRelease(?=[A-Z])
 # The parts of `make test-full` and of `make release-check`; each is a target of its own too.
 # The heavy suites start a scenario whenever a processor is idle, so the other parts run beside them, one after the other.
 FULL_PARTS := test-heavy --and test-upgrade test-upgrade-earlier faults test-etcd test-containerd2 drill test-seeds $\
