@@ -34,7 +34,10 @@ struct ChangeSearch {
             guard writes.count > known,
                 let now = try await state(for: undo, at: "r\(newest)", snapshot.now.seconds, writes)
             else { continue }
+            // A host has provably worked only at the moment without a revision, and before it.
+            var hasWorked: Bool = finding.outages.isEmpty
             for moment in undo.candidates(writes, now: now).prefix(Self.statesMax) {
+                hasWorked = hasWorked || moment.revision == nil
                 guard .now < deadline else {
                     throw .serviceUnavailable("the search timed out; run keelson status TYPE/NAME")
                 }
@@ -48,7 +51,7 @@ struct ChangeSearch {
                 if undo.predates(past) { break search }
                 guard undo.isGood(past, writes) else { continue }
                 if let change { return await addingCommit(to: change) }
-                if undo.mayFailUnchanged { break search }
+                if undo.mayFailUnchanged, hasWorked { break search }
             }
         }
         // Without a good state, the last change is still worth knowing.

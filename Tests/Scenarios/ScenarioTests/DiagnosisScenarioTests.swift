@@ -23,6 +23,11 @@ struct FullDiagnosisScenarioTests {
         try Scenario.run("Shop/outages", "\(Scenario.seed)")
     }
 
+    /// With this seed, the old Deployment is scaled down two seconds after the switch that breaks the site.
+    @Test func `a harmless write just after the breakage does not hide it`() throws {
+        try Scenario.run("Shop/outages", "481516", "blue_green")
+    }
+
     @Test(arguments: ["Diagnosis/drain", "Diagnosis/commands", "Diagnosis/alerts"])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 
