@@ -309,7 +309,17 @@ private struct Fleet {
     @Test func `only a machine that restarts keeps its pods in their Services`() {
         var fleet = Fleet()
         fleet.run(rounds: 2)
-        #expect(fleet.upgrade.endpointDelays == ["s1": 480])
+        #expect(fleet.upgrade.endpointDelays(at: WallTime(seconds: 2)) == ["s1": 480])
+    }
+
+    @Test func `a machine that has reverted has a minute for its first heartbeat`() {
+        var fleet = Fleet()
+        fleet.broken = ["s1"]
+        fleet.run(rounds: 3)
+        #expect(fleet.upgrade.phase == .failed)
+        fleet.run(rounds: 20)
+        #expect(fleet.upgrade.endpointDelays(at: WallTime(seconds: 62)) == ["s1": 480])
+        #expect(fleet.upgrade.endpointDelays(at: WallTime(seconds: 63)).isEmpty)
     }
 
     @Test(

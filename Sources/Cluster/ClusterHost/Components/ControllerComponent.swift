@@ -59,9 +59,9 @@ final class ControllerComponent: ComponentWork {
                 ClusterUpgrade($0.json).evictionDelays
             } ?? [:]
         }
-        controllers.nodeLifecycle.endpointDelays = { observed in
+        controllers.nodeLifecycle.endpointDelays = { observed, now in
             observed[ClusterUpgrade.groupVersionKind].all.first.map {
-                ClusterUpgrade($0.json).endpointDelays
+                ClusterUpgrade($0.json).endpointDelays(at: now)
             } ?? [:]
         }
         controllers.onLoop = { new in

@@ -169,6 +169,8 @@ package enum ClusterV1alpha1 {
         package var message: String { get { json[string: "message"] } set { json[string: "message"] = newValue } }
         /// The SHA-256 of the binary that it runs.
         package var digest: String { get { json[string: "digest"] } set { json[string: "digest"] = newValue } }
+        /// When its last restart ended.
+        package var restartTime: WallTime? { get { json[time: "restartTime"] } set { json[time: "restartTime"] = newValue } }
     }
 
     package struct NetworkRanges: JSONView {

@@ -149,5 +149,6 @@ private enum ClusterUpgradeSchema {
             Field(4, "action", .text, "What it is asked to do."),
             Field(5, "message", .text, "Why it does not go on."),
             Field(6, "digest", .text, "The SHA-256 of the binary that it runs."),
+            Field(7, "restartTime", .time(isMicro: false), "When its last restart ended."),
         ])
 }

@@ -52,13 +52,14 @@ package struct UpgradePlan {
         _ upgrade: ClusterUpgrade, machines: [KeelsonV1.Machine], leader: String, facts: Facts,
         at now: WallTime
     ) {
-        let asked: [String: String] = Dictionary(
-            upgrade.status.machines.map { ($0.name, $0.action) }
+        let before: [String: ClusterV1alpha1.MachineStatus] = Dictionary(
+            upgrade.status.machines.map { ($0.name, $0) }
         ) { $1 }
         members = machines.sorted {
             ($0.isServer ? 0 : 1, $0.name) < ($1.isServer ? 0 : 1, $1.name)
         }.map {
-            Self.member($0, of: upgrade, asked: UpgradeAction(rawValue: asked[$0.name] ?? ""))
+            Self.member(
+                $0, of: upgrade, asked: UpgradeAction(rawValue: before[$0.name]?.action ?? ""))
         }
         (self.upgrade, self.facts, self.leader, self.now) = (upgrade, facts, leader, now)
         status = upgrade.status
@@ -83,6 +84,10 @@ package struct UpgradePlan {
                 if !member.message.isEmpty { $0.message = member.message }
                 if let digest = member.machine.release?.digest, !digest.isEmpty {
                     $0.digest = digest
+                }
+                let hasEnded: Bool = before[member.name]?.isRestarting == true && !$0.isRestarting
+                if let time = hasEnded ? now : before[member.name]?.restartTime {
+                    $0.restartTime = time
                 }
             }
         }

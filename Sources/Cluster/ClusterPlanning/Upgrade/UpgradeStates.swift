@@ -1,4 +1,4 @@
-internal import KeelsonObjectModel
+package import KeelsonObjectModel
 internal import Kinds
 package import Messages
 internal import Objects
@@ -106,6 +106,9 @@ extension ClusterV1alpha1.ClusterUpgrade {
     /// How long a machine needs to stop a release that hangs, and to start the previous one.
     private static let revertSeconds: Int64 = 180
 
+    /// How long after a machine has reported the end of its restart its node may still need for a first heartbeat.
+    private static let heartbeatSeconds: Int64 = 60
+
     private var timeoutSeconds: Int64 {
         (PolicyDuration.milliseconds(spec.timeout) ?? 300_000) / 1_000
     }
@@ -115,8 +118,13 @@ extension ClusterV1alpha1.ClusterUpgrade {
 
     /// By node, the seconds for which its pods stay in their Services once it is unreachable. They keep running
     /// under a release that hangs, until the machine reverts it.
-    package var endpointDelays: [String: Int64] {
-        Dictionary(status.machines.filter(\.isRestarting).map { ($0.name, restartSeconds) }) { $1 }
+    package func endpointDelays(at now: WallTime) -> [String: Int64] {
+        let away: [ClusterV1alpha1.MachineStatus] = status.machines.filter { machine in
+            machine.isRestarting
+                || machine.restartTime.map { now.seconds(since: $0) < Self.heartbeatSeconds }
+                    == true
+        }
+        return Dictionary(away.map { ($0.name, restartSeconds) }) { $1 }
     }
 
     /// The same for the eviction of its pods.
@@ -164,7 +172,7 @@ extension ClusterV1alpha1.ClusterUpgrade {
 }
 
 extension ClusterV1alpha1.MachineStatus {
-    fileprivate var isRestarting: Bool {
+    var isRestarting: Bool {
         [.install, .revert].contains(UpgradeAction(rawValue: action))
             || MachineState(rawValue: state)?.isChanging == true
     }

@@ -23,7 +23,7 @@ package struct NodeLifecyclePlanner: Planner {
     package var evictionDelays: @Sendable (Observed) -> [String: Int64] = { _ in [:] }
 
     /// Gives the seconds for which the pods of such a node stay ready once it is unreachable.
-    package var endpointDelays: @Sendable (Observed) -> [String: Int64] = { _ in [:] }
+    package var endpointDelays: @Sendable (Observed, WallTime) -> [String: Int64] = { _, _ in [:] }
 
     /// Makes a planner.
     package init(gracePeriodSeconds: Int64 = 40, tolerationSeconds: Int64 = 300) {
@@ -80,8 +80,9 @@ package struct NodeLifecyclePlanner: Planner {
             WallTime(Conditions(node)["Ready"]["lastTransitionTime"]) ?? now
         let isExpected: Bool =
             status == "Unknown"
-            && endpointDelays(observed)[node.name].map { now.seconds(since: unreachableSince) < $0 }
-                == true
+            && endpointDelays(observed, now)[node.name].map {
+                now.seconds(since: unreachableSince) < $0
+            } == true
         if isExpected { plan.append(.requeue(afterSeconds: 5)) }
         // A plan ends with the first write that is refused: such pods come behind all others.
         for isRefused in [false, true] {
