@@ -21,6 +21,10 @@ from harness import until  # noqa: E402
 
 KEELSON, SCRATCH, SEED, PATTERN = os.environ["KEELSON"], os.environ["T"], sys.argv[1], sys.argv[2]
 MANIFESTS = subprocess.run(["kubectl", "kustomize", HERE + "/manifests"], check=True, capture_output=True, text=True).stdout
+# Ten databases that are initialised at once can take more than a minute, which is a problem unless a startup probe allows it.
+MANIFESTS, DATABASES = re.subn(r"(?m)^( +)image: localhost/postgres:1$",
+                               r"\g<0>\n\1startupProbe: {tcpSocket: {port: 5432}, periodSeconds: 1, failureThreshold: 400}", MANIFESTS)
+assert DATABASES == 1
 
 
 def run(*words, text=None):
