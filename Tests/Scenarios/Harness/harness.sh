@@ -2,7 +2,7 @@
 # network, mount and PID namespaces of its own, with no route out. docs/internals/TESTING.md has an example.
 KEELSON=$(readlink -f "${1:?usage: $0 PATH/TO/keelson}")
 if [ "$$" != 1 ]; then
-    limited=(timeout --signal=KILL "${TIME_LIMIT:-1500}" unshare --mount --pid --fork --kill-child --mount-proc)
+    limited=(timeout --verbose --signal=KILL "${TIME_LIMIT:-1500}" unshare --mount --pid --fork --kill-child --mount-proc)
     # A scenario that downloads sets HOST_NETWORK. It keeps the machine's network and environment.
     [ -z "${HOST_NETWORK:-}" ] || PATIENCE=${PATIENCE:-180} exec "${limited[@]}" bash "$0" "$KEELSON" "${@:2}"
     # KEELSON_TEST_PATH is a directory whose programs replace the machine's, such as containerd.

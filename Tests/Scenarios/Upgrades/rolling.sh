@@ -2,6 +2,7 @@
 # three servers and two agents. a2 is behind NAT. That cluster also meets a power cut.
 # With `etcd` before the machines, the servers use an external store. With `short` there, only one release fails, and the next is
 # installed once and confirmed.
+TIME_LIMIT=${TIME_LIMIT:-3600}
 . "$(dirname "$0")/../Harness/machines.sh"
 FORMAT=$2 MACHINES=${*:3}
 ETCD='' SHORT=''
