@@ -127,6 +127,8 @@ application-tools: tools ## Fetches Traefik, PostgreSQL, Patroni, Spark, Dagster
 	@$(MAKE) --no-print-directory --silent $(NEWER_ETCD)
 	@$(call conda,golang,go-nocgo=1.26.3)
 	@[ -d $(TOOLS)/client-go ] || $(MACHINE)/debian.py trixie golang-k8s-client-go-dev+ $(TOOLS)/client-go
+	@GO111MODULE=off CGO_ENABLED=0 GOPATH=$(realpath $(TOOLS))/client-go/usr/share/gocode GOCACHE=$(realpath $(TOOLS))/client-go/cache \
+	    $(TOOLS)/golang/bin/go build k8s.io/client-go/informers k8s.io/client-go/tools/clientcmd
 	@$(call install,default-jre-headless)
 	@$(call venv,programs,'pyspark~=4.0' 'dagster~=1.13' 'dagster-k8s~=0.29' dagster-pipes 'patroni[kubernetes]~=4.0' psycopg2-binary)
 
