@@ -19,9 +19,11 @@ diagnose() { for pod in $(k get pods -o name); do k logs --prefix "$pod" | grep 
 spark() {
     local home server
     home=$("$PYTHON" -c 'import pyspark; print(pyspark.__path__[0])') server=$(grep -om1 'https://[^ "]*' "$KUBECONFIG")
+    # On a busy machine the JVM needs more than Spark's ten seconds just to load its TLS classes.
     must says 'exit code: 0' env SPARK_HOME="$home" timeout 500 "$home/bin/spark-submit" --master "k8s://$server" --deploy-mode cluster \
         --conf spark.pyspark.python=/usr/bin/python3 --conf spark.kubernetes.container.image=localhost/spark:1 --conf spark.kubernetes.driver.pod.name=pi \
         --conf spark.executor.instances=1 --conf spark.kubernetes.executor.request.cores=100m --conf spark.kubernetes.driver.request.cores=100m \
+        --conf=spark.kubernetes.{submission,driver}.{connection,request}Timeout=120000 \
         local:///opt/spark/examples/src/main/python/pi.py 4
     must says 'Pi is roughly 3\.1' k logs pi
     eventually says 'No resources' k get pods -l spark-role=executor
