@@ -67,7 +67,7 @@ struct FullModelServingTests {
 
     @Test(.enabled(if: areInstalled("mlserver"), "needs `make model-servers`"))
     func `nor by MLServer from an image, under restricted`() throws {
-        try Scenario.run("Models/mlserver")
+        try Scenario.run("Models/mlserver", "3")
     }
 
     @Test func `the installation on a stock Kubernetes guards, downloads and is removed`() throws {
@@ -177,5 +177,10 @@ struct FullModelServingTests {
 struct FullReleaseModelServingTests {
     @Test func `models of three releases of each library answer as in training`() throws {
         try Scenario.run("Models/online", "predictions")
+    }
+
+    @Test(.enabled(if: areInstalled("mlserver"), "needs `make model-servers`"))
+    func `thirty rollouts of MLServer on three nodes lose no request`() throws {
+        try Scenario.run("Models/mlserver", "30")
     }
 }
