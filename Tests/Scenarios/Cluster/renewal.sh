@@ -52,7 +52,8 @@ agent_certificate() { python3 -IS -c 'import json, sys; print(json.load(sys.stdi
 # valid_on DAY: every certificate in use is still valid on that day.
 valid_on() {
     local file
-    for file in "$T"/s[12]/pki/{peer,apiserver}.crt <(agent_certificate); do
+    agent_certificate > "$T/agent.crt" || return 2
+    for file in "$T"/s[12]/pki/{peer,apiserver}.crt "$T/agent.crt"; do
         openssl x509 -in "$file" -noout -checkend $(($1 * 86400)) || return
     done
 }
