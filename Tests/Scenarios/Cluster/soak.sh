@@ -43,10 +43,13 @@ END
 }
 # sample: lines of QUANTITY, SUBJECT and VALUE.
 sample() {
-    local name process
+    local name process memory
     for process in $(pgrep --full '^([^ ]* (server|[a-z-]*(process|server|gateway))|[^ ]*containerd --config) '); do
         name=$(tr '\0' '\n' < "/proc/$process/cmdline" | sed -n '2s/--config/containerd/; 2p')
-        echo "memory $name $(awk '/^RssAnon/ { print $2 }' "/proc/$process/status")"
+        memory=$(awk '/^RssAnon/ { print $2 }' "/proc/$process/status")
+        # A child matches until it starts its own program, and may have ended since.
+        [ -n "$name" ] && [ -n "$memory" ] || continue
+        echo "memory $name $memory"
         echo "descriptors $name $(find "/proc/$process/fd" -mindepth 1 | wc -l)"
     done
     echo "series server $(k get --raw /metrics | grep -vc '^#')"
