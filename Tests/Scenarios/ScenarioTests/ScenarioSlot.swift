@@ -13,7 +13,8 @@ struct ScenarioSlot {
     /// Each of these runs dozens of pods or several machines under load, and takes all processors at times.
     /// Two of them together would miss their deadlines, so they run one after the other.
     private static let demanding: Set<String> = [
-        "Diagnosis/run", "Node/kubelet-comparison", "Shop/outages", "Upgrades/rolling",
+        "Diagnosis/run", "Diagnosis/stock", "Node/kubelet-comparison", "Shop/outages",
+        "Upgrades/rolling",
     ]
 
     private let descriptors: [Int32]
