@@ -17,7 +17,7 @@ test: unit-deps ## Before each commit: lint, unit tests, seeds, and each main jo
 test-integration: test-deps ## Scenarios and comparisons with peers, on the same build; as root
 	@$(TALLY) --first test-build --with tools --then test-peers test-e2e --and test-scenarios
 
-package: $(if $(KEELSON),,deps keelson) ## Writes a Debian package to .build/package
+package: $(if $(KEELSON),,keelson) ## Writes a Debian package to .build/package
 	@$(call install,dpkg-dev)
 	@Sources/Tools/Packaging/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 

@@ -39,14 +39,14 @@ export KEELSON
 endif
 PROGRAM := $(if $(KEELSON),$(abspath $(KEELSON)),$(CURDIR)/.build/release/keelson)
 
-build: ## Builds all programs for release
+build: deps ## Builds all programs for release
 	KEELSON_COMMIT=$(COMMIT) $(BUILD) $(RELEASE)
 
 # .build/release/keelson is the optimised or the development build, and a stamp beside it says which.
 # The stamps also save the ten seconds that the package manager takes to find that nothing has changed.
 PROGRAM_SOURCES := .make/build.mk Package.swift .build/commit-$(COMMIT) $(shell find Sources)
 
-keelson: .build/optimised ## Builds the optimised binary, .build/release/keelson
+keelson: deps .build/optimised ## Builds the optimised binary, .build/release/keelson
 
 .build/optimised: $(PROGRAM_SOURCES)
 	@[ -d .build/release/keelson.product ] || echo "building keelson: 10 to 25 minutes the first time on two idle cores"

@@ -50,5 +50,5 @@ endef
 stop: ## Stops what `make run` started
 	@'$(PROGRAM)' down --purge --data-dir '$(DATA)/server'
 
-install: $(if $(KEELSON),,deps keelson) ## Installs the binary, man pages, completions and units (PREFIX= DESTDIR=)
+install: $(if $(KEELSON),,keelson) ## Installs the binary, man pages, completions and units (PREFIX= DESTDIR=)
 	@Sources/Tools/Packaging/install '$(PROGRAM)' '$(PREFIX)' '$(DESTDIR)'
