@@ -20,7 +20,7 @@ LOOP := -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
 PLANTED ?=
 SCRATCH = $(if $(PLANTED),.build-planted,.build-test)
 TESTED = $(SCRATCH)/release
-# Set by `make test` once the tests are built.
+# Set by `make test` once the tests are built, and by CI for its second stage.
 IS_BUILT ?=
 # Tests run without the package manager, which would let only one run at a time.
 TEST = /usr/bin/python3 -B .ci/run_tests.py $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
