@@ -61,6 +61,7 @@ cluster-seeds: unit-deps ## Runs the cluster simulator's fixed seeds, on the dev
 	$(TESTED)/ClusterSimulator --census 30
 	$(TESTED)/ClusterSimulator --sets --seeds 4
 	$(TESTED)/ClusterSimulator --sets --seed 7575
+	$(TESTED)/ClusterSimulator --sets --seed 944375777
 	$(TESTED)/ClusterSimulator --seed 31613 --steps backUp:s3:7315,rotate:s1:351,wait:s1:25000,passYears:s1:8719,restoreBeside:s3:2
 	$(TESTED)/ClusterSimulator --seed 61334 --steps deletePods:a2:69,snapshot:s1:20,cut:a2:25000,mend:a2:5000,revert:s1:327
 	$(TESTED)/ClusterSimulator --seed 601585 --steps passMonths:s1:0,passMonths:s1:0,drain:a1:500,passMonths:s1:0,pause:s1:25,start:s1:279,cutOneWay:a1:2160,upgrade:a1:7455

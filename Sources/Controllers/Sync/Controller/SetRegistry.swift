@@ -16,6 +16,8 @@ final class SetRegistry: Sendable {
         var commit: String = ""
         /// Nil if its newest commit could not be read.
         var wanted: Set<MemberID>?
+        /// The objects of the last commit that it could read. An outage of the source does not change them.
+        var lastWanted: Set<MemberID>?
     }
 
     private let entries = Mutex<[String: Entry]>([:])
@@ -56,6 +58,7 @@ final class SetRegistry: Sendable {
         entries.withLock { entries in
             guard var entry = entries[name] else { return }
             (entry.commit, entry.wanted, entry.lookedAt) = (commit, wanted, entry.lookingSince)
+            entry.lastWanted = wanted ?? entry.lastWanted
             entries[name] = entry
         }
     }
@@ -124,15 +127,15 @@ final class SetRegistry: Sendable {
         }
     }
 
-    /// Whether the source of one set has an object, and that of its owner no longer does.
+    /// Whether the last commit that one set could read has an object, and that of its owner no longer does.
     func handsOver(_ id: MemberID, from owner: String, to name: String) async -> Bool {
-        guard let own = entries.withLock({ $0[name] }), own.wanted?.contains(id) == true else {
+        guard let own = entries.withLock({ $0[name] }), own.lastWanted?.contains(id) == true else {
             return false
         }
         await awaitLooks(timeout: SourceLimits.lookupTime) {
             siblings(of: name, behind: own.commit, since: own.lookedAt)
         }
-        return entries.withLock { $0[owner]?.wanted?.contains(id) == false }
+        return entries.withLock { $0[owner]?.lastWanted?.contains(id) == false }
     }
 
     private static func siblings(of name: String, in entries: [String: Entry]) -> [String: Entry] {
