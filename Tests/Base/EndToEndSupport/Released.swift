@@ -10,6 +10,7 @@ enum Released: String, CaseIterable {
     case fifth = "5a81f3e4"
     case sixth = "cbfe913c"
     case seventh = "4a1a3ae6"
+    case eighth = "99854a74"
 
     func path(_ name: String) -> String {
         Programs.root + "/Tests/CLI/EndToEndTests/Released/\(rawValue)/" + name

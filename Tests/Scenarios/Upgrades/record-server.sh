@@ -1,7 +1,7 @@
 # record-server.sh KEELSON FILE: writes the server.tar.xz that released-server.sh opens, once for each release.
 . "$(dirname "$0")/../Harness/machines.sh"
 . "$HERE/systemd-machines.sh"
-PATH=$ROOT/.build/tools/helm/bin:$PATH
+PATH=$ROOT/.build/tools/helm/bin:$ROOT/.build/tools/kubectl/bin:$PATH
 
 step "an upgrade under systemd, which stays unconfirmed"
 COMPRESSION=1 must make -s -C "$ROOT" package KEELSON="$KEELSON" DESTDIR="$T/first"
@@ -43,6 +43,40 @@ must says rooms field model/m-1 ..schema
 field model/m-1 ..schema > schema.txt
 field modeldeployment/m ..contract > contract.txt
 must test -s contract.txt
+
+step "a child set with an overlay"
+mkdir -p fleet/{root,app}
+cat > fleet/root/app.yaml <<'END'
+{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: app, namespace: flux-system},
+ spec: {path: ./app, prune: true, interval: 1m, sourceRef: {kind: GitRepository, name: flux-system},
+        namePrefix: red-, targetNamespace: default, postBuild: {substitute: {TOWN: Hilo}}}}
+END
+echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: town}, data: {name: "${TOWN}"}}' > fleet/app/town.yaml
+must git -C fleet init -q --initial-branch main
+must git -C fleet add .
+must git -C fleet -c user.name=test -c user.email=test@example.org commit -m first
+must git daemon --detach --export-all --listen=127.0.0.1 --base-path="$PWD"
+must k sync add fleet --git git://127.0.0.1/fleet --path root --cluster-admin
+eventually k wait --for condition=Ready manifestset/fleet-app --timeout 1s
+must says '^Hilo$' field configmap/red-town .data.name
+field manifestset/fleet-app .spec.overlay > overlay.txt
+
+step "the outage of a host, which stays open, and two silences"
+must k create deployment site --image host -- busybox httpd -f -p '$(POD_IP):8080' -h /run/fixture/fleet/app
+must k patch deployment site --type json -p \
+    '[{"op": "add", "path": "/spec/template/spec/containers/0/env", "value": [{"name": "POD_IP", "valueFrom": {"fieldRef": {"fieldPath": "status.podIP"}}}]}]'
+must k expose deployment site --port 8080
+must k create ingress site --rule 'site.example/*=site:8080'
+visit() { $CURL -H 'Host: site.example' "http://$(field ingress/site '.status.loadBalancer.ingress[0].ip')/town.yaml"; }
+for _ in $(seq 20); do eventually visit; sleep 0.5; done
+must k scale deployment site --replicas 0
+is_down() { visit; k get problems | grep RequestsFail; }
+eventually is_down
+k get problems --no-headers -o custom-columns=:.metadata.name,:.status.reason | awk '/RequestsFail/ { print $1 }' > outage.txt
+must k problem silence "$(cat outage.txt)"
+must k problem silence deployment/site --for 876000h
+field clustersettings/default ..silences > silences.txt
+must grep site silences.txt
 
 step "a Problem and a recovery file"
 must k create ingress lost --rule 'lost.example/*=absent:80'

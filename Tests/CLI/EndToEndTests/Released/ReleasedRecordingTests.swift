@@ -3,9 +3,10 @@ import Testing
 
 @testable import EndToEndSupport
 
-@Suite(.ownThreads, .tags(.smoke)) struct ReleasedRecordingTests {
+@Suite(.ownThreads) struct ReleasedRecordingTests {
     @Test(arguments: [
         (Released.fourth, "r260"), (.fifth, "r248"), (.sixth, "r248"), (.seventh, "r260"),
+        (.eighth, "r260"),
     ])
     func `a released recording verifies, and has each version of an object`(
         release: Released, last: String
