@@ -59,16 +59,17 @@ extension KeyIndex {
 
     /// How many keys of a span existed at a revision that is not compacted. Branches and leaves
     /// in which nothing changed since are not looked into.
-    func liveCount(in span: KeySpan, at revision: Int64) -> Int {
+    func liveCount(in span: KeySpan, at point: ReadPoint) -> Int {
         count(
-            in: span, branchCount: { $0.newestMain <= revision ? $0.liveCount : nil },
-            leafCount: { $0.newestMain <= revision ? $0.liveCount : nil },
-            isCounted: { self.exists($0, at: revision) })
+            in: span, branchCount: { $0.newestMain <= point.revision ? $0.liveCount : nil },
+            leafCount: { $0.newestMain <= point.revision ? $0.liveCount : nil },
+            isCounted: { self.exists($0, at: point) })
     }
 
     /// Whether the key of an item existed at a revision that is not compacted.
-    func exists(_ item: KeyItem, at revision: Int64) -> Bool {
-        item.main <= revision ? item.isLive : olderVersion(of: item, at: revision) != nil
+    func exists(_ item: KeyItem, at point: ReadPoint) -> Bool {
+        point.sees(main: item.main, sub: item.sub)
+            ? item.isLive : olderVersion(of: item, at: point) != nil
     }
 
     private func count(

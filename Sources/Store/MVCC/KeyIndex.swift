@@ -112,11 +112,13 @@ struct KeyIndex {
 
     /// The newest record of an item's key at or before a revision, if it is one that exists:
     /// older than the item's own when the item is newer.
-    func olderVersion(of item: KeyItem, at revision: Int64) -> OlderRecord? {
+    func olderVersion(of item: KeyItem, at point: ReadPoint) -> OlderRecord? {
         var link = item.older
         while link != 0 {
             let record = older[link]
-            if record.main <= revision { return record.isTombstone ? nil : record }
+            if point.sees(main: record.main, sub: record.sub) {
+                return record.isTombstone ? nil : record
+            }
             link = record.next
         }
         return nil

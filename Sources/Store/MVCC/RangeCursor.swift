@@ -5,6 +5,7 @@ package import StoreModel
 package struct RangeCursor: Sendable {
     /// What is still to be read, with the revision fixed.
     fileprivate var rest: RangeRequest
+    fileprivate let point: ReadPoint
     /// Keys that are still to be read, before any filter.
     fileprivate var remaining: Int
     /// Keys in the next piece; it follows their sizes.
@@ -35,19 +36,25 @@ extension StateMachine {
     /// Begins a range that `RangeCursor.canServe`.
     /// - Throws: `.compacted`, `.futureRevision`.
     package func beginRange(_ request: RangeRequest) throws(StoreError) -> RangeCursor {
+        try beginRange(request, laterChanges: 0)
+    }
+
+    func beginRange(_ request: RangeRequest, laterChanges: Int32) throws(StoreError) -> RangeCursor
+    {
         try checkReadable(request.revision)
         var rest: RangeRequest = request
         if rest.revision <= .zero { rest.revision = revision }
+        let point = ReadPoint(rest.revision.rawValue, laterChanges: laterChanges)
         let span: KeySpan = index.span(of: request.range)
         let count: Int =
             rest.revision == revision
-            ? index.liveCount(in: span) : index.liveCount(in: span, at: rest.revision.rawValue)
+            ? index.liveCount(in: span) : index.liveCount(in: span, at: point)
         let wanted: Int = min(count, request.fetchLimit ?? .max)
         let isInIndexOrder: Bool =
             request.isPlain && (request.limit <= 0 || !request.hasRevisionBounds)
         return RangeCursor(
-            rest: rest, remaining: wanted, count: Int64(count), hasMore: wanted < count,
-            selection: isInIndexOrder ? nil : RangeSelection(rest))
+            rest: rest, point: point, remaining: wanted, count: Int64(count),
+            hasMore: wanted < count, selection: isInIndexOrder ? nil : RangeSelection(rest))
     }
 
     /// The next keys, some hundred kilobytes of them. The store may change between pieces, but the
@@ -61,7 +68,7 @@ extension StateMachine {
         let wanted: Int = min(cursor.remaining, cursor.pieceKeys)
         let piece: KeyValueList = fetch(
             RangeRequest(rest.range, limit: Int64(wanted), isKeysOnly: rest.isKeysOnly),
-            index.span(of: rest.range), at: rest.revision.rawValue)
+            index.span(of: rest.range), at: cursor.point)
         invariant(wanted > 0 && piece.count == wanted, "keys of a fixed revision are gone")
         cursor.remaining -= wanted
         cursor.rest.range.key = Bytes(piece.slice(at: wanted - 1).key) + [0]
@@ -98,7 +105,7 @@ extension StateMachine {
         index.visitLeaves(index.span(of: rest.range)) { leaf, positions in
             for position in positions {
                 let item: KeyItem = leaf.item(at: position)
-                guard let record = wanted(item, at: rest.revision.rawValue) else { continue }
+                guard let record = wanted(item, at: cursor.point) else { continue }
                 let version: KeyValue =
                     record.id == item.id && rest.sortTarget != .value
                     ? item.keyValue(of: []) : records.read(record.id, hash: record.hash)

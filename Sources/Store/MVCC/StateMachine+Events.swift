@@ -54,7 +54,7 @@ extension StateMachine {
     /// The version before a revision; nil where none existed or it may be compacted.
     private func version(of key: Bytes, before main: Revision) -> KeyValue? {
         guard main > compactRevision, let item = index.item(of: key),
-            let record = index.olderVersion(of: item, at: main.previous.rawValue)
+            let record = index.olderVersion(of: item, at: ReadPoint(main.previous.rawValue))
         else { return nil }
         return records.read(record.id, hash: record.hash, known: key)
     }

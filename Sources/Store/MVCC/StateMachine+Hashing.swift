@@ -113,7 +113,7 @@ extension StateMachine {
         guard !header.isTombstone, let item = index.item(of: copy(span.extracting(header.key)))
         else { return false }
         if item.main <= compactRevision.rawValue { return item.id == id }
-        return index.olderVersion(of: item, at: compactRevision.rawValue)?.id == id
+        return index.olderVersion(of: item, at: ReadPoint(compactRevision.rawValue))?.id == id
     }
 }
 

@@ -21,7 +21,7 @@ extension StateMachine {
 
     /// Reads at a revision that was found to be readable.
     func collect(_ request: RangeRequest) -> RangeResponse {
-        let revision = request.revision > .zero ? request.revision.rawValue : nil
+        let revision = request.revision > .zero ? ReadPoint(request.revision.rawValue) : nil
         if request.range.isSingleKey, !request.isCountOnly, !request.hasRevisionBounds {
             return collectOne(request, at: revision)
         }
@@ -51,7 +51,7 @@ extension StateMachine {
         return RangeResponse(keyValues: KeyValueList(found), hasMore: hasMore, count: Int64(count))
     }
 
-    private func collectOne(_ request: RangeRequest, at revision: Int64?) -> RangeResponse {
+    private func collectOne(_ request: RangeRequest, at revision: ReadPoint?) -> RangeResponse {
         let key = request.range.key
         guard let item = index.item(of: key),
             let wanted = wanted(item, at: revision)
@@ -62,8 +62,8 @@ extension StateMachine {
     }
 
     /// The record of a key that a read wants; nil if the key did not exist.
-    func wanted(_ item: KeyItem, at revision: Int64?) -> WantedRecord? {
-        if let revision, item.main > revision {
+    func wanted(_ item: KeyItem, at revision: ReadPoint?) -> WantedRecord? {
+        if let revision, !revision.sees(main: item.main, sub: item.sub) {
             return index.olderVersion(of: item, at: revision)
                 .map { WantedRecord(id: $0.id, hash: $0.hash) }
         }
@@ -72,7 +72,7 @@ extension StateMachine {
 
     /// Reads the versions of a span in key order, as many as the request can need.
     func fetch(
-        _ request: RangeRequest, _ span: KeySpan, at revision: Int64?
+        _ request: RangeRequest, _ span: KeySpan, at revision: ReadPoint?
     ) -> KeyValueList {
         let most = request.fetchLimit ?? Int.max
         // The index knows all of a newest version but its value.

@@ -16,10 +16,11 @@ extension StateMachine {
     mutating func run(
         _ request: TransactionRequest, _ draft: inout RevisionDraft
     ) throws(StoreError) -> TransactionResponse {
-        var path = choose(request)
+        let path = choose(request)
         try check(path)
-        if defersRanges { deferredRanges = path.deferRanges(before: revision) }
-        return perform(path, &draft)
+        var reads = TransactionReads(readMode)
+        defer { deferredRanges = reads.deferred }
+        return perform(path, &draft, &reads)
     }
 
     /// Answers a transaction that cannot change anything.
@@ -31,7 +32,8 @@ extension StateMachine {
         try validate(.transaction(request))
         let path = choose(request)
         try check(path)
-        return answer(path)
+        var reads = TransactionReads(.inline)
+        return answer(path, &reads)
     }
 
     /// As `read`, but leaves the ranges that may be large to the caller.
@@ -40,10 +42,11 @@ extension StateMachine {
     ) throws(StoreError) -> (response: TransactionResponse, deferred: [DeferredRange]) {
         invariant(request.isReadOnly, "a transaction with changes came as a read")
         try validate(.transaction(request))
-        var path: TransactionPath = choose(request)
+        let path: TransactionPath = choose(request)
         try check(path)
-        let deferred: [DeferredRange] = path.deferRanges(before: revision)
-        return (answer(path), deferred)
+        var reads = TransactionReads(.deferred)
+        let response: TransactionResponse = answer(path, &reads)
+        return (response, reads.deferred)
     }
 
     private func choose(_ request: TransactionRequest) -> TransactionPath {
@@ -69,34 +72,39 @@ extension StateMachine {
     }
 
     private mutating func perform(
-        _ path: TransactionPath, _ draft: inout RevisionDraft
+        _ path: TransactionPath, _ draft: inout RevisionDraft, _ reads: inout TransactionReads
     ) -> TransactionResponse {
         var answer = TransactionResponse(succeeded: path.succeeded)
         answer.parts.reserveCapacity(path.operations.count)
         var nested = path.nested.makeIterator()
         for operation in path.operations {
             switch operation {
-            case .range(let request): answer.parts.append(.range(collect(request)))
+            case .range(let request):
+                answer.parts.append(
+                    .range(reads.answer(request, from: self, after: draft.events.count)))
             case .put(let put): answer.parts.append(.put(write(put, &draft)))
             case .deleteRange(let request):
                 answer.parts.append(.deleteRange(delete(request, &draft)))
             case .transaction:
                 guard let inner = nested.next() else { continue }
-                answer.parts.append(.transaction(perform(inner, &draft)))
+                answer.parts.append(.transaction(perform(inner, &draft, &reads)))
             }
         }
         return answer
     }
 
-    private func answer(_ path: TransactionPath) -> TransactionResponse {
+    private func answer(
+        _ path: TransactionPath, _ reads: inout TransactionReads
+    ) -> TransactionResponse {
         var answer = TransactionResponse(succeeded: path.succeeded)
         var nested = path.nested.makeIterator()
         for operation in path.operations {
             switch operation {
-            case .range(let request): answer.parts.append(.range(collect(request)))
+            case .range(let request):
+                answer.parts.append(.range(reads.answer(request, from: self, after: 0)))
             case .transaction:
                 guard let inner = nested.next() else { continue }
-                answer.parts.append(.transaction(self.answer(inner)))
+                answer.parts.append(.transaction(self.answer(inner, &reads)))
             case .put, .deleteRange: continue
             }
         }

@@ -15,8 +15,9 @@ extension StateMachine {
     mutating func write(_ put: PutRequest, _ draft: inout RevisionDraft) -> KeyValue? {
         let (place, isPresent) = index.find(put.key)
         let old = isPresent ? index.item(at: place) : nil
+        let wantsPrevious: Bool = put.wantsPrevious && readMode != .skipped
         let previous = old.flatMap { old -> KeyValue? in
-            guard old.isLive, put.wantsPrevious || put.ignoresValue || recordsPreviousVersions
+            guard old.isLive, wantsPrevious || put.ignoresValue || recordsPreviousVersions
             else { return nil }
             return records.read(old.id, hash: old.hash, known: put.key)
         }
@@ -29,7 +30,7 @@ extension StateMachine {
             version: (existing?.version ?? 0) + 1,
             lease: put.ignoresLease ? LeaseID(existing?.lease ?? 0) : put.lease)
         record(keyValue, previous, from: existing, at: place, isPresent: isPresent, &draft)
-        return put.wantsPrevious ? previous : nil
+        return wantsPrevious ? previous : nil
     }
 
     /// Deletes the keys of a range in order.
@@ -44,9 +45,10 @@ extension StateMachine {
             return true
         }
         var answer = DeleteRangeResponse(deleted: Int64(keys.count))
+        let wantsPrevious: Bool = request.wantsPrevious && readMode != .skipped
         for key in keys {
-            let previous = bury(key, wantsPrevious: request.wantsPrevious, &draft)
-            if request.wantsPrevious, let previous { answer.previous.append(previous) }
+            let previous = bury(key, wantsPrevious: wantsPrevious, &draft)
+            if wantsPrevious, let previous { answer.previous.append(previous) }
         }
         return answer
     }
@@ -99,7 +101,7 @@ extension StateMachine {
     private func versionBefore(_ draft: RevisionDraft, _ replaced: KeyValue?) -> KeyValue? {
         guard let replaced, replaced.modRevision == draft.main else { return replaced }
         return index.item(of: replaced.key)
-            .flatMap { index.olderVersion(of: $0, at: draft.main.previous.rawValue) }
+            .flatMap { index.olderVersion(of: $0, at: ReadPoint(draft.main.previous.rawValue)) }
             .map { records.read($0.id, hash: $0.hash, known: replaced.key) }
     }
 }

@@ -18,8 +18,8 @@ package struct StateMachine {
     /// Whether `ApplyOutcome.events` carry the versions before; costs a read for each change.
     package var recordsPreviousVersions = false
 
-    /// Whether transactions leave their ranges that may be large to `takeDeferredRanges`.
-    package var defersRanges: Bool = false
+    /// What `apply` does with the reads in a command.
+    package var readMode: ReadMode = .inline
     var deferredRanges: [DeferredRange] = []
     /// Whether a compaction also removes the deletions of its own revision, as etcd did before 3.5.16.
     package var compactsLastDeletions: Bool = false

@@ -54,9 +54,9 @@ extension RaftNode {
         for command in commands { output.refusedProposals.append((command, refusal)) }
     }
 
-    mutating func proposeAsLeader(_ command: Bytes) {
+    mutating func proposeAsLeader(_ commands: [Bytes]) {
         guard isLeader, !isTransferring(), membership.isVoter(id) else { return }
-        append([.command(command)])
+        append(commands.map { .command($0) })
     }
 
     /// Appends entries of this leader's term and sends them to everyone at once, while they are

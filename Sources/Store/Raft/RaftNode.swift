@@ -94,7 +94,7 @@ package struct RaftNode: Sendable {
             isTick = true
         case .message(let message): receive(message)
         case .propose(let commands): propose(commands)
-        case .proposeAsLeader(let command): proposeAsLeader(command)
+        case .proposeAsLeader(let commands): proposeAsLeader(commands)
         case .proposeMembership(let change): propose(change)
         case .readIndex(let id): read(id)
         case .transferLeadership(let target): transferLeadership(to: target)

@@ -8,8 +8,8 @@ public enum RaftInput: Sendable {
     case message(Message)
     /// Clients want these commands in the log, in this order. A follower passes them on.
     case propose([Bytes])
-    /// A command for this leader's own term only: dropped, never forwarded, when not leader.
-    case proposeAsLeader(Bytes)
+    /// Commands for this leader's own term only: dropped, never forwarded, when not leader.
+    case proposeAsLeader([Bytes])
     /// An operator wants a change of membership. A follower passes it on.
     case proposeMembership(MembershipChange)
     /// A client wants to read linearizably.

@@ -6,7 +6,7 @@ internal import StoreModel
 
 extension ApplyOutcome {
     /// Adds all that members must agree on. The previous versions are left out: members record
-    /// them only while somebody watches for them.
+    /// them only while somebody watches for them. So are reads, which only the answering member does.
     func hash(into hasher: inout StableHasher) {
         hasher.combine(revision.rawValue)
         hasher.combine(UInt64(events.count))
@@ -35,7 +35,7 @@ extension KeyValue {
 extension CommandResponse {
     fileprivate func hash(into hasher: inout StableHasher) {
         switch self {
-        case .put(let previous): [previous].compactMap(\.self).hash(1, into: &hasher)
+        case .put: hasher.combine(UInt64(1))
         case .deleteRange(let answer): answer.hash(into: &hasher)
         case .transaction(let answer): answer.hash(into: &hasher)
         case .compact: hasher.combine(UInt64(4))
@@ -54,17 +54,10 @@ extension CommandResponse {
     }
 }
 
-extension Collection<KeyValue> {
-    fileprivate func hash(_ kind: UInt64, into hasher: inout StableHasher) {
-        hasher.combine(kind << 32 | UInt64(count))
-        for version in self { version.hash(into: &hasher) }
-    }
-}
-
 extension DeleteRangeResponse {
     fileprivate func hash(into hasher: inout StableHasher) {
+        hasher.combine(UInt64(2))
         hasher.combine(deleted)
-        previous.hash(2, into: &hasher)
     }
 }
 
@@ -73,10 +66,8 @@ extension TransactionResponse {
         hasher.combine(UInt64(parts.count) << 1 | (succeeded ? 1 : 0))
         for part in parts {
             switch part {
-            case .range(let answer):
-                hasher.combine(answer.count)
-                answer.keyValues.hash(answer.hasMore ? 10 : 9, into: &hasher)
-            case .put(let previous): [previous].compactMap(\.self).hash(1, into: &hasher)
+            case .range: hasher.combine(UInt64(9))
+            case .put: hasher.combine(UInt64(1))
             case .deleteRange(let answer): answer.hash(into: &hasher)
             case .transaction(let nested): nested.hash(into: &hasher)
             }

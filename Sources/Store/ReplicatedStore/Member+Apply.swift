@@ -67,7 +67,11 @@ extension Member {
             command = decode(bytes, entry).command
         }
         store.recordsPreviousVersions = hub.wantsPreviousVersions
-        store.defersRanges = configuration.defersRanges
+        if request == nil {
+            store.readMode = .skipped
+        } else {
+            store.readMode = configuration.defersRanges ? .deferred : .inline
+        }
         #if SIMULATION
             store.permissionMutation = configuration.permissionMutation
         #endif

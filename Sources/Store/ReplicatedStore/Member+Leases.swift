@@ -45,24 +45,27 @@ extension Member {
     mutating func manageLeases() {
         guard isPrimary else { return }
         let expired = deadlines.expired(now: now, max: 1_000)
-        if !expired.isEmpty {
-            proposeAsLeader(
-                .leaseExpire(expired, term: raft.term, asOf: store.appliedIndex))
-        }
+        // Each lease ends in a revision of its own, as in etcd. A watch cannot divide a revision,
+        // so the keys of many leases together could exceed the largest message that a client takes.
+        proposeAsLeader(
+            expired.map { .leaseExpire([$0], term: raft.term, asOf: store.appliedIndex) })
         let checkpoints = deadlines.checkpointsDue(now: now, max: 1_000)
         if !checkpoints.isEmpty {
             proposeAsLeader(
-                .leaseCheckpoint(checkpoints, term: raft.term, asOf: store.appliedIndex))
+                [.leaseCheckpoint(checkpoints, term: raft.term, asOf: store.appliedIndex)])
         }
     }
 
-    private mutating func proposeAsLeader(_ command: Command) {
+    private mutating func proposeAsLeader(_ commands: [Command]) {
+        guard !commands.isEmpty else { return }
         if configuration.mutation.isActive(.oldLeaderRevokesLeases) {
-            proposeQuietly(command)
+            for command in commands { proposeQuietly(command) }
             return
         }
-        let bytes = Proposal(origin: id, requestNumber: 0, command: command).encoded()
-        absorb(raft.step(.proposeAsLeader(bytes)))
+        let proposals: [Bytes] = commands.map {
+            Proposal(origin: id, requestNumber: 0, command: $0).encoded()
+        }
+        absorb(raft.step(.proposeAsLeader(proposals)))
     }
 
     /// A client of this member asks about a lease: the leader's clock decides.
@@ -167,7 +170,7 @@ extension Member {
             [LeaseCheckpoint(id: lease, remainingSeconds: 0)], term: raft.term,
             asOf: store.appliedIndex)
         let bytes = Proposal(origin: id, requestNumber: number, command: command).encoded()
-        absorb(raft.step(.proposeAsLeader(bytes)))
+        absorb(raft.step(.proposeAsLeader([bytes])))
     }
 
     /// Renews a lease and answers.

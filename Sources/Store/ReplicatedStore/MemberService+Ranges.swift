@@ -51,7 +51,7 @@ extension Member {
         for range in deferred {
             do {
                 response.ranges[range.ordinal] = MemberRange(
-                    cursor: try store.beginRange(range.request), generation: storeGeneration)
+                    cursor: try store.beginRange(range), generation: storeGeneration)
             } catch {
                 invariantBroken("a transaction's range was checked, but is refused: \(error)")
             }

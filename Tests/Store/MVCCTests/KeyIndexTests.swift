@@ -68,7 +68,7 @@ import Testing
             let range = KeyRange(key: all[first], end: all[last] + [0])
             let span = index.span(of: range)
             #expect(index.liveCount(in: span) == last - first + 1)
-            #expect(index.liveCount(in: span, at: .max) == last - first + 1)
+            #expect(index.liveCount(in: span, at: ReadPoint(.max)) == last - first + 1)
         }
     }
 
@@ -142,12 +142,12 @@ import Testing
             record(&index, [1], item(Int64(main), isLive: isLive))
         }
         let item = index.item(of: [1])!
-        let found = (1...8).map { index.olderVersion(of: item, at: $0)?.main }
+        let found = (1...8).map { index.olderVersion(of: item, at: ReadPoint($0))?.main }
         #expect(found == [nil, 2, 2, 2, 5, 5, nil, nil])
-        #expect((1...9).map { index.exists(item, at: $0) }
+        #expect((1...9).map { index.exists(item, at: ReadPoint($0)) }
             == [false, true, true, true, true, true, false, false, true])
         let span = index.span(of: everything)
-        #expect((1...9).map { index.liveCount(in: span, at: $0) } == [0, 1, 1, 1, 1, 1, 0, 0, 1])
+        #expect((1...9).map { index.liveCount(in: span, at: ReadPoint($0)) } == [0, 1, 1, 1, 1, 1, 0, 0, 1])
     }
 
     @Test func `records wanted are read in the order of history`() {

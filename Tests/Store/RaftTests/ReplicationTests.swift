@@ -184,10 +184,10 @@ import Testing
 
     @Test func `a command for one's own term is never forwarded`() {
         var cluster = ledCluster()
-        cluster.step(2, .proposeAsLeader(Bytes("x".utf8)))
+        cluster.step(2, .proposeAsLeader([Bytes("x".utf8)]))
         cluster.stabilize()
         #expect(cluster.applied(1).isEmpty && cluster.log(1).count == 1)
-        cluster.step(1, .proposeAsLeader(Bytes("y".utf8)))
+        cluster.step(1, .proposeAsLeader([Bytes("y".utf8)]))
         cluster.stabilize()
         #expect(cluster.applied(1) == ["y"])
     }

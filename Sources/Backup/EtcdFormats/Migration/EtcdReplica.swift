@@ -40,6 +40,7 @@ final class EtcdReplica {
         (limits.transactionOperationsMax, limits.transactionDepthMax) = (.max / 2, 32)
         var store = try StateMachine(limits: limits, backend: backend)
         store.compactsLastDeletions = record.compactsLastDeletions
+        store.readMode = .skipped
         log = try source.log(from: store.appliedIndex)
         self.store = store
         self.record = record
