@@ -59,7 +59,7 @@ package struct ManifestLimits: Sendable, Equatable {
     /// The longest text, also with its aliases written out.
     package var bytesMax = 3 << 20
     /// How deep values may be nested, aliases expanded.
-    package var depthMax = 100
+    package var depthMax = JSON.readableDepthMax
     /// How many values aliases may stand for, in all documents together.
     package var aliasedValuesMax = 100_000
     /// Whether the last of several equal keys counts, as in Helm.

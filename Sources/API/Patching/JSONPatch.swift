@@ -6,8 +6,6 @@ package struct JSONPatch: Sendable {
     package static let operationsMax = 10_000
     /// How many bytes `copy` operations may add together: each can double the object.
     static let copiedBytesMax = 3 << 20
-    /// How deep an object may become; the parser reads no deeper one.
-    static let depthMax = 100
 
     private enum Operation {
         case add(Pointer, JSON)
@@ -164,16 +162,9 @@ extension JSONPatch {
     }
 
     private static func checkDepth(_ value: JSON, _ path: Pointer) throws(PatchFailure) {
-        if path.names.count + depth(of: value) > depthMax {
+        let levelsLeft: Int = JSON.readableDepthMax - path.names.count
+        if levelsLeft < 0 || value.isNested(deeperThan: levelsLeft) {
             throw .inapplicable("the value at \(path.text) would be nested too deeply")
-        }
-    }
-
-    private static func depth(of value: JSON) -> Int {
-        switch value {
-        case .array(let items): 1 + (items.map(depth).max() ?? 0)
-        case .object(let object): 1 + (object.members.map { depth(of: $0.value) }.max() ?? 0)
-        default: 0
         }
     }
 

@@ -7,7 +7,7 @@ public import Primitives
 /// decoding can name them.
 struct JSONParser {
     /// How deep values may be nested.
-    static let depthMax = 100
+    static let depthMax = JSON.readableDepthMax
     /// How many duplicates are kept; Kubernetes keeps as many strict errors.
     static let duplicatesMax = 100
 

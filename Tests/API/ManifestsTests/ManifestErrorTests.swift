@@ -107,17 +107,17 @@ import Testing
         func nested(_ depth: Int) -> String {
             String(repeating: "[", count: depth) + String(repeating: "]", count: depth)
         }
-        #expect(try values(nested(100)).count == 1)
-        #expect(throws: (any Error).self) { try values(nested(101)) }
+        #expect(try values(nested(200)).count == 1)
+        #expect(throws: (any Error).self) { try values(nested(201)) }
         #expect(throws: (any Error).self) { try values(nested(100_000)) }
         #expect(throws: (any Error).self) { try values(String(repeating: "- ", count: 100_000)) }
     }
 
     @Test func `depth counts through aliases`() {
-        let half = String(repeating: "[", count: 60) + String(repeating: "]", count: 60)
+        let half = String(repeating: "[", count: 110) + String(repeating: "]", count: 110)
         let text = "a: &a \(half)\nb: \(half.replacing("[]", with: "[*a]"))\n"
         #expect { try values(text) } throws: {
-            ($0 as? ManifestError)?.problem == .tooDeep(depthMax: 100)
+            ($0 as? ManifestError)?.problem == .tooDeep(depthMax: 200)
         }
     }
 

@@ -163,7 +163,7 @@ import Testing
             error?.message.contains("exceeding the limit") == true
                 || error?.message.contains("too deeply") == true)
         let deep = JSON.array(
-            (0..<200).map { depth in
+            (0..<300).map { depth in
                 let path = String(repeating: "/a", count: depth + 1)
                 return ["op": "add", "path": .string(path), "value": [:]]
             })

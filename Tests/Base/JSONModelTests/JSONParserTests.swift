@@ -150,13 +150,13 @@ import Testing
         #expect(error?.offset == offset + 1)
     }
 
-    @Test func `values are nested at most a hundred deep`() throws {
+    @Test func `values are nested at most two hundred deep`() throws {
         func nested(_ depth: Int) -> String {
             String(repeating: "[", count: depth) + String(repeating: "]", count: depth)
         }
-        _ = try JSON(parsing: nested(100))
-        let error = #expect(throws: JSONError.self) { try JSON(parsing: nested(101)) }
-        #expect(error?.problem == .tooDeep && error?.offset == 100)
+        _ = try JSON(parsing: nested(200))
+        let error = #expect(throws: JSONError.self) { try JSON(parsing: nested(201)) }
+        #expect(error?.problem == .tooDeep && error?.offset == 200)
         let objects = String(repeating: "{\"a\":", count: 1_000_000)
         #expect(throws: JSONError.self) { try JSON(parsing: objects) }
     }

@@ -104,6 +104,7 @@ struct ObjectCommitter: Sendable {
         _ stored: VersionedObject, _ object: JSON, old: JSON?, to key: Bytes, _ call: ResourceCall,
         given conditions: [Compare], isDryRun: Bool
     ) async throws(APIFailure) -> ObjectStore.Outcome? {
+        try ObjectDepth.check(object)
         guard old == nil, !isDryRun, call.isOfPods,
             var claim = SlotClaim(object, at: key, in: call.address.namespace ?? "")
         else {

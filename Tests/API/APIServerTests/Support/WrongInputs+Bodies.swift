@@ -78,10 +78,10 @@ extension WrongInputs {
             text("an anchor in itself", "a: &x [*x]\n", "line 1, column 8: anchor 'x' value"),
             text("brackets in YAML", "a: " + nested(100_000, "["), "line 1, column"),
             text("hyphens in YAML", nested(10_000, "- "), "line 1, column"),
-            text("a deep tree in YAML", "a: " + nested(200, "{a: ", "}"), "line 1, column"),
+            text("a deep tree in YAML", "a: " + nested(300, "{a: ", "}"), "line 1, column"),
             text(
                 "depth through aliases",
-                "a: &a \(nested(60, "[", "]"))\nb: \(nested(60, "["))*a\(nested(60, "]"))\n",
+                "a: &a \(nested(110, "[", "]"))\nb: \(nested(110, "["))*a\(nested(110, "]"))\n",
                 "line "),
             text("a large text", nested((3 << 20) + 1, "#"), "", status: 413),
             WrongInput(
