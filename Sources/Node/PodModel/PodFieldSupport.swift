@@ -101,7 +101,7 @@ package enum PodFieldSupport {
             volumeMounts.name volumeMounts.readOnly volumeMounts.subPath volumeMounts.subPathExpr
             resizePolicy workingDir restartPolicyRules env.valueFrom.fileKeyRef
             """),
-        rows(.warned, .honoured, in: "containers.", "image", unless: "host"),
+        rows(.refused, .honoured, in: "containers.", "image", unless: "host"),
         rows(
             .warned, .honoured, in: "containers.", "ports.hostIP ports.hostPort stdin stdinOnce tty"
         ),
@@ -173,6 +173,10 @@ package enum PodFieldSupport {
                         && (!row.neutral.isEmpty && $0 == false || !isEmpty($0))
                 }
             guard isUsed else { return nil }
+            if row.path == "containers.image" {
+                return Finding(
+                    handling: handling, message: refusal(ofImage: Container(container).image))
+            }
             let path: String = steps.joined(separator: ".")
             let field: String =
                 isOwn
@@ -183,6 +187,12 @@ package enum PodFieldSupport {
                     ? "\(field) is ignored by \(runtime)"
                     : "\(field) is not supported by \(runtime)")
         }
+    }
+
+    /// Why a container that names an image waits on the process runtime. Its command must not run on the machine.
+    package static func refusal(ofImage image: String) -> String {
+        "cannot run image \(GoText.quoted(image)): this node uses the process runtime. "
+            + "Start it with --runtime containerd, or write \"image: host\" to run the command on the machine"
     }
 
     private static func values(at steps: ArraySlice<Substring>, in value: JSON?) -> [JSON] {

@@ -34,10 +34,16 @@ import Testing
         defer { pods.end() }
         let (label, mark) = ("pod-security.kubernetes.io/enforce", plane.scratch.path + "/ran")
         try plane("create", "namespace", "team")
+        // The pod is admitted before the label, and reaches its node after it.
+        try plane(
+            "run", "p", "--namespace=team", "--image=host", "--restart=Never",
+            #"--overrides={"spec": {"schedulingGates": [{"name": "example.org/later"}]}}"#,
+            "--command", "--",
+            "touch", mark)
         try plane("label", "namespace", "team", label + "=baseline")
         try plane(
-            "run", "p", "--namespace=team", "--image=busybox", "--restart=Never", "--command", "--",
-            "touch", mark)
+            "patch", "pod/p", "--namespace=team", "--type=merge",
+            #"--patch={"spec": {"schedulingGates": null}}"#)
         try eventually("the reason in the pod's status") {
             let status = try plane("get", "pod/p", "--namespace=team", "-o", "jsonpath={.status}")
             return status.contains("enforces PodSecurity") ? true : nil

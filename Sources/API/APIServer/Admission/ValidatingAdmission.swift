@@ -157,26 +157,23 @@ struct ValidatingAdmission: Sendable {
             problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
     }
 
-    /// Of images that the request adds. A container without a command does not start on the process runtime,
-    /// and its pod says so.
-    private func warnOfIgnoredImages(in pod: JSON, old: JSON?, _ call: ResourceCall) {
+    /// Of images that the request adds, which the process runtime does not run.
+    private func warnOfImages(in pod: JSON, old: JSON?, _ call: ResourceCall) {
         let before = CoreV1.PodSpec(old?.value(at: call.kind.traits.podSpecPath ?? "spec") ?? .null)
         let known: [String] = (before.initContainers + before.containers).map(\.image)
         for container in Pod(pod).spec.initContainers + Pod(pod).spec.containers
-        where !HostAccess.isHostImage(container.image) && !known.contains(container.image)
-            && (container.command + container.args).first?.hasPrefix("-") == false
-        {
+        where !HostAccess.isHostImage(container.image) && !known.contains(container.image) {
             call.warnings.add([
-                "container \(GoText.quoted(container.name)) will run its command on the host, not in the image "
-                    + "\(GoText.quoted(container.image)), because this cluster uses the process runtime. "
-                    + "Start it with --runtime containerd, or write \"image: host\""
+                "container \(GoText.quoted(container.name)) will not start: this cluster uses the process runtime, "
+                    + "which cannot run the image \(GoText.quoted(container.image)). Start it with --runtime containerd, "
+                    + "or write \"image: host\" to run the command on the machine"
             ])
         }
     }
 
     private func warn(about pod: JSON, _ request: AdmissionRequest, _ call: ResourceCall) {
         if hasNode, settledNetwork.network.mode != .pod {
-            warnOfIgnoredImages(in: pod, old: request.oldObject, call)
+            warnOfImages(in: pod, old: request.oldObject, call)
         }
         if let complaint = PodSecurity("warn", namespace: request.namespaceObject).complaint(
             about: pod, added)

@@ -9,7 +9,7 @@ internal import ResourceModel
 internal import Runtimes
 internal import SystemdUnits
 
-/// What `keelson status` finds out about the machine that it runs on, and about the process runtime.
+/// What `keelson status` finds out about the machine that it runs on.
 enum MachineStatus {
     /// The units of this machine that fail, each with the reason from its log.
     /// - Parameter isClusterAway: adds those that are stopped or still starting, which may be why.
@@ -47,33 +47,5 @@ enum MachineStatus {
             [usesContainerd ? DoctorCommand.obstacle() : nil].compactMap { $0 }
             + found.filter { !reported.contains($0.kind.rawValue) }.map(\.message)
         return messages.map { "node/\(own.objectName): \($0)" }
-    }
-
-    /// Names the pods whose commands run on a host although they name an image. It reads one page of pods.
-    static func ignoredImages(nodes: [JSON], namespace: String, _ session: Session) throws
-        -> String?
-    {
-        let hosts: Set<String> = Set(
-            nodes.filter { Node($0).status.nodeInfo.containerRuntimeVersion.hasPrefix("process") }
-                .map(\.objectName))
-        guard !hosts.isEmpty else { return nil }
-        var request = ClusterClient.Request(
-            "GET", "/api/v1" + (namespace.isEmpty ? "" : "/namespaces/" + namespace) + "/pods")
-        request.query = [("limit", "500")]
-        let pods: [Pod] = (try session.client.json(request)["items"].arrayValue ?? []).map {
-            Pod($0)
-        }.filter { pod in
-            hosts.contains(pod.spec.nodeName)
-                && (pod.spec.initContainers + pod.spec.containers).contains {
-                    !HostAccess.isHostImage($0.image)
-                        && ($0.command + $0.args).first?.hasPrefix("-") == false
-                }
-        }
-        guard !pods.isEmpty else { return nil }
-        let names: String = pods.prefix(3).map { $0.namespace + "/" + $0.name }.joined(
-            separator: ", ")
-        return "the process runtime ignores images, so the commands of these pods run on the host: "
-            + names + (pods.count > 3 ? " and \(pods.count - 3) more" : "")
-            + ". Use --runtime containerd, or write \"image: host\""
     }
 }

@@ -68,8 +68,8 @@ actor ContainerFactory: VolumeInputs {
 
     /// - Throws: why the container must not run on this node.
     func admit(_ container: JSON, isProcess: Bool, isFirstRun: Bool) async throws {
-        if isProcess, isFirstRun { try await checkHostProcessIsAllowed() }
         try await checkFields(of: container, isProcess: isProcess)
+        if isProcess, isFirstRun { try await checkHostProcessIsAllowed() }
     }
 
     /// Warns of the fields that have no effect here.

@@ -60,10 +60,8 @@ extension ContainerSpec {
         } else {
             self.command += arguments
             let image = container["image"].stringValue ?? ""
-            if !ImageReference.isHost(image), self.command.first?.hasPrefix("-") ?? true {
-                throw ConfigurationFailure(
-                    "cannot run image \(GoText.quoted(image)): this node uses the process runtime. "
-                        + "Start it with --runtime containerd, or give the container a command")
+            guard ImageReference.isHost(image) else {
+                throw ConfigurationFailure(PodFieldSupport.refusal(ofImage: image))
             }
             if self.command.isEmpty { throw ConfigurationFailure("no command specified") }
             if environment["PATH"] == nil { self.environment.append(Self.defaultPath) }
