@@ -45,8 +45,7 @@ package struct RestoreService: Sendable {
         selection.objects = try options.objects.map { (try source.customKind($0.kind), $0.name) }
         if let namespace = options.namespace, let target = options.toNamespace, target != namespace
         {
-            source = try source.moving(namespace, to: target)
-            (selection.namespace, selection.isCopy) = (target, true)
+            source = try source.copying(namespace, to: target, &selection)
         }
         selection = selection.resolved(in: source)
         if !call.isAdministrator {
@@ -66,7 +65,7 @@ package struct RestoreService: Sendable {
         }
         return KeelsonV1.RestoreResponse(
             isComplete: call.isAdministrator, items: records, volumes: run.volumes.awaited,
-            hasFilters: true, next: next)
+            hasFilters: true, isolatesCopies: true, next: next)
     }
 
     /// Only an administrator brings cluster-scoped objects back. Without its CRD a custom resource

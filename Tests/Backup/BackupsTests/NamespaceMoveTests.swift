@@ -22,7 +22,8 @@ import Transport
             try source.put("/registry/" + key, value)
         }
         try source.save(folder / "backup")
-        let image = try BackupImage(folder / "backup").moving("a", to: "b")
+        var selection = RestoreSelection()
+        let image = try BackupImage(folder / "backup").copying("a", to: "b", &selection)
         func object(_ key: String) throws -> JSON {
             let range = KeyRange(key: Bytes("/registry/core/\(key)".utf8))
             return try JSON(
@@ -95,7 +96,8 @@ import Transport
             try source.put("/registry/core/" + key, value)
         }
         try source.save(folder / "backup")
-        let image = try BackupImage(folder / "backup").moving("a", to: "b")
+        var selection = RestoreSelection()
+        let image = try BackupImage(folder / "backup").copying("a", to: "b", &selection)
         let copies = try image.page(.everything, limit: 3, keysOnly: false).map {
             try JSON(parsing: $0.value)
         }

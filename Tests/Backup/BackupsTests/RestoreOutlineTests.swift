@@ -48,7 +48,10 @@ import Testing
         #expect(found.required.map(\.name) == ["databases.example.org", "nfs", "fast"])
         #expect(found.related.map(\.name) == ["dumps.example.org", "own", "operator"])
         var copied: [String] = []
-        try source.moving("shop", to: "copy").forEachObject(in: "", includesClusterScoped: true) {
+        var copies = RestoreSelection()
+        try source.copying("shop", to: "copy", &copies).forEachObject(
+            in: "", includesClusterScoped: true
+        ) {
             name, _ in
             copied.append(name.name)
         }

@@ -972,37 +972,43 @@ package enum KeelsonV1 {
     package struct RestoreFilter: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(selector: String? = nil, resources: [String]? = nil, excludedResources: [String]? = nil, storageClasses: StringMap? = nil, keys: JSON? = nil) {
+        package init(selector: String? = nil, resources: [String]? = nil, excludedResources: [String]? = nil, storageClasses: StringMap? = nil, keys: JSON? = nil, hosts: StringMap? = nil, resumesCronJobs: Bool? = nil) {
             json = .emptyObject
             if let selector { self.selector = selector }
             if let resources { self.resources = resources }
             if let excludedResources { self.excludedResources = excludedResources }
             if let storageClasses { self.storageClasses = storageClasses }
             if let keys { self.keys = keys }
+            if let hosts { self.hosts = hosts }
+            if let resumesCronJobs { self.resumesCronJobs = resumesCronJobs }
         }
         package var selector: String { get { json[string: "selector"] } set { json[string: "selector"] = newValue } }
         package var resources: [String] { get { json[strings: "resources"] } set { json[strings: "resources"] = newValue } }
         package var excludedResources: [String] { get { json[strings: "excludedResources"] } set { json[strings: "excludedResources"] = newValue } }
         package var storageClasses: StringMap { get { json[view: "storageClasses"] } set { json[view: "storageClasses"] = newValue } }
         package var keys: JSON? { get { json["keys"] } set { json["keys"] = newValue } }
+        package var hosts: StringMap { get { json[view: "hosts"] } set { json[view: "hosts"] = newValue } }
+        package var resumesCronJobs: Bool { get { json[bool: "resumesCronJobs"] } set { json[bool: "resumesCronJobs"] = newValue } }
     }
 
     /// One page of the response to `POST history/restore`.
     package struct RestoreResponse: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(isComplete: Bool? = nil, items: [RestoredObject]? = nil, volumes: [RestoredVolume]? = nil, hasFilters: Bool? = nil, next: String? = nil) {
+        package init(isComplete: Bool? = nil, items: [RestoredObject]? = nil, volumes: [RestoredVolume]? = nil, hasFilters: Bool? = nil, isolatesCopies: Bool? = nil, next: String? = nil) {
             json = .emptyObject
             if let isComplete { self.isComplete = isComplete }
             if let items { self.items = items }
             if let volumes { self.volumes = volumes }
             if let hasFilters { self.hasFilters = hasFilters }
+            if let isolatesCopies { self.isolatesCopies = isolatesCopies }
             if let next { self.next = next }
         }
         package var isComplete: Bool { get { json[bool: "isComplete"] } set { json[bool: "isComplete"] = newValue } }
         package var items: [RestoredObject] { get { json[views: "items"] } set { json[views: "items"] = newValue } }
         package var volumes: [RestoredVolume] { get { json[views: "volumes"] } set { json[views: "volumes"] = newValue } }
         package var hasFilters: Bool { get { json[bool: "hasFilters"] } set { json[bool: "hasFilters"] = newValue } }
+        package var isolatesCopies: Bool { get { json[bool: "isolatesCopies"] } set { json[bool: "isolatesCopies"] = newValue } }
         package var next: String? { get { json[stringOrNil: "next"] } set { json[stringOrNil: "next"] = newValue } }
     }
 

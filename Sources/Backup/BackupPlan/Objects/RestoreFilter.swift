@@ -4,7 +4,7 @@ package import Primitives
 package import ResourceModel
 internal import StoreModel
 
-/// Narrows a restore, and renames its storage classes.
+/// Narrows a restore, renames its storage classes, and says what a copy may have.
 package struct RestoreFilter: Sendable, Equatable {
     private var selectorText: String = ""
     private var selector: LabelSelector = LabelSelector()
@@ -13,6 +13,10 @@ package struct RestoreFilter: Sendable, Equatable {
     package var excludedResources: [String] = []
     /// The new names by the old ones.
     package var storageClasses: [String: String] = [:]
+    /// For a copy: the new hosts by the old ones.
+    package var hosts: [String: String] = [:]
+    /// Whether the CronJobs of a copy run.
+    package var resumesCronJobs: Bool = false
     /// For an undo: exactly these objects.
     package var names: Set<ObjectName>?
 
@@ -31,6 +35,8 @@ package struct RestoreFilter: Sendable, Equatable {
         resources = filter.resources
         excludedResources = filter.excludedResources
         for (old, new) in filter.storageClasses.entries { storageClasses[old] = new }
+        for (old, new) in filter.hosts.entries { hosts[old] = new }
+        resumesCronJobs = filter.resumesCronJobs
         names = filter.keys.map { Set([ObjectName](keys: $0)) }
     }
 
@@ -39,6 +45,8 @@ package struct RestoreFilter: Sendable, Equatable {
             selector: selectorText, resources: resources, excludedResources: excludedResources,
             storageClasses: [:], keys: names.map { Array($0).keys })
         for (old, new) in storageClasses { filter.storageClasses[old] = new }
+        for (old, new) in hosts { filter.hosts[old] = new }
+        filter.resumesCronJobs = resumesCronJobs
         return filter
     }
 

@@ -71,7 +71,7 @@ package struct RestorePlanner {
                 .adapted(saved, name) { $0 == name ? present : try expected($0, live) }
         }
         let (wanted, caveats) = selection.adjusted(object, name, over: present)
-        step.caveats += caveats
+        step.caveats += caveats + (selection.copyNotes[name] ?? [])
         switch target {
         case .api: object = AssignedFields.requestBody(wanted, name, over: present)
         case .store:

@@ -18,8 +18,10 @@ package struct RestoreSelection: Sendable {
     package var addedKinds: [KindDefinition] = []
     /// The moment restored, in RFC 3339, for the volumes of claims.
     package var moment: String?
-    /// Whether the image has copies, made by `moving`.
+    /// Whether the image has copies, made by `copying`.
     package var isCopy: Bool = false
+    /// How the copies differ from their originals.
+    package var copyNotes: [ObjectName: [String]] = [:]
     /// The Secret of the present backup policy: an older key would take effect at once.
     package var policySecret: String?
     /// Cluster-scoped objects that are missing, and go back with those asked for.

@@ -44,8 +44,7 @@ struct SavedRestore {
                         "invalid --to-namespace \(GoText.quoted(toNamespace)): expected a DNS label"
                 )
             }
-            source = try source.moving(namespace, to: toNamespace)
-            (selection.namespace, selection.isCopy) = (toNamespace, true)
+            source = try source.copying(namespace, to: toNamespace, &selection)
         }
         (self.backup, self.connection, self.source, self.selection) = (
             backup, connection, source, selection

@@ -8,7 +8,11 @@ extension SavedObjects {
     /// The objects of one namespace, as copies that can live in another beside the originals, and
     /// the cluster-scoped objects that they need. The copies' UIDs derive from the old ones, so
     /// that applying twice changes nothing.
-    package func moving(_ namespace: String, to target: String) throws -> ObjectList {
+    /// - Parameter asked: from then on selects the copies.
+    package func copying(_ namespace: String, to target: String, _ asked: inout RestoreSelection)
+        throws -> ObjectList
+    {
+        var isolation = try CopyIsolation(namespace: target, asked.filter)
         var selection: RestoreSelection = RestoreSelection()
         (selection.namespace, selection.isCopy) = (namespace, true)
         var move: NamespaceMove = NamespaceMove(
@@ -28,9 +32,14 @@ extension SavedObjects {
             var name: ObjectName = original
             if name.namespace == nil { name.name = target } else { name.namespace = target }
             ttls[saved.lease] = ttlSeconds(of: saved.lease)
-            let copy: JSON = try move.copy(try parsed(saved, original), name)
+            let copy: JSON = isolation.isolated(
+                try move.copy(try parsed(saved, original), name), name)
             copies.append(KeyValue(name, copy.encoded, lease: saved.lease))
         }
+        try isolation.checkMapping()
+        asked.namespace = target
+        asked.isCopy = true
+        asked.copyNotes = isolation.notes
         return ObjectList(copies, ttls: ttls)
     }
 }

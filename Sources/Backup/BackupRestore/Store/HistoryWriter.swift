@@ -47,6 +47,10 @@ final class HistoryWriter: ObjectWriter {
                 throw BackupError(
                     description: "the server is too old for a restore with filters: upgrade it")
             }
+            guard options.toNamespace == nil || page.isolatesCopies else {
+                throw BackupError(
+                    description: "the server would give the copy its original's hosts: upgrade it")
+            }
             hasFilters = page.hasFilters
             isComplete = page.isComplete
             for record in page.items.map(RestoreRecord.init) {

@@ -110,7 +110,8 @@ struct FileRestore {
             throw CommandFailure("give either --list-files or --to-directory")
         }
         let changesObjects: Bool =
-            command.all || command.prune || command.suspendSync
+            command.all || command.prune || command.suspendSync || command.resumeCronjobs
+            || !command.mapHost.isEmpty
             || (command.overwriteVolumes && !command.files.goesIntoClaim)
             || (command.undo ?? command.toNamespace ?? command.selector ?? command.output) != nil
             || !(command.includeResources + command.excludeResources + command.mapStorageClass)

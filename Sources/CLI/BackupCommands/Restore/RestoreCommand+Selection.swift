@@ -58,6 +58,24 @@ extension RestoreCommand {
                 Standard.complain("Warning: the cluster has no StorageClass \(names[1])")
             }
         }
+        for pair in mapHost.flatMap({ $0.split(separator: ",", omittingEmptySubsequences: false) })
+        {
+            let hosts: [String] = pair.split(separator: "=").map(String.init)
+            guard hosts.count == 2, filter.hosts.updateValue(hosts[1], forKey: hosts[0]) == nil
+            else {
+                throw CommandFailure(
+                    "invalid --map-host \(GoText.quoted(String(pair))): expected OLD=NEW, once for each host"
+                )
+            }
+        }
+        filter.resumesCronJobs = resumeCronjobs
+        guard
+            (mapHost.isEmpty && !resumeCronjobs)
+                || (toNamespace ?? session.namespace) != session.namespace
+        else {
+            throw CommandFailure(
+                "--map-host and --resume-cronjobs are for a copy: give --to-namespace")
+        }
         guard objects.isEmpty || !filter.narrows else {
             throw CommandFailure(
                 "object names cannot be combined with --selector, --include-resources or --exclude-resources"

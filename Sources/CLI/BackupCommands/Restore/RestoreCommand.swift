@@ -50,6 +50,13 @@ package struct RestoreCommand: ClusterCommand {
     @Flag(help: "Restore all objects of the cluster.") var all: Bool = false
     @Option(help: ArgumentHelp("Restore copies into this namespace.", valueName: "namespace"))
     var toNamespace: String?
+    @Option(
+        help: ArgumentHelp(
+            "Give the copy this host in place of the original's. Otherwise it gets no public host.",
+            valueName: "old=new"))
+    var mapHost: [String] = []
+    @Flag(help: "Let the copy's CronJobs run. Otherwise they are suspended.")
+    var resumeCronjobs: Bool = false
     @Flag(help: "Also delete the objects that were created after that moment.") var prune: Bool =
         false
     @Flag(help: "Replace the data of existing volumes with their backups.")

@@ -111,8 +111,7 @@ struct SnapshotApplyCommand: ParsableCommand {
             (try builtInResource($0.kind) ?? saved.customKind($0.kind), $0.name)
         }
         if let namespace, let toNamespace, toNamespace != namespace {
-            saved = try saved.moving(namespace, to: toNamespace)
-            (named.namespace, named.isCopy) = (toNamespace, true)
+            saved = try saved.copying(namespace, to: toNamespace, &named)
         }
         let (image, selection) = (saved, named)
         try selection.checkNames(in: image, called: file)

@@ -132,9 +132,10 @@ extension MessageSchema {
               resource name
             RestoreFilter: Narrows a restore.
               selector resources:[String] excludedResources:[String] storageClasses:StringMap
-              keys:JSON?
+              keys:JSON? hosts:StringMap resumesCronJobs:Bool
             RestoreResponse: One page of the response to `POST history/restore`.
-              isComplete:Bool items:[RestoredObject] volumes:[RestoredVolume] hasFilters:Bool next?
+              isComplete:Bool items:[RestoredObject] volumes:[RestoredVolume] hasFilters:Bool
+              isolatesCopies:Bool next?
             RestoredObject: What a restore does to one object.
               action resource namespace? name note? volume? error? expectation? fields:[String]
               warnings:[String]
