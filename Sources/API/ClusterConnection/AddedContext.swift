@@ -10,6 +10,10 @@ package struct AddedContext: Sendable, Equatable {
     package static let serverCluster: String = "keelson"
     package static let serverUser: String = "kubernetes-admin"
     private static let name: JSON = "keelson.dev/up"
+    /// A further extension, of a context that `keelson up` has selected.
+    package static let selectedMark: JSON = [
+        "name": "keelson.dev/selected", "extension": ["by": "keelson up"],
+    ]
 
     package let directory: String
     /// Tells the server's machine from one to which the file was copied.
@@ -34,6 +38,10 @@ package struct AddedContext: Sendable, Equatable {
         (self.directory, self.machine, checksum) = (
             directory, machine, fields["checksum"].stringValue ?? ""
         )
+    }
+
+    package static func wasSelected(_ context: JSON) -> Bool {
+        (context["extensions"].arrayValue ?? []).contains { $0["name"] == selectedMark["name"] }
     }
 
     /// An item of a context's `extensions`.

@@ -10,9 +10,9 @@ extension Kubeconfig {
         case first
         /// As in kubectl.
         case last
-        /// The default files, and the packaged server's.
+        /// The default files, and the packaged server's, for the credentials of a server that the user names.
         case skipped
-        /// Nor is the packaged server's file used.
+        /// The file that `keelson config` edits, which is never the packaged server's.
         case never
     }
 
@@ -20,10 +20,7 @@ extension Kubeconfig {
         "/var/run/secrets/kubernetes.io/serviceaccount"
 
     /// That of the unit keelson-server, which only root can read.
-    private static let packaged: String = "/var/lib/keelson/server/kubeconfig"
-
-    /// What `keelson down` writes to `server.lock`. The next server empties that file.
-    package static let stoppedMark: String = "down"
+    static let packaged: String = "/var/lib/keelson/server/kubeconfig"
 
     /// What a user without a kubeconfig is told if the machine has a packaged server.
     static var packagedHint: String {
@@ -41,8 +38,8 @@ extension Kubeconfig {
         }
     }
 
-    /// Loads the named file, else those of `KUBECONFIG`, else the first default file that exists, the
-    /// pod's service account or the packaged server's file. Empty if there is none of them.
+    /// Loads the named file, else those of `KUBECONFIG`, else the default file or the pod's service account.
+    /// Empty if there is none of them.
     /// - Parameter context: passes over the default files that lack it.
     package static func load(
         _ path: String?, inCluster: InCluster, context: String? = nil,
@@ -60,17 +57,13 @@ extension Kubeconfig {
         }
         let list: String = environment["KUBECONFIG"] ?? ""
         let home: String = environment["HOME"] ?? ""
-        let local: String = "default.keelson/kubeconfig"
-        let servers: [String] = [local, home + "/.keelson/server/kubeconfig"].filter(exists)
-        let stopped: [String] = servers.filter {
-            HostFiles.text(BytePath($0).directory + "/server.lock") == stoppedMark
-        }
-        let defaults: [String] =
-            servers.filter { !stopped.contains($0) } + [home + "/.kube/config"].filter(exists)
-        let installed: [String] = inCluster == .never ? [] : [packaged].filter(exists)
         let named: [String] = list.split(separator: ":").map(String.init)
-        var files: [String] = list.isEmpty ? Array(defaults.prefix(1)) : named.filter(exists)
-        let prefersPod: Bool = files.isEmpty || (inCluster == .first && list.isEmpty)
+        var files: [String] = named.filter(exists)
+        let usual: [String] = [
+            home + "/.kube/config", foreground, home + "/.keelson/server/kubeconfig",
+        ]
+        let prefersPod: Bool =
+            list.isEmpty ? inCluster == .first || !usual.contains(where: exists) : files.isEmpty
         if inCluster == .first || inCluster == .last, prefersPod, exists(serviceAccount + "/token"),
             let document = inClusterDocument(environment, serviceAccount)
         {
@@ -81,27 +74,17 @@ extension Kubeconfig {
         if files.isEmpty, inCluster != .never, let file = named.first(where: isDenied) {
             files = [file]
         }
-        if list.isEmpty {
-            let candidates: [String] = defaults + installed + (inCluster == .never ? [] : stopped)
-            let chosen: String? =
-                candidates.count < 2 ? nil : candidates.first { isChosen($0, context: context) }
-            files = Array((chosen.map { [$0] } ?? candidates + stopped).prefix(1))
+        if list.isEmpty,
+            let file = try defaultFile(home: home, context: context, inCluster: inCluster)
+        {
+            files = [file]
         }
         for file in files {
             // Entering a directory must not be enough to run a program that it names.
             try configuration.merge(
-                try read(file), from: file, allowsPlugins: !list.isEmpty || file != local)
+                try read(file), from: file, allowsPlugins: !list.isEmpty || file != foreground)
         }
         return configuration
-    }
-
-    /// Whether a default file has the context, or without one selects any.
-    private static func isChosen(_ file: String, context: String?) -> Bool {
-        var trial = Kubeconfig()
-        // A damaged file is chosen, so that its error is reported and no other cluster is used.
-        guard (try? trial.merge(read(file), from: file)) != nil else { return true }
-        return context.map { trial.names(of: .contexts).contains($0) } ?? !trial.currentContext
-            .isEmpty
     }
 
     package static func read(_ path: String) throws -> [UInt8] {

@@ -28,7 +28,6 @@ package struct Kubeconfig: Sendable {
     private struct Home: Sendable {
         let path: String
         var clusters: [String: JSON] = [:]
-        var users: [String: JSON] = [:]
     }
 
     /// Knows no cluster.
@@ -64,7 +63,6 @@ package struct Kubeconfig: Sendable {
         add(document["contexts"], "context", to: &contexts, folder)
         var home = Home(path: path)
         add(document["clusters"], "cluster", to: &home.clusters, folder)
-        add(document["users"], "user", to: &home.users, folder)
         for name in contexts.keys where homes[name] == nil { homes[name] = home }
         if currentContext.isEmpty {
             currentContext = document["current-context"].stringValue ?? ""
@@ -91,26 +89,27 @@ package struct Kubeconfig: Sendable {
         }
     }
 
-    /// The file of a context, if an earlier file gives the name of its cluster to another cluster.
-    /// kubectl would then send the context's requests to that other cluster.
-    package func fileWithHiddenCluster(ofContext name: String) -> String? {
+    /// Refuses a context if an earlier file gives the name of its cluster to another server. kubectl
+    /// sends the context's requests to that other server, which the context's own file does not mean.
+    package func checkNoClusterIsHidden(ofContext name: String) throws(UnclearChoice) {
         guard let cluster = contexts[name]["cluster"].stringValue, let home = homes[name],
-            let own = home.clusters[cluster], own != clusters[cluster]
-        else { return nil }
-        return home.path
+            let own = home.clusters[cluster]["server"].stringValue,
+            let merged = clusters[cluster]["server"].stringValue, own != merged
+        else { return }
+        throw UnclearChoice(
+            description: "two clusters could be meant: the cluster \"\(cluster)\" of the context \"\(name)\" is "
+                + "\(RedactedURL(own)) in \(home.path), and \(RedactedURL(merged)) in an earlier file of KUBECONFIG. "
+                + "Rename one of them, or use --kubeconfig \(home.path)")
     }
 
-    /// The cluster and the user of a context. A hidden cluster and its user come from the context's own file.
-    private func entries(ofContext name: String, _ overrides: Overrides) throws(Failure) -> (cluster: JSON?, user: JSON?) {
-        var (clusters, users): ([String: JSON], [String: JSON]) = (self.clusters, self.users)
-        if fileWithHiddenCluster(ofContext: name) != nil, let home = homes[name] {
-            clusters.merge(home.clusters) { _, own in own }
-            users.merge(home.users) { _, own in own }
-        }
-        return (
-            try Self.entry(overrides.cluster ?? contexts[name]["cluster"].stringValue, clusters, "cluster"),
-            try Self.entry(overrides.user ?? contexts[name]["user"].stringValue, users, "auth info")
-        )
+    /// The address of the current context's cluster.
+    package var currentServer: String? {
+        contexts[currentContext]["cluster"].stringValue.flatMap { clusters[$0]["server"].stringValue }
+    }
+
+    /// The data directories of the contexts that `keelson up` has selected at some time.
+    var selectedDirectories: [String] {
+        contexts.values.filter(AddedContext.wasSelected).compactMap { AddedContext(of: $0)?.directory }
     }
 
     /// The entries that a server keeps current in its data directory; nil unless this user can read them.
@@ -179,10 +178,12 @@ package struct Kubeconfig: Sendable {
     ) throws -> ClusterEndpoint {
         let name = overrides.context ?? currentContext
         let context = contexts[name]
-        guard context != nil || overrides.context == nil else {
+        guard context != nil || name.isEmpty || (overrides.context == nil && overrides.server != nil) else {
             throw Failure(description: "context \"\(name)\" does not exist")
         }
-        var (cluster, user): (JSON?, JSON?) = try entries(ofContext: name, overrides)
+        if overrides.cluster == nil, overrides.server == nil { try checkNoClusterIsHidden(ofContext: name) }
+        var cluster: JSON? = try Self.entry(overrides.cluster ?? context["cluster"].stringValue, clusters, "cluster")
+        var user: JSON? = try Self.entry(overrides.user ?? context["user"].stringValue, users, "auth info")
         var dataDirectory: String?
         if overrides.cluster == nil, let added = AddedContext(of: context),
             added.isUnchanged(cluster: cluster, user: user), added.machine == AddedContext.machine(readFile)

@@ -1,4 +1,5 @@
 internal import ClusterAccess
+internal import ClusterConnection
 internal import CommandSupport
 internal import FoundationEssentials
 internal import Glibc
@@ -56,7 +57,7 @@ package enum KubectlHandover {
         guard let null = try? HostFiles.open("/dev/null", O_RDWR) else { return refusal }
         var trial = Spawn(
             path: program, arguments: arguments, standard: Array(repeating: null.number, count: 3))
-        trial.environment = connection(of: given).environment
+        trial.environment = environment(for: given, isTrial: true)
         // A kubectl that cannot start leaves the refusal as it is.
         guard let process = try? withExtendedLifetime(null, { try trial.start() }),
             Spawn.wait(for: process) == 0
@@ -68,8 +69,9 @@ package enum KubectlHandover {
         Standard.variable(guardVariable) == nil ? Spawn.find("kubectl") : nil
     }
 
-    /// The environment and the further flags that lead kubectl to the cluster that `keelson` would use.
-    private static func connection(of given: [String]) -> (environment: [String], flags: [String]) {
+    /// The environment that leads kubectl to the cluster that `keelson` would use. Does not return if that is unclear.
+    /// - Parameter isTrial: kubectl only parses the flags.
+    private static func environment(for given: [String], isTrial: Bool = false) -> [String] {
         let words: [String] = Array(given.prefix { $0 != "--" })
         func value(of flag: String) -> String? {
             zip(words, words.dropFirst() + [""]).compactMap {
@@ -80,26 +82,32 @@ package enum KubectlHandover {
             }.last.flatMap { $0.isEmpty ? nil : $0 }
         }
         let context: String? = value(of: "--context")
-        var flags: [String] = []
         var environment: [String: String] = ProcessInfo.processInfo.environment
         environment[guardVariable] = "1"
-        // kubectl reports a file that cannot be read itself.
-        let configuration: Kubeconfig =
-            (try? Kubeconfig.load(nil, inCluster: .last, context: context)) ?? Kubeconfig()
-        let files: [String] = configuration.files
-        if Standard.variable("KUBECONFIG") == nil, let file = files.first {
-            environment["KUBECONFIG"] = file
-        }
-        let name: String = context ?? configuration.currentContext
-        if value(of: "--kubeconfig") == nil, ConnectionFlags.removed(from: words).first != "config",
-            let home = configuration.fileWithHiddenCluster(ofContext: name)
-        {
-            environment["KUBECONFIG"] = ([home] + files.filter { $0 != home }).joined(
-                separator: ":")
-            if context == nil { flags = ["--context=" + name] }
+        let verb: String = ConnectionFlags.removed(from: words).first ?? ""
+        let isLocal: Bool =
+            isTrial || ["config", "kuberc", "kustomize", "options", "plugin"].contains(verb)
+        let namesServer: Bool = (value(of: "--server") ?? value(of: "-s")) != nil
+        do {
+            let configuration: Kubeconfig = try Kubeconfig.load(
+                value(of: "--kubeconfig"),
+                inCluster: isLocal ? .never : namesServer ? .skipped : .last,
+                context: context)
+            if !isLocal, !namesServer, value(of: "--cluster") == nil {
+                try configuration.checkNoClusterIsHidden(
+                    ofContext: context ?? configuration.currentContext)
+            }
+            if Standard.variable("KUBECONFIG") == nil, let file = configuration.files.first {
+                environment["KUBECONFIG"] = file
+            }
+        } catch let unclear as Kubeconfig.UnclearChoice {
+            Standard.complain("error: \(unclear)")
+            exit(1)
+        } catch {
+            // kubectl reports a file that cannot be read itself.
         }
         environment["KUBECTL_APPLYSET"] = "true"
-        return (environment.map { "\($0)=\($1)" }, flags)
+        return environment.map { "\($0)=\($1)" }
     }
 
     private static func run(_ program: String, _ given: [String]) -> Never {
@@ -108,9 +116,8 @@ package enum KubectlHandover {
             Standard.complain(
                 "Warning: kubectl runs this command, and its --wait does not wait for readiness")
         }
-        let (environment, flags): ([String], [String]) = connection(of: given)
-        var spawn = Spawn(path: program, arguments: ["kubectl"] + flags + given)
-        (spawn.environment, spawn.keepsSession) = (environment, true)
+        var spawn = Spawn(path: program, arguments: ["kubectl"] + given)
+        (spawn.environment, spawn.keepsSession) = (environment(for: given), true)
         Standard.complain("error: \(spawn.replaceThisProcess())")
         exit(1)
     }

@@ -16,7 +16,8 @@ struct DownCommand: ParsableCommand {
         commandName: "down", abstract: "Stop the cluster on this machine and its pods.",
         discussion: """
             The data directory and the backups are kept, so keelson up starts the same cluster \
-            again. The context that keelson up added is removed from your kubeconfig.
+            again. Your kubeconfig selects what it did before, so no later command reaches another \
+            cluster by accident.
 
             keelson down --purge
             keelson down --cluster test --delete
@@ -31,7 +32,7 @@ struct DownCommand: ParsableCommand {
     var purge: Bool = false
     @Option(help: ArgumentHelp("Stop the cluster of keelson up --cluster.", valueName: "name"))
     var cluster: String?
-    @Flag(help: "With --cluster: purge it, and delete its data and backups.")
+    @Flag(help: "With --cluster: purge it, and delete its data, its backups and its context.")
     var delete: Bool = false
     @Flag(help: "Stop and disable the systemd unit. Its pods keep running without --purge.")
     var service: Bool = false
@@ -67,7 +68,8 @@ struct DownCommand: ParsableCommand {
         let (node, purges): (String, Bool) = (directory.node, purge || delete)
         let wasRunning: Bool = try Self.stopServer(directory)
         try runToEnd { try await Self.stopNode(node, purges: purges) }
-        Self.stepAside(directory)
+        Self.markStopped(directory)
+        if delete { UserKubeconfig.withdraw(directory) }
         print(wasRunning ? "keelson has stopped" : "no server is running on \(directory.path)")
         if let named, delete, HostFiles.isFolder(named.root) {
             if let mount = try HostMounts.points(below: HostMounts.resolved(named.root)).first {
@@ -109,19 +111,18 @@ struct DownCommand: ParsableCommand {
         let flags: [String] = EnvironmentFile(HostFiles.text(unit.settingsFile) ?? "").flags
         let directory: DataDirectory = try ServiceUp.dataDirectory(
             in: state.command + flags, of: unit)
-        Self.stepAside(directory)
         guard purge else { return print("Its pods keep running; --purge removes them.") }
         try runToEnd { [node = directory.node] in try await Self.stopNode(node, purges: true) }
     }
 
-    /// From now on, clients use the other clusters of the user's kubeconfig.
-    private static func stepAside(_ directory: DataDirectory) {
-        UserKubeconfig.withdraw(directory)
+    /// From now on, clients do not take the server for a cluster that the user may mean.
+    private static func markStopped(_ directory: DataDirectory) {
         do {
             try ServerLock.markStopped(directory)
         } catch {
             StandardStream.error.offer(
-                "warning: keelson may still choose the kubeconfig in \(directory.path): \(error)\n")
+                "warning: keelson may still ask whether you mean the cluster in \(directory.path): \(error)\n"
+            )
         }
     }
 

@@ -185,12 +185,20 @@ struct UpCommand: ParsableCommand {
         let own: String =
             directory.path == DataDirectory(nil).path
             ? "local" : URL(filePath: directory.path).lastPathComponent
-        // Without a current context, commands go to the installed server. They must not move to this cluster.
-        let isInstalled: Bool =
-            HostFiles.status(LocalStore.packagedDirectory + "/kubeconfig") != nil
+        var selection: UserKubeconfig.Selection = .always
+        if named != nil || RecoveredDirectory(directory.path).isRehearsal {
+            // Without a current context, commands go to a server's own kubeconfig. They must not move to this cluster.
+            let hasOtherServer: Bool = LocalStore.directories(
+                ProcessInfo.processInfo.environment, kubeconfig: ""
+            )
+            .contains { HostFiles.status($0 + "/kubeconfig") != nil }
+            selection = hasOtherServer ? .never : .whenNothingIsSelected
+        }
         for line in UserKubeconfig.add(
-            directory, as: named?.name ?? "keelson-" + own, maySelect: !isInstalled)
-        { print(line) }
+            directory, as: named?.name ?? "keelson-" + own, selects: selection)
+        {
+            print(line)
+        }
     }
 
     private static func obstacle(_ directory: DataDirectory) -> String? {

@@ -39,7 +39,8 @@ struct ConnectionOptions: ParsableArguments, Sendable {
             guard endpoints.isEmpty else {
                 throw CommandFailure.badArguments("--endpoints and --kubeconfig exclude each other")
             }
-            let local: String = LocalStore.endpoint(environment, kubeconfig: kubeconfig)
+            let local: String = LocalStore.endpoint(
+                among: LocalStore.directories(environment, kubeconfig: kubeconfig))
             guard local.hasPrefix("unix") else {
                 throw CommandFailure(
                     message: "no server is running in the directory of \(kubeconfig), or it belongs"
@@ -53,7 +54,7 @@ struct ConnectionOptions: ParsableArguments, Sendable {
         let given = endpoints.isEmpty ? [environment["ETCDCTL_ENDPOINTS"] ?? ""] : endpoints
         let texts = given.flatMap { $0.split(separator: ",") }
             .map { String($0.filter { !$0.isWhitespace }) }
-        guard !texts.isEmpty else { return try Self.endpoints([LocalStore.endpoint(environment)]) }
+        guard !texts.isEmpty else { return try Self.endpoints([SelectedStore.endpoint(environment)]) }
         return try Self.endpoints(texts)
     }
 

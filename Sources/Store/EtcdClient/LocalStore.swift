@@ -9,13 +9,9 @@ package enum LocalStore {
     /// The data directory of the unit keelson-server.
     package static let packagedDirectory: String = "/var/lib/keelson/server"
 
-    /// The socket of the running server whose data directory holds the kubeconfig in use, or else
-    /// etcd's default address.
-    package static func endpoint(_ environment: [String: String], kubeconfig: String? = nil)
-        -> String
-    {
-        let directory: String? = directories(environment, kubeconfig: kubeconfig)
-            .first(where: hasServer)
+    /// The socket of the first of these data directories that a server runs on, or else etcd's default address.
+    package static func endpoint(among directories: [String]) -> String {
+        let directory: String? = directories.first(where: hasServer)
         return directory.map { "unix://\($0)/\(socketName)" } ?? "127.0.0.1:2379"
     }
 

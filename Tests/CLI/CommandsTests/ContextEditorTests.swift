@@ -29,6 +29,12 @@ import Testing
         #expect(editor.removing(from: added) == theirs)
     }
 
+    @Test func `a removed context stays the current one, so that no other takes its place`() {
+        var document = adding("https://one", to: theirs)
+        document["current-context"] = "a-2"
+        #expect(editor.removing(from: document)["current-context"] == "a-2")
+    }
+
     @Test
     func `a context is renewed under the user's name for it, until the user edits its cluster`() {
         var document = adding("https://one", to: theirs)

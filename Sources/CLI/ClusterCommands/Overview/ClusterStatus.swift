@@ -10,6 +10,7 @@ internal import HostSystem
 internal import Objects
 internal import ProblemPlanning
 internal import ResourceModel
+internal import StoreCommands
 
 /// All that `keelson status` finds out.
 struct ClusterStatus {
@@ -37,9 +38,8 @@ struct ClusterStatus {
         let environment: [String: String] = ProcessInfo.processInfo.environment
         let named: String? = endpoints ?? Standard.variable("ETCDCTL_ENDPOINTS")
         guard named != nil || !servers.isForeign else { return }
-        let added: String? = session.client.endpoint.dataDirectory.map { $0 + "/kubeconfig" }
         let place: String =
-            named ?? LocalStore.endpoint(environment, kubeconfig: added ?? cluster.kubeconfig)
+            named ?? SelectedStore.endpoint(of: session.client.endpoint, environment)
         // Members of joined servers have no client port, and a remote user has no socket.
         let asksStore: Bool =
             named != nil || (servers.count == 0 && !servers.isForbidden)
@@ -89,12 +89,6 @@ struct ClusterStatus {
                 snapshot.lists["Namespace"]?.contains(where: { $0.name == namespace }) == false
             {
                 problems.append("namespace \(namespace) does not exist")
-            }
-            if !forbidden.contains("pods"),
-                let warning = try MachineStatus.ignoredImages(
-                    nodes: nodes, namespace: snapshot.namespace, session)
-            {
-                servers.warnings.insert(warning)
             }
             let survey: BackupSurvey = try session.withClient {
                 try await BackupSurvey($0, namespace: snapshot.namespace)

@@ -25,6 +25,7 @@ struct RecoveredDirectory {
     /// Holds the files of an earlier recovery until this one has succeeded.
     private var formerPath: String { path + ".before" }
     private var keyPath: String { StoredV1.RecoveredFlags.keyFile(in: dataDirectory) }
+    private var markerPath: String { dataDirectory + "/member/restored.json" }
     private var lossPath: String { path + "/loss.txt" }
 
     var isRecovered: Bool { HostFiles.status(path + "/" + StoredV1.RecoveredFlags.lasting) != nil }
@@ -44,7 +45,15 @@ struct RecoveredDirectory {
     }
 
     /// Whether the server has replaced its store since `prepare`.
-    var hasRestoredStore: Bool { HostFiles.status(dataDirectory + "/member/restored.json") != nil }
+    var hasRestoredStore: Bool { HostFiles.status(markerPath) != nil }
+
+    /// Whether the store is a copy for a rehearsal. A server does not start with a marker that cannot be read.
+    var isRehearsal: Bool {
+        let marker: JSON? = HostFiles.text(markerPath).flatMap {
+            try? JSON(parsing: Bytes($0.utf8))
+        }
+        return StoredV1.RestoreMarker(marker ?? .null).isRehearsal
+    }
 
     /// Checks that the location opens with the file's keys, and only then writes what the server needs.
     func prepare(

@@ -50,14 +50,27 @@ struct ContextEditor {
         return result
     }
 
-    /// Removes the context, with its cluster and its user unless another context has them.
+    /// Notes in the directory's context that `keelson up` has selected it.
+    func markingSelected(in document: JSON) -> JSON {
+        var contexts: [JSON] = document["contexts"].arrayValue ?? []
+        guard let index = contexts.firstIndex(where: isOwn),
+            !AddedContext.wasSelected(contexts[index]["context"] ?? .null)
+        else { return document }
+        let extensions: [JSON] = contexts[index]["context"]["extensions"].arrayValue ?? []
+        contexts[index]["context"]["extensions"] = .array(extensions + [AddedContext.selectedMark])
+        var result: JSON = document
+        result["contexts"] = .array(contexts)
+        return result
+    }
+
+    /// Removes the context, with its cluster and its user unless another context has them. It stays
+    /// the current context, so that later commands fail and reach no other cluster.
     func removing(from document: JSON) -> JSON {
         let all: [JSON] = document["contexts"].arrayValue ?? []
         let others: [JSON] = all.filter { !isOwn($0) }
         var result: JSON = document
         for own in all.filter(isOwn) {
             result["contexts"] = .array(others)
-            if result["current-context"] == own["name"] { result["current-context"] = "" }
             for kind in ["cluster", "user"] {
                 let name: JSON? = own["context"][kind]
                 guard !others.contains(where: { $0["context"][kind] == name }) else { continue }

@@ -65,7 +65,7 @@ enum ServiceUp {
             !"\n.".contains($0)
         }
         Standard.say(
-            UserKubeconfig.add(directory, as: "keelson-" + host.lowercased(), maySelect: true))
+            UserKubeconfig.add(directory, as: "keelson-" + host.lowercased(), selects: .whenNew))
     }
 
     /// With those of the configuration file.

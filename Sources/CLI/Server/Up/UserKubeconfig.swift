@@ -18,6 +18,15 @@ struct UserKubeconfig {
         let home: String
     }
 
+    /// When a context that is added or renewed becomes the current one.
+    enum Selection {
+        case always
+        /// If the context is new, or nothing is selected.
+        case whenNew
+        case whenNothingIsSelected
+        case never
+    }
+
     private let paths: [String]
     private let owner: Account?
     private let editor: ContextEditor
@@ -50,12 +59,11 @@ struct UserKubeconfig {
     }
 
     /// Adds the context. The cluster runs all the same, so a failure is a warning.
-    /// - Parameter maySelect: whether it becomes the current context if there is none.
     /// - Returns: the lines that tell the user of it.
-    static func add(_ directory: DataDirectory, as name: String, maySelect: Bool) -> [String] {
+    static func add(_ directory: DataDirectory, as name: String, selects: Selection) -> [String] {
         do {
             let line: String? = try UserKubeconfig(for: directory)?.add(
-                as: name, maySelect: maySelect)
+                as: name, selects: selects)
             return line.map { ["context:    " + $0] } ?? []
         } catch {
             StandardStream.error.offer(
@@ -64,7 +72,7 @@ struct UserKubeconfig {
         }
     }
 
-    /// Removes the context. The cluster has stopped all the same, so a failure is a warning.
+    /// Removes the context. The cluster is gone all the same, so a failure is a warning.
     static func withdraw(_ directory: DataDirectory) {
         do {
             try UserKubeconfig(for: directory)?.remove()
@@ -89,7 +97,7 @@ struct UserKubeconfig {
     }
 
     /// - Returns: what to tell the user; nil if the server's kubeconfig lacks its entries.
-    private func add(as name: String, maySelect: Bool) throws -> String? {
+    private func add(as name: String, selects: Selection) throws -> String? {
         let source: JSON = try Self.read(editor.directory + "/kubeconfig")
         var line: String?
         try asOwner {
@@ -97,23 +105,45 @@ struct UserKubeconfig {
             let fallback: Int = paths.firstIndex { HostFiles.status($0) != nil } ?? paths.count - 1
             try HostFiles.makeFolder(BytePath(paths[fallback]).directory)
             try UserFile.withLock(on: paths) {
-                let files: [JSON] = try paths.map(Self.read)
-                let index: Int = files.firstIndex { editor.contextName(in: $0) != nil } ?? fallback
-                var document: JSON = editor.adding(source, as: name, to: files[index], among: files)
-                guard let context = editor.contextName(in: document) else { return }
-                var current: String? = files.compactMap { $0["current-context"].stringValue }.first
-                { !$0.isEmpty }
-                if current == nil, maySelect {
-                    current = context
-                    document["current-context"] = .string(context)
+                let before: [JSON] = try paths.map(Self.read)
+                let known: Int? = before.firstIndex { editor.contextName(in: $0) != nil }
+                let index: Int = known ?? fallback
+                var files: [JSON] = before
+                files[index] = editor.adding(source, as: name, to: before[index], among: before)
+                guard let context = editor.contextName(in: files[index]) else { return }
+                // Of several files, the first with a current context decides.
+                let deciding: Int = files.firstIndex { !Self.selection(in: $0).isEmpty } ?? index
+                let current: String = Self.selection(in: files[deciding])
+                let hasSelection: Bool = before.contains {
+                    ContextEditor.entry("context", .string(current), in: $0) != nil
                 }
-                if document != files[index] { try Self.write(document, to: paths[index]) }
-                line =
-                    "\(context) in \(paths[index]), "
-                    + (current == context ? "selected" : "not selected: use --context \(context)")
+                let isChosen: Bool =
+                    switch selects {
+                    case .always: true
+                    case .whenNew: known == nil || !hasSelection
+                    case .whenNothingIsSelected: !hasSelection
+                    case .never: false
+                    }
+                var state: String =
+                    current == context ? "selected" : "not selected: use --context \(context)"
+                if isChosen {
+                    files[index] = editor.markingSelected(in: files[index])
+                    files[deciding]["current-context"] = .string(context)
+                    state =
+                        hasSelection && current != context
+                        ? "selected in place of \(current)" : "selected"
+                }
+                for changed in files.indices where files[changed] != before[changed] {
+                    try Self.write(files[changed], to: paths[changed])
+                }
+                line = "\(context) in \(paths[index]), \(state)"
             }
         }
         return line
+    }
+
+    private static func selection(in document: JSON) -> String {
+        document["current-context"].stringValue ?? ""
     }
 
     private func remove() throws {

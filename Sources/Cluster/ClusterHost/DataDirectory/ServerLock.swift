@@ -24,7 +24,7 @@ package struct ServerLock: Sendable {
         _ = unsafe write(file, url + "\n", url.utf8.count + 1)
     }
 
-    /// Notes that the server was stopped on purpose, so that clients pass over its kubeconfig. It does nothing
+    /// Notes that the server was stopped on purpose, so that clients do not ask whether it is meant. It does nothing
     /// if no server has run there, or if another one has started meanwhile.
     package static func markStopped(_ directory: DataDirectory) throws {
         guard HostFiles.status(directory.lock) != nil, try holder(of: directory) == nil else {
