@@ -1,7 +1,7 @@
 /// The versions that the server says it has.
 package enum ServerVersion {
     /// Ours.
-    package static let keelson = "0.6.0"
+    package static let keelson = "0.7.0"
     /// The etcd whose behaviour clients may rely on. From 3.6 on they count on manual progress
     /// requests of watches.
     package static let etcd = "3.6.6"

@@ -132,7 +132,7 @@ EXTERNAL-STORE() {
         --cert-file client.crt --key-file client.key --trusted-ca-file ca.crt --client-cert-auth > /dev/null 2>&1 &
     local etcd=$! flag
     for flag in store-endpoints store-overrides; do
-        serve $flag "s/(etcd|events)[12]:2379/127.0.0.1:3379/g; s/$/ --data-dir $flag/"
+        serve $flag "s/up --service/server/; s/(etcd|events)[12]:2379/127.0.0.1:3379/g; s/$/ --data-dir $flag/"
         eventually k get namespace default --kubeconfig "$flag/kubeconfig"
         end
     done
@@ -200,10 +200,9 @@ SYNC() {
     run 'sync add' 's|https://git.example.org|git://127.0.0.1|'
 }
 USERS() {
-    up; run 'create tenant'; run 'rolebinding developers'; run 'create token'; clean
-    serve 'oidc-issuer-url' 's/id.example.org/127.0.0.1:1/'
-    eventually grep 'ready to serve' "$T/$guide.log"
-    end
+    up; run 'create tenant'; run 'rolebinding developers'; run 'create token'
+    later 'patch clustersettings' 's/id.example.org/127.0.0.1:1/'
+    must says '^https://127.0.0.1:1$' field clustersettings/default ..issuer.url
 }
 VOLUME-BACKUPS() { up; run 'backup now'; run 'list-files'; }
 # These two come last, since they leave the one machine for several.

@@ -72,13 +72,15 @@ must inside keelson up --service
 eventually hello_responds
 must test "$(inside pgrep --exact httpd)" = "$pods"
 
-step "restore the server after the loss of its directory"
+step "restore the server after the loss of its directory, as the guide says"
+# follow NAME: the block of that name in RECOVERY.md.
+follow() { must inside sh -ec "cd /tmp; $(sed -n "/^\`\`\`sh $1\$/,/^\`\`\`\$/{/^sudo /s///p}" "$ROOT/docs/guides/RECOVERY.md")"; }
+follow backup
+must fails_with 'has a store already' inside keelson recover /tmp/cluster.recovery
 must inside keelson snapshot save /tmp/server.snapshot
 must inside systemctl stop keelson-server
 must inside rm -rf $D
-must inside keelson snapshot restore /tmp/server.snapshot --data-dir $D
-must inside systemctl start keelson-server
-must inside keelson image import /tmp/hello.tar
+follow restore
 eventually hello_responds
 for pod in $pods; do must inside test ! -e "/proc/$pod"; done
 
@@ -100,11 +102,10 @@ must inside keelson get configmap later
 step "recover the server from its recovery file, with the image and without the flags"
 must inside rm /etc/default/keelson-server
 must inside keelson backup now
-must inside keelson backup recovery-file /tmp/cluster.recovery
-must fails_with 'has a store already' inside keelson recover /tmp/cluster.recovery
+must inside keelson backup recovery-file /tmp/newer.recovery
 must inside systemctl stop keelson-server
 must inside rm -rf $D
-must says '^Running: [1-9]' inside keelson recover /tmp/cluster.recovery
+must says '^Running: [1-9]' inside keelson recover /tmp/newer.recovery
 must not grep 'Not running' "$T/heard"
 must inside keelson get configmap later
 eventually hello_responds

@@ -9,7 +9,7 @@ import Testing
 @Suite(.ownThreads) struct NewcomerTests {
     @Test func `the commands of README lead from nothing to a restored backup`() throws {
         let steps = try Newcomer.steps()
-        #expect(steps.count == 11)
+        #expect(steps.count == 12)
         let newcomer = try Newcomer()
         // Containers' cgroups would outlast the namespaces.
         defer { _ = try? newcomer.follow(Newcomer.Step(command: "make stop", shown: ["..."])) }
@@ -44,7 +44,8 @@ private final class Newcomer {
         /// What it must say, with gaps where README shortens a long output.
         var expected: [String] {
             if command.hasPrefix("keelson restore ") { return ["..."] + shown }
-            return findsProblem || command.hasPrefix("make run") ? ["..."] + shown.flatMap { [$0, "..."] } : shown
+            let isLong = ["make run", "keelson backup ", "keelson recover "].contains(where: command.hasPrefix)
+            return findsProblem || isLong ? ["..."] + shown.flatMap { [$0, "..."] } : shown
         }
         var findsProblem: Bool { command.hasPrefix("keelson status ") }
     }
@@ -55,7 +56,7 @@ private final class Newcomer {
     /// The revision in the last undo command that was printed, which a reader copies.
     private var revision = ""
 
-    /// Whether the program is built anew, as a newcomer does (`make newcomer`).
+    /// Whether the program is built anew, as a newcomer does (`make test-only SUITE=NEWCOMER`).
     private static let builds =
         ProcessInfo.processInfo.environment["KEELSON_NEWCOMER_BUILDS"] == "1"
 
