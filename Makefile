@@ -9,19 +9,17 @@ run: deps $(if $(KEELSON),,development) ## Starts a server with manifests/quicks
 	$(apply_quickstart)
 	$(print_next_steps)
 
-# What waits (downloads, a build's serial steps, tests with clocks) runs beside what needs the processor.
-test: unit-deps ## Before each commit: lint, unit tests, seeds, and each main job once; no root
-	@$(TALLY) --first lint test-build --with $(DOWNLOADS) \
-	    --then test-reference test-live test-smoke cluster-seeds --beside test-cores simulate determinism
+test: unit-deps lint ## Before each commit: lint, unit tests, seeds, and each main job once; no root
+	@$(SUITES) --level test --fetch '$(DOWNLOADS)'
 
-test-integration: test-deps ## Scenarios and comparisons with peers, on the same build; as root
-	@$(TALLY) --first test-build --with tools --then test-peers test-e2e --and test-scenarios
+test-integration: ## Scenarios and comparisons with peers, on the same build; as root
+	@$(SUITES) --level integration
 
 package: $(if $(KEELSON),,keelson) ## Writes a Debian package to .build/package
 	@$(call install,dpkg-dev)
 	@Sources/Tools/Packaging/package '$(PROGRAM)' '$(or $(DESTDIR),.build/package)'
 
-MAIN_TARGETS := run stop check test test-integration test-full release-check keelson install dist clean
+MAIN_TARGETS := run stop check test test-integration test-full test-only test-list keelson install dist clean
 describe = awk -F ':.* [\#][\#] ' "/^$(1):.* [\#][\#] /"' { printf "  %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 help: ## Lists the main commands
@@ -29,7 +27,7 @@ help: ## Lists the main commands
 	@echo
 	@for target in $(MAIN_TARGETS); do $(call describe,$$target); done
 	@echo
-	@echo "make help-all also lists the single suites, the simulators and the benchmarks."
+	@echo "make help-all also lists the simulators and the benchmarks."
 
 help-all: ## Lists all commands
 	@$(call describe,[a-z][a-z0-9-]*)

@@ -49,7 +49,7 @@ enum Kind {
     case system
     /// C, optimised in every build: tests must see what the optimiser does around vfork.
     case c
-    /// .make/test.mk lists those that need clocks, sockets, root or a peer.
+    /// Tests/suites.txt has a row for those that need clocks, sockets, root or a peer.
     case tests
     /// Tests that drive the binary with stock clients. Only the CLI's count as part of their subject.
     case endToEndTests
@@ -76,14 +76,13 @@ let hasPlantedBugs: Bool = Context.environment["KEELSON_DEVELOPMENT"] == "plante
 /// Whether the package manager is run by hand, and not by the Makefile.
 let isPlain: Bool = !isDevelopment && Context.environment["KEELSON_ONLY"] == nil
 
-/// The test modules that `swift test` leaves out, beside the end-to-end ones. They need real clocks, sockets, processes,
-/// root or a peer, and are not safe beside a thousand other tests in one process. .make/test.mk runs them.
+/// The test modules that have a row in Tests/suites.txt, which `swift test` leaves out. They need real clocks, sockets,
+/// processes, root or a peer, and are not safe beside a thousand other tests in one process.
 let isolatedTests: Set<String> = Set(
-    """
-    APIClient APIServer Backups Benchmark Certificates Cluster ClusterConnection ClusterHost Container Controllers EtcdClient
-    EtcdServer EtcdSurface Gateway HTTPClient HostSystem Hostile ModelStorage NameServer NodeAgent NodeCache ObjectStorage
-    Reconciliation Runtimes Scenario ServiceProxy Sweep Transport
-    """.split(whereSeparator: \.isWhitespace).map { $0 + "Tests" })
+    try String(contentsOfFile: Context.packageDirectory + "/Tests/suites.txt", encoding: .utf8)
+        .replacingOccurrences(of: "\\\n", with: " ").split(separator: "\n")
+        .flatMap { $0.split(separator: " ").drop { $0 != "swift" } }
+        .filter { $0.hasSuffix("Tests") }.map(String.init))
 
 /// The development build optimises only these modules (docs/internals/decisions/0015-what-is-optimised.md).
 let optimisedInDevelopment: Set<String> = [
@@ -191,7 +190,6 @@ let store: [Module] = [
     module(.store, "EtcdAPITests", .tests, "EtcdAPI"),
     module(.store, "EtcdServerTests", .tests, "EtcdServer"),
     module(.store, "EtcdClientTests", .tests, "StoreCommands", needs: "keelson"),
-    module(.store, "EtcdSurfaceTests", .tests, exclude: ["Scripts"], needs: "keelson"),
     module(.store, "HostileTests", .tests, "CNGHTTP2 Wire", needs: "keelson"),
     module(
         .store, "StoreEndToEndTests", .endToEndTests, "CNGHTTP2 EndToEndSupport EtcdAPI Verification",
@@ -339,7 +337,7 @@ let network: [Module] = [
         .network, "NetworkAgent", .library, "Gateway HostNetwork NameServer Reconciliation ServiceProxy",
         release: "-Osize"),
     module(.network, "GatewayModelTests", .tests, "GatewayModel"),
-    module(.network, "GatewayTests", .tests, "Gateway", exclude: ["Support/gateway.py"], needs: "keelson"),
+    module(.network, "GatewayTests", .tests, "Gateway"),
     module(.network, "NameServiceTests", .tests, "NameService"),
     module(.network, "ServiceProxyTests", .tests, "ServiceProxy"),
     module(.network, "NameServerTests", .tests, "NameServer"),
@@ -424,7 +422,7 @@ let cli: [Module] = [
     module(.cli, "CommandsTests", .tests, "Commands Server"),
     module(
         .cli, "EndToEndTests", .endToEndTests, "EndToEndSupport ResourceModel",
-        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4", "Released/cbfe913c", "Released/4a1a3ae6"], needs: "keelson"),
+        exclude: ["Kubectl/Keelson", "Kubectl/Transcripts", "Python", "Released/495e27a", "Released/959ea89", "Released/a6afa5f", "Released/7364003", "Released/5a81f3e4", "Released/cbfe913c", "Released/4a1a3ae6", "Released/99854a74"], needs: "keelson"),
 ]
 
 let tools: [Module] = [
@@ -457,7 +455,7 @@ let tools: [Module] = [
         exclude: ["live.py", "samples.yaml"]),
     module(.tools, "AgreementTests", .tests, "AdmissionControl Describing Planning PodModel"),
     module(.tools, "TidyTests", .tests),
-    module(.scenarios, "ScenarioTests", .tests, "history", needs: "keelson"),
+    module(.tools, "HistoryTests", .tests, "history"),
     module(.tools, "PackagingEndToEndTests", .endToEndTests, "EndToEndSupport", needs: "keelson"),
 ]
 
@@ -562,7 +560,7 @@ func dependency(_ name: String) -> Target.Dependency {
 /// Without the variable, all modules but the tests that `swift test` leaves out.
 func selected(from modules: [Module]) -> [Module] {
     guard let only = Context.environment["KEELSON_ONLY"], !only.isEmpty else {
-        return modules.filter { !isPlain || $0.kind != .endToEndTests && !isolatedTests.contains($0.name) }
+        return modules.filter { !isPlain || !isolatedTests.contains($0.name) }
     }
     let roots: [String] = only.split(separator: " ").flatMap { word -> [String] in
         let named: [Module] = modules.filter {

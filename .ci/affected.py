@@ -1,13 +1,15 @@
-"""Prints the test modules that the working tree's changes can affect.
+"""Prints the test modules that the arguments name, or without any those that the working tree's changes can affect.
 
-The arguments are the slow modules, which drive the binary. One of those is chosen only if a file of
-its own subject has changed, since nearly every change reaches the binary.
+An argument is a module or a subject. A module of the level `integration` drives the binary, and is chosen only if
+a file of its own subject has changed, since nearly every change reaches the binary.
 """
 
 import re
 import subprocess
 import sys
 from pathlib import Path
+
+import suite_table
 
 MODULE: re.Pattern[str] = re.compile(r'module\(\s*\.(\w+),\s*"(\w+)",\s*\.(\w+)(?:,\s*"([^"]*)")?')
 
@@ -34,5 +36,24 @@ def affected(manifest: str, paths: list[str], slow: set[str]) -> list[str]:
     )
 
 
+def named(manifest: str, words: list[str]) -> list[str]:
+    """A subject leaves out its end-to-end module, except for the CLI's."""
+    return [
+        name
+        for subject, name, kind, _ in MODULE.findall(manifest)
+        if name in words or (subject in words and (kind == "tests" or (kind, subject) == ("endToEndTests", "cli")))
+    ]
+
+
+def main(words: list[str]) -> None:
+    manifest: str = Path("Package.swift").read_text()
+    table: list[suite_table.Suite] = suite_table.parse(Path("Tests/suites.txt").read_text())
+    slow: set[str] = {name for suite in table if suite.level == "integration" for name in suite.swift_names}
+    modules: list[str] = named(manifest, words) if words else affected(manifest, changed_paths(), slow)
+    if not modules:
+        sys.exit(f"error: no test module or subject is named {' '.join(words)}")
+    print(*modules)
+
+
 if __name__ == "__main__":
-    print(*affected(Path("Package.swift").read_text(), changed_paths(), set(sys.argv[1:])))
+    main(sys.argv[1:])

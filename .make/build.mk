@@ -20,13 +20,11 @@ LOOP := -debug-info-format $(DEBUG_INFO) -Xswiftc -use-ld=lld
 PLANTED ?=
 SCRATCH = $(if $(PLANTED),.build-planted,.build-test)
 TESTED = $(SCRATCH)/release
-# Set by `make test` once the tests are built, and by CI for its second stage.
-IS_BUILT ?=
 # Tests run without the package manager, which would let only one run at a time.
-TEST = /usr/bin/python3 -B .ci/run_tests.py $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
+TEST = $(TESTED)/keelsonPackageTests.xctest --testing-library swift-testing
 # Builds the subjects and modules that it is given, and what they import (see Package.swift).
-build_only = $(if $(if $(PLANTED),,$(IS_BUILT)),true,KEELSON_COMMIT=$(COMMIT) KEELSON_DEVELOPMENT=$(if $(PLANTED),planted,yes) $\
-	KEELSON_ONLY='$(strip $(1))' $(BUILD) --configuration release --scratch-path $(SCRATCH) --disable-xctest $(LOOP) --build-tests)
+build_only = KEELSON_COMMIT=$(COMMIT) KEELSON_DEVELOPMENT=$(if $(PLANTED),planted,yes) $\
+	KEELSON_ONLY='$(strip $(1))' $(BUILD) --configuration release --scratch-path $(SCRATCH) --disable-xctest $(LOOP) --build-tests
 # What `keelson --version` names.
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 
@@ -71,7 +69,7 @@ development: ## Puts the development build there, unless the optimised binary is
 	@mkdir -p .build && rm -f .build/commit-* && touch $@
 
 # The binary of an earlier commit.
-.build/%/.build/release/keelson:
+$(CURDIR)/.build/%/.build/release/keelson:
 	mkdir -p .build/$* && git archive $* | tar -x -C .build/$*
 	cd .build/$* && $(BUILD) $(RELEASE) --product keelson
 

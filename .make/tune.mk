@@ -11,7 +11,7 @@ endif
 ifeq ($(filter yes no,$(TUNE)),)
 $(error TUNE must be yes or no, not "$(TUNE)")
 endif
-# The target that builds the binary of `make dist`, `make release-check` and `make benchmark-headline`.
+# The target that builds the binary of `make dist`, the emulated machines and `make benchmark-headline`.
 SHIPPED := $(if $(KEELSON),,$(if $(filter yes,$(TUNE)),tuned,keelson))
 
 # Only the toolchain's own llvm-profdata can read its profiles.

@@ -6,7 +6,7 @@ import Testing
 
 /// The manifests that users begin with: all of them apply, change nothing when they are applied
 /// again, and run as far as their comments say.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct ExampleTests {
+@Suite(.ownThreads) struct ExampleTests {
     private static let folder = Programs.root + "/manifests"
 
     /// The quickstart, which some examples build on, and the examples in their order.

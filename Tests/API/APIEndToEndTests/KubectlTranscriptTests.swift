@@ -5,7 +5,7 @@ import Testing
 
 /// What stock kubectl says to its user on Keelson; `make golden` records it anew, with the oldest
 /// kubectl. Read the diff.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct KubectlTranscriptTests {
+@Suite(.ownThreads) struct KubectlTranscriptTests {
     struct Reading: Sendable, CustomTestStringConvertible {
         var name: String
         var tool: Programs.Tool

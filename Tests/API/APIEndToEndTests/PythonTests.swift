@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// The same server through the stock Python client (`Python/client.py`).
-@Suite(.ownThreads, .tags(.externalEtcd)) struct PythonTests {
+@Suite(.ownThreads) struct PythonTests {
     private static let stories = [
         "objects", "workloads", "watching", "applying", "custom", "electing",
     ]

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// People with certificates, and what roles let them do.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct RightsTests {
+@Suite(.ownThreads) struct RightsTests {
     /// The commands of docs/guides/USERS.md that give a person rights.
     private static func commands(in folder: String) throws -> String {
         let text = try String(

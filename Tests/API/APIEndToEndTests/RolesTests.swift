@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// The flags of `keelson server`: which parts of the control plane a process runs, and how.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct RolesTests {
+@Suite(.ownThreads) struct RolesTests {
     @Test(arguments: [
         (
             "--roles=store,api,cook",

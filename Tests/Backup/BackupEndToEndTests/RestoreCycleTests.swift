@@ -8,7 +8,7 @@ import Testing
 
 /// A store is saved while clients write, wiped and restored, again and again.
 @Suite(.ownThreads) struct RestoreCycleTests {
-    /// `make drill` asks for more.
+    /// A shard of `make test-full` asks for more.
     private static let cycles =
         ProcessInfo.processInfo.environment["KEELSON_DRILLS"].flatMap { Int($0) } ?? 3
 

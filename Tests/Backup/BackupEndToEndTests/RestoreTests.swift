@@ -6,7 +6,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Clients of the API across a restore of its store.
-@Suite(.ownThreads, .tags(.smoke)) struct RestoreTests {
+@Suite(.ownThreads) struct RestoreTests {
     /// RELIABILITY B52: `kubectl rollout status` is an informer, which goes on from the version
     /// that it saw last, for ever, unless it is told that it cannot.
     @Test func `who watches lists anew and ends with what was restored`() throws {

@@ -1,6 +1,6 @@
 import Foundation
 
-/// With `KEELSON_TEST_ETCD` set (`make test-etcd`), each `ControlPlane` runs on a real etcd of three
+/// With `KEELSON_TEST_ETCD` set, each `ControlPlane` runs on a real etcd of three
 /// members. Its leader is killed just before the test's second command, and then before the first
 /// command that comes that many seconds after the last kill; 0 never kills it.
 final class ExternalEtcd {

@@ -1,7 +1,7 @@
 public import Testing
 
 extension Trait where Self == ConditionTrait {
-    /// For a suite named Full... in a module that `swift test` runs. The Makefile selects those by their name.
+    /// For a suite with a row of its own in Tests/suites.txt, in a module that `swift test` runs.
     public static var heavy: Self {
         #if SWIFT_TEST
         let isWanted = false

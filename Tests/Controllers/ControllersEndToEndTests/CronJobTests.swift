@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Jobs that begin by the clock.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct CronJobTests {
     /// Held, so that nothing begins by itself at first.
     private static let manifest = """

@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// A daemon set as processes of this machine.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct DaemonSetTests {
     private static func manifest(_ seconds: String) -> String {
         """

@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Three servers of one machine stand for three machines.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct NodeLossTests {
+@Suite(.ownThreads) struct NodeLossTests {
     private static let manifest = """
         apiVersion: apps/v1
         kind: Deployment

@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// The example of docs/reference/PLANNERS.md, as its users run it.
-@Suite(.ownThreads, .tags(.externalEtcd, .smoke)) struct OwnControllerTests {
+@Suite(.ownThreads) struct OwnControllerTests {
     @Test func `a controller of one's own works through kubectl proxy`() throws {
         let plane = try ControlPlane(roles: "store,api")
         let proxy = try plane.start("proxy", "--port=0")

@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// It asks the pods, since the Services' port 80 needs root. `WorkloadTests` go through those.
-@Suite(.ownThreads, .tags(.smoke)) struct QuickstartTests {
+@Suite(.ownThreads) struct QuickstartTests {
     @Test func `the web page and the model respond, and go when they are deleted`() throws {
         let manifests = Programs.root + "/manifests"
         let plane = try ControlPlane(roles: nil)

@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Pods that keep their names.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct StatefulSetTests {
     private static let manifest = """
         apiVersion: v1

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Storage that outlives the pods that use it.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct VolumeTests {
     /// Each pod writes its name into its volume, and says all that is there.
     private static let manifest = """

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Pods as processes of this machine, from the manifests that a newcomer gets.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct WorkloadTests {
     private static let quickstart = Programs.root + "/manifests/quickstart"
 

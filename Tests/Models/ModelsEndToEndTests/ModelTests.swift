@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Models that nodes fetch, and the server of the quickstart that serves them.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct ModelTests {
     @Test func `a model from the web is fetched once for all copies`() throws {
         let iris = try IrisCluster()

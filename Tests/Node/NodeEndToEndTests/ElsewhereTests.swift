@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Pods of other nodes, reached through any server.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct ElsewhereTests {
+@Suite(.ownThreads) struct ElsewhereTests {
     private static let manifest = """
         apiVersion: v1
         kind: Pod

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// What becomes of pods when somebody changes his mind, or was wrong.
-@Suite(.serialized, .ownThreads, .tags(.externalEtcd))
+@Suite(.serialized, .ownThreads)
 struct LifecycleTests {
     /// A deployment whose one container runs a line of shell.
     private static func deployment(_ line: String, _ spec: String = "") -> String {

@@ -5,7 +5,7 @@ import TestThreads
 import Testing
 
 /// Limits, where this machine lets us set them; where not, the runtime says why.
-@Suite(.tags(.root)) struct CgroupTests {
+@Suite struct CgroupTests {
     @Test func `the status says of everything whether it is there, and how or why not`()
         async throws
     {

@@ -31,7 +31,7 @@ import steps_volumes
 from lab import Lab
 from manual import ROOT
 
-PREVIOUS_COMMIT: str = "4a1a3ae6"
+PREVIOUS_COMMIT: str = "99854a74"
 STEPS: dict[str, Callable[[Lab], None]] = {
     "install": steps_install.install,
     "deployment": steps_pods.deployment,
@@ -63,8 +63,6 @@ OF_ARCHIVE: set[str] = {*BARE_STEPS, "selinux"}
 BRING_THEIR_MACHINE: set[str] = {"install", "upgrade", "rolling", "recovery", *OF_ARCHIVE}
 # The releases run side by side, except in these steps, whose four machines need all processors.
 RUN_ALONE: set[str] = {"recovery"}
-# `make release-check` names a directory with a file for each step that has passed, which lists the blocks that it followed.
-PASSED: str | None = os.environ.pop("KEELSON_PASSED", None)
 
 
 def parse() -> argparse.Namespace:
@@ -171,16 +169,7 @@ def run_release(options: argparse.Namespace, work: Path, steps: list[str], relea
             for step in steps:
                 if release == image.BARE_RELEASE and step not in BARE_STEPS:
                     continue
-                note: Path | None = Path(PASSED, f"debian-{release}-{step}") if PASSED else None
-                if note and note.exists():
-                    print(f"Debian {release} {step:<11} passed in an earlier run")
-                    results.append(set(note.read_text().split()))
-                elif run_step(lab, step):
-                    results.append(set(manual.followed))
-                    if note:
-                        note.write_text(" ".join(manual.followed))
-                else:
-                    results.append(None)
+                results.append(set(manual.followed) if run_step(lab, step) else None)
         finally:
             lab.close()
     return results

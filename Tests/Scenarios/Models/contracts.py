@@ -12,7 +12,7 @@ import subprocess
 import images
 import releases
 from package_index import Index
-from predictions import call, python
+from predictions import call
 from serving import HERE, IS_STOCK, SCRATCH, attempt, fails, get, k, patch, run, same, until, volume, write
 
 CLIENTS = releases.TOOLS / "stock-clients/bin"
@@ -44,10 +44,6 @@ def each_client_delivers_its_values():
 def the_other_containers_get_them_too():
     check_properties("typed-list", "list")
     check_properties("untyped-frame", "pandas.DataFrame")
-
-
-def the_unit_tests_pass():
-    python("pandas,scikit-learn,orjson,pillow", "contract_units.py")
 
 
 def a_version_is_adapted_or_refused():
@@ -125,5 +121,5 @@ for number in range(20 * IS_STOCK):
 # The CLI reads Parquet with this Python's pyarrow.
 os.environ["PATH"] = f"{CLIENTS}:{os.environ['PATH']}"
 k("create", "secret", "generic", "python-index", "--from-literal=UV_INDEX_URL=" + Index("192.0.2.2").url)
-run([each_client_delivers_its_values, the_unit_tests_pass, a_version_is_adapted_or_refused, a_file_is_scored_beside_its_ids,
+run([each_client_delivers_its_values, a_version_is_adapted_or_refused, a_file_is_scored_beside_its_ids,
      the_other_containers_get_them_too, a_worker_that_runs_out_of_memory_says_so, a_slow_start_shows_its_steps])

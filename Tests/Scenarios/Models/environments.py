@@ -10,7 +10,7 @@ import images
 import predictions
 import releases
 from package_index import Index, wheel
-from predictions import call, python
+from predictions import call
 from serving import IS_STOCK, SCRATCH, apply, at, attempt, fails, get, k, patch, run, same, thing, until, volume, write
 
 MODELS = releases.trained(["sklearn-1", "xgboost-3"])
@@ -84,10 +84,6 @@ def a_stuck_worker_is_replaced_and_reported():
     until(lambda: "a worker was replaced, because a prediction still ran" in attempt("status")[1], 2)
     until(lambda: call("slow", [1]) != other)
     k("delete", "modeldeployment", "slow")
-
-
-def the_servers_unit_tests_pass():
-    python("pandas,scikit-learn,orjson,pillow", "server_units.py")
 
 
 def a_version_must_reproduce_its_example_and_undo_brings_that_back():
@@ -183,5 +179,5 @@ for number in range(20 * IS_STOCK):
     volume(f"environments-{number}")
 k("create", "secret", "generic", "python-index", "--from-literal=UV_INDEX_URL=" + index.url)
 run([an_old_forest_answers_as_in_training_and_names_bad_input, a_new_booster_answers_as_in_training_over_http_and_grpc,
-     a_version_must_reproduce_its_example_and_undo_brings_that_back, a_failure_names_its_cause, the_servers_unit_tests_pass,
+     a_version_must_reproduce_its_example_and_undo_brings_that_back, a_failure_names_its_cause,
      a_stuck_worker_is_replaced_and_reported], [a_lock_outlives_new_releases_and_its_index])

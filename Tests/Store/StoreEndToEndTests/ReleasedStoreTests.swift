@@ -4,7 +4,7 @@ import Testing
 
 @testable import EndToEndSupport
 
-@Suite(.ownThreads, .tags(.smoke)) struct ReleasedStoreTests {
+@Suite(.ownThreads) struct ReleasedStoreTests {
     @Test(arguments: Released.allCases, ["clean", "killed"])
     func `a released data directory opens with every key`(release: Released, name: String) throws {
         let scratch = try Scratch()

@@ -1,7 +1,7 @@
 #if SIMULATION
 package import JSONModel
 
-/// Lets `make test-containment` break the work for one object. Release builds do not have it.
+/// Lets the scenario `Cluster/containment` break the work for one object. Release builds do not have it.
 package enum InjectedFault {
     /// Traps, spins or allocates for ever if the object has the annotation
     /// `faults.keelson.dev/COMPONENT` with the value `trap`, `loop` or `allocate`.

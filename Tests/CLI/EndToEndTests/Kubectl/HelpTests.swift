@@ -4,7 +4,7 @@ import Testing
 
 @testable import EndToEndSupport
 
-@Suite(.ownThreads, .tags(.smoke)) struct HelpTests {
+@Suite(.ownThreads) struct HelpTests {
     private struct Command: Decodable {
         var commandName: String
         var shouldDisplay: Bool?

@@ -3,7 +3,7 @@ import Testing
 
 @testable import EndToEndSupport
 
-@Suite(.ownThreads, .tags(.smoke)) struct KubeconfigTests {
+@Suite(.ownThreads) struct KubeconfigTests {
     @Test func `a restart renews the certificate and keeps what the user has set`() throws {
         let plane = try ControlPlane()
         try plane("config", "set-context", "--current", "--namespace=shop")

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// keelson's watches outlast connections and servers.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct LastingWatchTests {
+@Suite(.ownThreads) struct LastingWatchTests {
     private static let map = ["get", "configmaps", "--no-headers", "--output-watch-events"]
 
     private func expect(_ line: String, from process: ChildProcess) throws {

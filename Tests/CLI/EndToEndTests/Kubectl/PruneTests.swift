@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// `keelson apply --prune` where somebody steps in between.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct PruneTests {
+@Suite(.ownThreads) struct PruneTests {
     /// A server that lists an object which has been replaced by the time that it is deleted. Says
     /// its port first.
     private static let server = """

@@ -4,7 +4,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Keelson's verbs against the transcripts of kubectl, which `KubectlTranscriptTests` records.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct TranscriptTests {
+@Suite(.ownThreads) struct TranscriptTests {
     @Test func `there are transcripts and a kubectl`() {
         #expect(TranscriptFolder.kubectls.names.count >= 10)
         #expect(TranscriptFolder.keelsons.names.count >= 2)

@@ -6,7 +6,7 @@ import Testing
 
 /// What clients rely on of resourceVersions: optimistic concurrency, lists at a version, pages,
 /// and what is left of them after a compaction.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct VersionTests {
+@Suite(.ownThreads) struct VersionTests {
     private static let maps = "/api/v1/namespaces/default/configmaps"
 
     private func get(_ plane: ControlPlane, _ query: String) throws -> JSON {

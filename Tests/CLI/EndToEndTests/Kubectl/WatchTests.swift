@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 /// Watches by `kubectl get --watch` and as clients of other languages open them.
-@Suite(.ownThreads, .tags(.externalEtcd)) struct WatchTests {
+@Suite(.ownThreads) struct WatchTests {
     private static let maps = "/api/v1/namespaces/default/configmaps"
 
     private func text(_ events: [JSON]) -> [String] {

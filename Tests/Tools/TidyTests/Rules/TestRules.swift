@@ -28,22 +28,22 @@ let testRules: [Rule] = [
             }.map { Finding(file.tokens[$0].line, "a skip without a reason") }
         }),
     Rule(
-        "a suite or a make target runs every scenario",
+        "every scenario has a row in the table of suites",
         good: [
-            scenarioExample(suitePath, "run(\"Node/pods\")"),
-            scenarioExample(".make/test.mk", "bash Tests/Scenarios/Node/pods.sh"),
+            scenarioExample(tablePath, "1  ?  root  keelson  Node/pods process"),
+            scenarioExample(tablePath, "1  ?  root  keelson  run bash Tests/Scenarios/Node/pods.sh"),
             Tree(["Tests/Scenarios/Node/helpers.sh": "passed() { :; }\n"]),
             Tree(["Tests/Scenarios/Upgrades/record-server.sh": "must true\npassed\n"]),
         ],
         bad: [
-            scenarioExample(suitePath, "run(\"Node/pods-again\")"),
+            scenarioExample(tablePath, "1  ?  root  keelson  Node/pods-again"),
             scenarioExample("docs/a.md", "bash Tests/Scenarios/Node/pods.sh"),
         ],
         check: { scenariosThatNeverRun(in: $0) }),
 ]
 
 private let scenarios = "Tests/Scenarios/"
-private let suitePath = "Tests/Scenarios/ScenarioTests/NodeTests.swift"
+private let tablePath = "Tests/suites.txt"
 
 private func scenarioExample(_ path: String, _ text: String) -> Tree {
     Tree(["Tests/Scenarios/Node/pods.sh": "must true\npassed\n", path: text])
@@ -52,15 +52,13 @@ private func scenarioExample(_ path: String, _ text: String) -> Tree {
 /// A scenario has the line `passed`, and a script that others source has not. The scripts
 /// `Upgrades/record-*.sh` are no tests: they write the fixtures of a release, once.
 private func scenariosThatNeverRun(in tree: Tree) -> [Violation] {
-    let suites = tree.texts.filter { $0.key.hasPrefix(scenarios + "ScenarioTests/") }.values
-    let makefiles = tree.makefiles.compactMap { tree.texts[$0] }
+    let words = Set((tree.texts[tablePath] ?? "").split(whereSeparator: \.isWhitespace).map(String.init))
     var violations: [Violation] = []
     for (path, text) in tree.texts where path.hasPrefix(scenarios) && path.hasSuffix(".sh") {
         let name = String(path.dropFirst(scenarios.count).dropLast(".sh".count))
         guard text.contains("\npassed\n"),
             !name.hasPrefix("Upgrades/record-"),
-            !suites.contains(where: { $0.contains("\"\(name)\"") }),
-            !makefiles.contains(where: { $0.contains(path) })
+            !words.contains(name), !words.contains(path)
         else { continue }
         violations.append(Violation(path: path, line: 0, message: "is never run"))
     }

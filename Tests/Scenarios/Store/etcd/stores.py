@@ -7,7 +7,7 @@ import os
 import subprocess
 import sys
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Scenarios/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../Harness")
 import harness
 from harness import PATIENCE, free_port
 from harness import until as until

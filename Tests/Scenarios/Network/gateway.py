@@ -16,7 +16,7 @@ import unittest
 
 import grpc
 
-sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../../../Scenarios/Harness")
+sys.path.append(os.path.dirname(os.path.abspath(__file__)) + "/../Harness")
 import harness
 from harness import free_port, until
 
