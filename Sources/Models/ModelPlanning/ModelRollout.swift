@@ -125,7 +125,7 @@ struct ModelRollout {
 
     mutating func step() {
         if adoptHistory() || recordLibraries() || discardOutdatedEnvironment() { return }
-        if updateReturningRevisions() { return }
+        if migrateHostImages() || updateReturningRevisions() { return }
         publishKeys()
         settleSupersededTrial()
         watchPromoted()

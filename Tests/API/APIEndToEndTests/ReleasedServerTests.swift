@@ -25,6 +25,8 @@ import Testing
                     http://$(address $model)/v2/models/$model/infer \\
                     --data @'\(Programs.root)/manifests/iris-request.json' | grep setosa
             done
+            isMigrated() { ! keelson get pods -o 'jsonpath={..image}' | grep logistic; }
+            retry isMigrated
             startedTwice() { [ $(keelson logs $1 | grep -c "$1 starts") = 2 ]; }
             retry startedTwice journal-0
             retry startedTwice journal-1
@@ -43,8 +45,20 @@ import Testing
         }
         let (before, after) = (try objects("objects.json"), try objects("now.json"))
         #expect(before.count > 40)
-        // The same pods too: an upgrade rolls nothing out.
-        for (uid, old) in before {
+        // The same pods too, except for the models' two revisions, which had their runtime's name as their image.
+        func isMigrated(_ object: JSON) -> Bool {
+            let spec = object["spec"]["template"]["spec"] ?? object["spec"]
+            return spec["containers"][0]["image"] == "logistic"
+        }
+        for (uid, stored) in before where stored["kind"] != "Pod" || !isMigrated(stored) {
+            var old = stored
+            if old["kind"] == "Deployment", isMigrated(old) {
+                old["spec"]["template"]["spec"]["containers"]?.withItems { $0[0]["image"] = "host" }
+                old["metadata"]["generation"] = 2
+            } else if old["kind"] == "ReplicaSet", isMigrated(old) {
+                #expect(after[uid]["spec"]["replicas"] == 0)
+                continue
+            }
             let name = "\(old["kind"] ?? .null) \(old["metadata"]["name"] ?? .null)"
             let new = try #require(after[uid], "\(name) is gone")
             #expect(new["metadata"]["deletionTimestamp"] == nil, "\(name)")
@@ -61,6 +75,6 @@ import Testing
         func replicaSets(_ all: [String: JSON]) -> Int {
             all.values.count { $0["kind"] == "ReplicaSet" }
         }
-        #expect(replicaSets(after) == replicaSets(before))
+        #expect(replicaSets(after) == replicaSets(before) + 2)
     }
 }

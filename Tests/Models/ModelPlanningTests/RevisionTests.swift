@@ -72,6 +72,21 @@ import Testing
         }
     }
 
+    @Test mutating func `a revision that has its runtime's name as its image gets the image host`()
+        throws
+    {
+        var own = runtime("plain", image: .null)
+        own["containers"]?.withItems { $0[0]["image"] = nil }
+        try create("ServingRuntime", "logistic", own)
+        try serve("plain")
+        let revision = status["latestCreatedRevision"]
+        edit(ObjectReference(.deployment, "a", revision.stringValue ?? "")) {
+            $0["spec"]["template"]["spec"]["containers"]?.withItems { $0[0]["image"] = "logistic" }
+        }
+        #expect(
+            pod["containers"][0]["image"] == "host" && status["latestCreatedRevision"] == revision)
+    }
+
     @Test mutating func `history that was restored without its owner is adopted`() throws {
         try serve("python")
         let name = try #require(status["latestCreatedRevision"].stringValue)

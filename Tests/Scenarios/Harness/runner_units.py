@@ -6,11 +6,11 @@ import re
 import sys
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path.append(str(ROOT / ".ci"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / ".ci"))
 import run_suites
 import suite_results
 import suite_table
+from run_suites import ROOT
 
 EXAMPLE = suite_table.parse("""
 test 1 cpu - swift *

@@ -71,7 +71,7 @@ import Testing
         "backup uninstall": "needs a stock Kubernetes; the scenarios run it",
         "model uninstall": "needs a stock Kubernetes; FullModelServingTests run it",
         "upgrade": "needs machines with systemd; the scenarios run it",
-        "set alias": "ModelServingTests move an alias back",
+        "set alias": "the scenarios of models move an alias back",
     ]
     /// conformance/verbs.py compares these with kubectl on both servers, and the scenario `tenant` runs
     /// those that need a node.
