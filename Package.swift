@@ -275,7 +275,7 @@ let controllers: [Module] = [
     module(.controllers, "Controllers", .library, "Authorization Reconciliation ServiceModel", release: "-Osize"),
     module(.controllers, "ControllerHost", .library, "APIClient NIOCore NIOHTTP1 NIOPosix"),
     module(.controllers, "Diagnosis", .pure, "Planning", release: "-Osize"),
-    module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis Messages", release: "-Onone"),
+    module(.controllers, "DiagnosisClient", .library, "APIClient Certificates Diagnosis Messages VolumeProtocol", release: "-Onone"),
     module(.controllers, "SyncPlanning", .pure, "CustomResources Diagnosis Messages Patching", release: "-Osize"),
     module(
         .controllers, "Sync", .library, "CCredentials Certificates DiagnosisClient HTTPClient HealthPages Manifests Reconciliation SyncPlanning Transport",
@@ -365,7 +365,7 @@ let backup: [Module] = [
 let models: [Module] = [
     module(.models, "CPythonServer", .c, exclude: ["keelson_serve", "pyproject.toml"]),
     module(.models, "ModelTypes", .pure, "Objects", release: "-Onone"),
-    module(.models, "CRuntimeScripts", .c, exclude: ["install_packages.py", "llama-server.sh", "read_parquet.py"]),
+    module(.models, "CRuntimeScripts", .c, exclude: ["install_packages.py", "llama-gpu.sh", "llama-server.sh", "read_parquet.py"]),
     module(.models, "RuntimeScripts", .vocabulary, "CRuntimeScripts", release: "-Onone"),
     module(.models, "ModelKinds", .pure, "Kinds ModelTypes RuntimeScripts", release: "-Osize"),
     module(.models, "ModelRouting", .pure, "GatewayModel ModelTypes", release: "-enforce-exclusivity=unchecked"),

@@ -214,8 +214,8 @@ struct ServeCommand: ClusterCommand {
         if result.isBuiltIn, gpuRequest?.count ?? 0 > 0,
             BuiltInRuntimes.cpuFormats.contains(found.format)
         {
-            Standard.complain(
-                "Warning: \(found.format) models run on the CPU, so the GPUs are reserved and not used; a predict.py can use them"
+            throw CommandFailure(
+                "\(found.format) models compute on the CPU, and would leave the GPU unused. Leave out --gpus, or serve a predict.py that loads the model on the GPU"
             )
         }
         guard result.usesPythonServer else { return false }

@@ -40,6 +40,9 @@ static const struct keelson_python_module modules[] = {
     {"csv_requests", (const unsigned char[]){
 #embed "keelson_serve/csv_requests.py" suffix(, 0)
     }},
+    {"devices", (const unsigned char[]){
+#embed "keelson_serve/devices.py" suffix(, 0)
+    }},
     {"endpoint", (const unsigned char[]){
 #embed "keelson_serve/endpoint.py" suffix(, 0)
     }},

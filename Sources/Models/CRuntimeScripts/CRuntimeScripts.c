@@ -17,6 +17,13 @@ const char *keelson_llama_server_script(void) {
     return (const char *)text;
 }
 
+const char *keelson_llama_gpu_script(void) {
+    static const unsigned char text[] = {
+#embed "llama-gpu.sh" suffix(, 0)
+    };
+    return (const char *)text;
+}
+
 const char *keelson_read_parquet_script(void) {
     static const unsigned char text[] = {
 #embed "read_parquet.py" suffix(, 0)

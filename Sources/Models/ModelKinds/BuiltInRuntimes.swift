@@ -5,7 +5,7 @@ internal import RuntimeScripts
 /// The ClusterServingRuntimes inside the binary, which serve a format that no stored runtime does.
 /// A revision keeps the runtime that it was made with, so a change here rolls out nothing.
 package enum BuiltInRuntimes {
-    /// Their servers do not use a GPU.
+    /// Their servers do not use a GPU, and refuse one.
     package static let cpuFormats: [String] = [
         "sklearn", "xgboost", "lightgbm", "onnx", "catboost",
     ]
@@ -25,13 +25,13 @@ package enum BuiltInRuntimes {
         let gpus = GPURequest(ModelPodTemplate.merge(own.resources, spec.resources).json)
         let arguments: [String] = own.args + spec.args
         let servers: [Server] = [
-            python("sklearn", "joblib scikit-learn"),
-            python("xgboost", "pandas scikit-learn xgboost"),
-            python("lightgbm", "lightgbm pandas scikit-learn"),
-            python("onnx", "onnxruntime pillow"),
+            python("sklearn", "joblib scikit-learn", gpus),
+            python("xgboost", "pandas scikit-learn xgboost", gpus),
+            python("lightgbm", "lightgbm pandas scikit-learn", gpus),
+            python("onnx", "onnxruntime pillow", gpus),
             python("mlflow", "mlflow pandas", gpus), llama(gpus), vLLM(gpus, arguments),
             python("python", "", gpus), python("embeddings", "sentence-transformers", gpus),
-            python("catboost", "catboost joblib pandas"),
+            python("catboost", "catboost joblib pandas", gpus),
             python("torchscript", "pillow torch", gpus),
             python("classifier", "torch transformers", gpus),
         ]
@@ -115,12 +115,13 @@ package enum BuiltInRuntimes {
 
     private static func llama(_ gpus: GPURequest?) -> Server {
         let offload: [String] = gpus == nil ? [] : ["--n-gpu-layers", "999"]
+        let script: String = (gpus == nil ? "" : RuntimeScript.llamaGPU) + RuntimeScript.llamaServer
         return Server(
             format: "gguf",
             image: "ghcr.io/ggml-org/llama.cpp:server\(gpus == nil ? "" : "-cuda")-b9282",
             protocols: ["openai"],
             container: Container.with {
-                $0.command = ["sh", "-c", RuntimeScript.llamaServer, "llama-server"]
+                $0.command = ["sh", "-c", script, "llama-server"]
                 $0.args = ["--alias", "{{.Name}}"] + offload
                 $0.readinessProbe = probe("/health")
             })
@@ -164,8 +165,7 @@ package enum BuiltInRuntimes {
         }
     }
 
-    private static func python(_ format: String, _ packages: String, _ gpus: GPURequest? = nil)
-        -> Server
+    private static func python(_ format: String, _ packages: String, _ gpus: GPURequest?) -> Server
     {
         var variables: [CoreV1.EnvVar] = [
             .init("KEELSON_FORMAT", format),

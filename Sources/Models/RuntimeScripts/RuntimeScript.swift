@@ -7,6 +7,8 @@ package enum RuntimeScript {
         of: unsafe String(cString: keelson_install_packages_script()))
     package static let llamaServer: String = body(
         of: unsafe String(cString: keelson_llama_server_script()))
+    package static let llamaGPU: String = body(
+        of: unsafe String(cString: keelson_llama_gpu_script()))
     package static let readParquet: String = body(
         of: unsafe String(cString: keelson_read_parquet_script()))
 

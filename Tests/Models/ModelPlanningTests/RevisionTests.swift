@@ -356,6 +356,8 @@ import Testing
 
     @Test(arguments: [
         ("gguf", "nvidia.com/gpu", "1", "server-cuda-b"),
+        ("gguf", "nvidia.com/gpu", "1", "--list-devices"),
+        ("onnx", "nvidia.com/gpu", "1", "KEELSON_GPUS"),
         ("huggingface", "nvidia.com/gpu", "4", #""--tensor-parallel-size","4"]"#),
         (
             "huggingface", "nvidia.com/gpu", "6",

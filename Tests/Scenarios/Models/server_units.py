@@ -18,7 +18,7 @@ from sklearn import cluster, compose, feature_extraction, impute, linear_model, 
 
 import releases
 from in_process import answers, started
-from keelson_serve import bytecode, estimator_files, example_file, images, models, pool, settings
+from keelson_serve import bytecode, devices, estimator_files, example_file, images, models, pool, settings
 from keelson_serve.columns import Column, Kind
 from keelson_serve.comparison import not_reproduced
 from keelson_serve.environment import Installer
@@ -149,6 +149,52 @@ class Workers(unittest.IsolatedAsyncioTestCase):
             _, third, crash, last = await asyncio.gather(*requests)
         self.assertEqual([json.loads(body)["predictions"] for _, body, *_ in (third, last)], [[[1, 3]], [[4]]])
         self.assertEqual((crash[:2], workers.queued_bytes), ((500, "the model's process ended with exit code 7"), 0))
+
+    async def spoilable(self):
+        """Answers with its process ID. The row -1 fails, and -2 fails all later ones too. So does the file `down`."""
+        self.home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.home / "predict.py").write_text(
+            "import os\nseen = set()\ndef predict(rows):\n seen.update(rows)\n"
+            " if -1 in rows or -2 in seen or os.path.exists('down'): raise ValueError('no')\n return [os.getpid()] * len(rows)")
+        self.enterContext(mock.patch.dict(os.environ, PYTHONPATH=str(pathlib.Path(pool.__file__).parent.parent), PYTHONDONTWRITEBYTECODE="1"))
+        self.workers = pool.Pool(settings.Settings(self.home, settings.Identity("m", "", "python"), {"data": "[1, 2]"}))
+        await self.workers.start(1)
+
+    async def ask(self, row):
+        status, body, *_ = await self.workers.submit(pool.Request("/", b"[%d]" % row))
+        return json.loads(body)["predictions"][0] if status == 200 else -status
+
+    async def test_only_a_worker_that_fails_its_example_is_replaced(self):
+        await self.spoilable()
+        first = await self.ask(1)
+        self.assertEqual([await self.ask(row) for row in [-1] * 20 + [1, -2]], [-400] * 20 + [first, -400])
+        second = await self.ask(1)
+        self.assertTrue(0 < second != first)
+        self.assertEqual((self.workers.replacements, self.workers.last_replacement[1]), (1, "it no longer answered its example (BadInput: no)"))
+
+    async def test_requests_that_spoil_each_worker_cause_few_restarts(self):
+        await self.spoilable()
+        self.assertEqual(await asyncio.gather(*(self.ask(-2) for _ in range(50))), [-400] * 4 + [-503] * 46)
+        self.assertEqual((await self.ask(1), self.workers.replacements, self.workers.ready), (-503, 4, 0))
+
+    async def test_a_replica_outlasts_the_outage_of_what_its_model_calls(self):
+        self.enterContext(mock.patch.object(pool, "PAUSES_SECONDS", (0, 0.5)))
+        await self.spoilable()
+        (self.home / "down").touch()
+        self.assertEqual([await self.ask(1), await self.ask(1)], [-400, -503])
+        (self.home / "down").unlink()
+        async with asyncio.timeout(60):
+            while await self.ask(1) < 0:
+                await asyncio.sleep(0.1)
+
+    async def test_a_model_that_leaves_its_gpu_alone_does_not_start(self):
+        self.enterContext(mock.patch.dict(os.environ, KEELSON_GPUS="1"))
+        with self.assertRaisesRegex(pool.WorkerEnded, "exit code 4"):
+            await self.spoilable()
+        self.assertRaisesRegex(Refusal, "onnx models compute on the CPU", devices.check_format, "onnx")
+        torch = mock.Mock(__version__="2.0", **{"ones.side_effect": RuntimeError("The NVIDIA driver is too old")})
+        with mock.patch.dict(sys.modules, torch=torch):
+            self.assertRaisesRegex(Refusal, "PyTorch 2.0 cannot use it: The NVIDIA driver is too old", devices.torch_device)
 
 
 class Indexes(unittest.TestCase):

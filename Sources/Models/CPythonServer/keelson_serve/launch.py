@@ -15,7 +15,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import bundle, bytecode, settings
+from . import bundle, bytecode, devices, settings
 from .environment import Installer
 from .errors import LOAD_FAILED, REFUSED, Refusal, fail
 from .requirements import PYTHONS, Requirements, first
@@ -187,6 +187,7 @@ def main(cache: Path, of_node: dict[str, str]) -> None:
     }
     try:
         settings.check([] if is_bundling else sys.argv[1:])
+        devices.check_format(os.environ["KEELSON_FORMAT"])
         if "MODEL_PATH" not in os.environ:
             raise Refusal("this runtime needs a model: give spec.model a name or a uri")
         needs = Requirements(

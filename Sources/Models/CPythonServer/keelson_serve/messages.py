@@ -29,6 +29,13 @@ class Response(NamedTuple):
     json_length: int = 0
 
 
+class LastResponse(NamedTuple):
+    """From a worker that can answer no further request."""
+
+    response: Response
+    problem: str
+
+
 class Findings(NamedTuple):
     """What a worker has found at its start. The front process serves it without asking again."""
 

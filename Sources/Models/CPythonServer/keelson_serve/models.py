@@ -51,11 +51,14 @@ class Model:
     )
     # Whether its frames are polars' in place of pandas'. A second choice applies if the first fails.
     polars_choices: list[bool] = dataclasses.field(default_factory=lambda: [False])
+    # How often its methods have run. A request that is refused before that cannot have harmed it.
+    calls: int = 0
 
     def call(self, method: str, data: Foreign, parameters: Parameters) -> Foreign:
         if method and method not in self.methods:
             what = "probabilities" if method == PROBABILITIES else "output " + shown(method)
             raise BadInput(f"the model has no {what}, only {listed(self.methods)}")
+        self.calls += 1
         try:
             return self.methods[method or next(iter(self.methods))](data, **parameters)
         except KeyError as error:
@@ -117,7 +120,11 @@ class Network(Model):
 
     def __init__(self, inputs: Inputs, run: Callable[[Feed], Feed]) -> None:
         super().__init__(inputs, {"predict": self._outputs})
-        self.run = run
+        self._run = run
+
+    def run(self, feed: Feed) -> Feed:
+        self.calls += 1
+        return self._run(feed)
 
     def _outputs(self, feed: Feed) -> Foreign:
         outputs = self.run(feed)

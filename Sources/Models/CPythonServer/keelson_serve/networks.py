@@ -9,6 +9,7 @@ from pathlib import Path
 
 import numpy
 
+from .devices import torch_device
 from .errors import BadInput, Refusal, shown
 from .images import Images
 from .inputs import Texts
@@ -76,7 +77,9 @@ def load_encoder(file: Path) -> Model:
     os.environ["HF_HUB_OFFLINE"] = "1"
     import sentence_transformers
 
-    return Encoder(sentence_transformers.SentenceTransformer(str(file.parent)))
+    return Encoder(
+        sentence_transformers.SentenceTransformer(str(file.parent), device=torch_device())
+    )
 
 
 def load_torchscript(file: Path) -> Model:
@@ -94,7 +97,7 @@ def load_torchscript(file: Path) -> Model:
             " requirements.txt beside the model"
         ) from None
     torch.set_grad_enabled(False)
-    device = "cuda" if torch.cuda.is_available() else "cpu"
+    device = torch_device()
     module = load(str(file), map_location=device).eval()
     arguments = [
         argument
@@ -173,7 +176,9 @@ def load_classifier(file: Path) -> Model:
             f"{architecture or 'the model'} classifies neither texts, tokens nor images: serve a"
             " predict.py that loads it"
         )
-    pipeline = transformers.pipeline(task + "-classification", str(file.parent))
+    pipeline = transformers.pipeline(
+        task + "-classification", str(file.parent), device=torch_device()
+    )
     if task == "token":
         return Model(
             Texts(),

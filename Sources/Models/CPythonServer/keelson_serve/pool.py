@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 from typing import cast
 
-from .messages import Findings, Request, Response, framed
+from .messages import Findings, LastResponse, Request, Response, framed
 from .requirements import first, text_of
 from .settings import Settings
 
@@ -23,6 +23,11 @@ QUEUED_REQUESTS_MAX = 10_000
 QUEUED_BYTES_MAX = 256 << 20
 # The least time for which a prediction may go on after its client has left.
 GRACE_SECONDS = 10
+# The pause before each replacement of a series, so that bad requests cannot keep a replica loading.
+PAUSES_SECONDS = (0, 0, 0, 10, 20, 30)
+# A series ends after so long without a replacement.
+SERIES_SECONDS = 300
+PAUSED = Response(503, "the model's workers keep failing, and the next one has not started yet")
 
 
 def memory_kills() -> int | None:
@@ -93,6 +98,11 @@ class Worker(asyncio.Protocol):
         self.process.kill()
         self.transport.abort()
 
+    async def stop(self) -> None:
+        """Returns once its memory, also that on a GPU, is free for the next worker."""
+        self.kill()
+        await asyncio.to_thread(self.process.wait)
+
     def connection_lost(self, exc: Exception | None) -> None:
         self.process.kill()
         if not self.reply.done():
@@ -116,6 +126,8 @@ class Pool:
         self.ready = 0
         self.grace: float = GRACE_SECONDS
         self.replacements = 0
+        self.series = 0
+        self.paused = 0
         self.last_replacement: tuple[float, str] | None = None
 
     async def start(self, count: int) -> Findings:
@@ -136,8 +148,15 @@ class Pool:
         )
         return found
 
+    @property
+    def is_paused(self) -> bool:
+        return 0 < self.paused == len(self.tasks)
+
     def submit(self, request: Request) -> asyncio.Future[Response]:
         future: asyncio.Future[Response] = asyncio.Future()
+        if self.is_paused:
+            future.set_result(PAUSED)
+            return future
         if len(self.queue) >= QUEUED_REQUESTS_MAX or self.queued_bytes > QUEUED_BYTES_MAX:
             future.set_result(Response(503, "the replica's queue is full: try again later"))
             return future
@@ -166,8 +185,10 @@ class Pool:
             future, request = self.queue.popitem(last=False)
             self.queued_bytes -= len(request.content)
             self.running[future], start, problem = worker, time.monotonic(), ""
+            has_ended = False
             try:
-                response = cast(Response, await worker.ask(request))
+                reply = cast("Response | LastResponse", await worker.ask(request))
+                response, problem = reply if isinstance(reply, LastResponse) else (reply, "")
                 # An impatient client must not cost a slow model its worker.
                 self.grace = max(self.grace, 2 * (time.monotonic() - start))
             except WorkerEnded as end:
@@ -178,23 +199,46 @@ class Pool:
                     else str(end)
                 )
                 response = Response(500, problem)
+                has_ended = True
             del self.running[future]
             if not future.done():
                 future.set_result(response)
             if problem:
                 self.overdue.discard(worker)
-                worker = await self.replacement(problem)
+                await worker.stop()
+                worker = await self.replacement(problem, retries=not has_ended)
 
-    async def replacement(self, problem: str) -> Worker:
+    async def replacement(self, problem: str, retries: bool) -> Worker:
+        """`retries` is for a worker that failed its example. The cause may be a service that the
+        model calls, and the container's back-off would outlast that service's outage."""
         print("replacing a worker, because", problem, file=sys.stderr)
+        if self.last_replacement and time.monotonic() - self.last_replacement[0] > SERIES_SECONDS:
+            self.series = 0
         self.replacements += 1
-        self.last_replacement = (time.monotonic(), problem)
         self.ready -= 1
-        try:
-            worker = Worker()
-            await worker.start(self.settings)
-        except (WorkerEnded, OSError) as error:
-            # The node restarts the container, and reports why.
-            os._exit(getattr(error, "code", 1) or 1)
-        self.ready += 1
-        return worker
+        while True:
+            self.last_replacement = (time.monotonic(), problem)
+            await self.pause()
+            try:
+                worker = Worker()
+                await worker.start(self.settings)
+            except (WorkerEnded, OSError) as error:
+                if retries:
+                    continue
+                # The node restarts the container, and reports why.
+                os._exit(getattr(error, "code", 1) or 1)
+            self.ready += 1
+            return worker
+
+    async def pause(self) -> None:
+        """Requests do not wait through it, unless another worker can take them."""
+        seconds = PAUSES_SECONDS[min(self.series, len(PAUSES_SECONDS) - 1)]
+        self.series += 1
+        if not seconds:
+            return
+        self.paused += 1
+        for future in list(self.queue) if self.is_paused else []:
+            if not future.done():
+                future.set_result(PAUSED)
+        await asyncio.sleep(seconds)
+        self.paused -= 1

@@ -30,6 +30,8 @@ BASELINE_BYTES_MAX, BASELINE_BYTES_BESIDE_EXAMPLE = 200_000, 140_000
 SCHEMA_BYTES_MAX = 80_000
 # The rows whose answers show what the outputs are.
 OBSERVED_ROWS_MAX = 200
+# A model that fails now and then does not need a new worker.
+EXAMPLE_ATTEMPTS = 3
 
 
 class Replica:
@@ -61,6 +63,7 @@ class Replica:
                         f"the example does not fit the deployment's spec.contract: {error}"
                     ) from None
         self._compare(self.settings.baseline)
+        self.working_row = self._find_working_row()
 
     def _named(self, rows: list[Json]) -> list[Json]:
         """Rows in the model's order must not be taken to be in the contract's."""
@@ -256,13 +259,24 @@ class Replica:
             count = count * 3 // 4
         raise BadInput(f"one row with its answer has more than {most} bytes")
 
-    def _working_row(self) -> list[Json]:
+    def _find_working_row(self) -> list[Json]:
         """The gateway takes a null answer for a failure, so the test request avoids one."""
         for row in self.rows[:OBSERVED_ROWS_MAX]:
             with contextlib.suppress(Exception):
-                if self._answers([row]) != [None]:
-                    return [row]
-        return [] if self.stated else self.rows[:1]
+                finite(self._answers([row]))
+                return [row]
+        return []
+
+    def example_failure(self) -> str:
+        """Why it fails a row that it answered at its start; empty if it does not, or has none."""
+        problem = ""
+        for _ in range(EXAMPLE_ATTEMPTS if self.working_row else 0):
+            try:
+                finite(self._answers(self.working_row))
+                return ""
+            except Exception as error:
+                problem = f"{type(error).__name__}: {error}".strip().partition("\n")[0][:200]
+        return problem
 
     def _request(self, rows: list[Json], tensors: list[dict[str, Json]]) -> Json:
         model, row = self.model, rows[0]
@@ -339,7 +353,8 @@ class Replica:
             report["contract"] = kept
         if self.comparison:
             report["comparison"] = self.comparison
-        metadata, rows = self.endpoint.metadata(), self._working_row()
+        metadata = self.endpoint.metadata()
+        rows = self.working_row or ([] if self.stated else self.rows[:1])
         metadata["outputs"] = self._output_metadata(rows) if rows else []
         path = (
             "/v1/embeddings"

@@ -14,9 +14,9 @@ import traceback
 from collections.abc import Callable
 from pathlib import Path
 
-from . import bodies, estimator_files, networks, protocols, user_code
+from . import bodies, devices, estimator_files, networks, protocols, user_code
 from .errors import LOAD_FAILED, REFUSED, BadAnswer, BadInput, Refusal, fail
-from .messages import Findings, Request, Response, framed
+from .messages import Findings, LastResponse, Request, Response, framed
 from .mlflow_models import MLflowModel
 from .models import Model
 from .replica import Replica
@@ -55,6 +55,7 @@ def start(settings: Settings) -> tuple[Replica, Findings]:
         verification = Verification(load(settings.path, settings.identity.format), settings)
         verification.run()
         replica = Replica(verification)
+        devices.check_use(has_predicted=bool(replica.rows))
         return replica, replica.findings()
     except Refusal as error:
         fail(str(error), REFUSED)
@@ -124,6 +125,20 @@ def respond(replica: Replica, request: Request) -> Response:
         return Response(500, f"{type(error).__name__}: {error}"[:1000])
 
 
+def reply(replica: Replica, request: Request) -> Response | LastResponse:
+    """A failure inside the model may have spoilt the process, as an index out of range does on a GPU."""
+    earlier_calls = replica.model.calls
+    response = respond(replica, request)
+    if response.status == 200:
+        return response
+    if fault := devices.fault():
+        return LastResponse(response, f"a request left its GPU unusable ({fault})")
+    has_run = response.status >= 500 or replica.model.calls != earlier_calls
+    if has_run and (failure := replica.example_failure()):
+        return LastResponse(response, f"it no longer answered its example ({failure})")
+    return response
+
+
 def serve(front: socket.socket) -> None:
     reader = front.makefile("rb")
 
@@ -137,7 +152,7 @@ def serve(front: socket.socket) -> None:
     gc.freeze()
     front.sendall(framed(found))
     while True:
-        front.sendall(framed(respond(replica, pickle.loads(receive()))))
+        front.sendall(framed(reply(replica, pickle.loads(receive()))))
 
 
 def main() -> None:
