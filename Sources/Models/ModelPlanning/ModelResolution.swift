@@ -167,6 +167,13 @@ struct ModelResolution {
         var result: ModelVolume = volume(spec["uri"].stringValue ?? "", spec, chosen)
         result.uri = SourcePin(of: model)?.pinnedURI ?? result.uri
         result.version = "\(sharedName(of: model)):\(spec["version"].stringValue ?? "")"
+        guard result.canChange else { return result }
+        // Further replicas of a revision that runs must find what is prefetched.
+        let running: Resource? = observed[.deployment].inNamespace(model.namespace)
+            .filter { $0.annotation(ModelRevision.modelAnnotation) == model.name && $0.creation >= model.creation }
+            .max { ($0.creation, $0.name) < ($1.creation, $1.name) }
+        result.version =
+            running.map { $0.annotation(ModelRollout.downloadAnnotation) ?? result.version } ?? model.uid
         return result
     }
 

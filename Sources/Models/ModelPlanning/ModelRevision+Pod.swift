@@ -104,7 +104,36 @@ extension ModelRevision {
         var volume: ModelVolume = resolution.versionedVolume
         volume.namespace = deployment.namespace
         guard !volume.uri.hasPrefix("data:") else { return }
-        let cached = CoreV1.PreferredSchedulingTerm.with {
+        var affinity: CoreV1.Affinity = template.spec.affinity ?? .absent
+        var nodes: CoreV1.NodeAffinity = affinity.nodeAffinity ?? .absent
+        nodes.preferredDuringSchedulingIgnoredDuringExecution.append(preference(for: volume))
+        affinity.nodeAffinity = nodes
+        template.spec.affinity = affinity
+    }
+
+    /// Changes the volume's version, and with it the label that `completePlacement` has asked for.
+    static func replaceVersion(in json: inout JSON, by volume: ModelVolume, namespace: String) {
+        var template = CoreV1.PodTemplateSpec(json)
+        guard var old = ModelVolume(ofTemplate: json), old.version != volume.version,
+            let index = template.spec.volumes.lastIndex(where: { $0.name == ModelVolume.name })
+        else { return }
+        template.spec.volumes[index].csi?.volumeAttributes["version"] = volume.version
+        template.metadata.annotations[ModelRollout.downloadAnnotation] = volume.version
+        var new: ModelVolume = volume
+        new.namespace = namespace
+        old.namespace = namespace
+        if var nodes = template.spec.affinity?.nodeAffinity {
+            nodes.preferredDuringSchedulingIgnoredDuringExecution = nodes
+                .preferredDuringSchedulingIgnoredDuringExecution.map { term in
+                    term.json == preference(for: old).json ? preference(for: new) : term
+                }
+            template.spec.affinity?.nodeAffinity = nodes
+        }
+        json = template.json
+    }
+
+    private static func preference(for volume: ModelVolume) -> CoreV1.PreferredSchedulingTerm {
+        CoreV1.PreferredSchedulingTerm.with {
             $0.weight = 1
             $0.preference.matchExpressions = [
                 .with {
@@ -113,10 +142,5 @@ extension ModelRevision {
                 }
             ]
         }
-        var affinity: CoreV1.Affinity = template.spec.affinity ?? .absent
-        var nodes: CoreV1.NodeAffinity = affinity.nodeAffinity ?? .absent
-        nodes.preferredDuringSchedulingIgnoredDuringExecution.append(cached)
-        affinity.nodeAffinity = nodes
-        template.spec.affinity = affinity
     }
 }

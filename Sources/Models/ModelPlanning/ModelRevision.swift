@@ -70,6 +70,11 @@ struct ModelRevision {
         (name, template) = (Resource(existing).name, existing["spec"]["template"] ?? template)
     }
 
+    /// Makes its pods ask for another version of the same source.
+    mutating func ask(for volume: ModelVolume) {
+        Self.replaceVersion(in: &template, by: volume, namespace: owner.namespace)
+    }
+
     /// Not part of the name. A built-in runtime's pods with GPUs get NVIDIA's class where the cluster has it.
     mutating func chooseRuntimeClass(in observed: Observed) {
         let server: JSON? = template["spec"]["containers"][0]

@@ -41,6 +41,11 @@ extension ModelRollout {
             if let outcome, entry.annotation(key) != outcome {
                 patch.metadata.annotations[key] = outcome
             }
+            if let version = revisions[entry.name]?.resource.annotation(Self.downloadAnnotation),
+                entry.annotation(Self.downloadAnnotation) != version
+            {
+                patch.metadata.annotations[Self.downloadAnnotation] = version
+            }
             if entry.name == revision.name, entry.name != entries.last?.name {
                 patch.revision = next
             }

@@ -209,6 +209,8 @@ struct ModelRollout {
 
     mutating func create(_ revision: ModelRevision, replicas: Int) {
         guard !revision.awaitsPin || !settings.pinsSources else { return }
+        var revision: ModelRevision = revision
+        if let volume = download(for: revision) { revision.ask(for: volume) }
         let awaitsLock: Bool = Self.awaitsLock(
             revision.name, revision.template, of: deployment, in: observed)
         let object: JSON = revision.deployment(replicas: awaitsLock ? min(1, replicas) : replicas)

@@ -17,9 +17,9 @@ package struct SourcePin: Sendable {
     package init?(of object: some ObjectView) {
         let source = ModelsV1alpha1.ModelDeploymentModel(sourceOf: object)
         uri = source.uri
-        let revision: Substring = uri.dropFirst(5).drop { $0 != ":" }.dropFirst()
-        let isCommit: Bool = revision.utf8.count == 40 && revision.allSatisfy(\.isHexDigit)
-        guard uri.hasPrefix("hf://") && !isCommit || uri.hasPrefix("oci://") && !uri.contains("@"),
+        guard
+            uri.hasPrefix("hf://") && !Self.isCommit(uri)
+                || uri.hasPrefix("oci://") && !uri.contains("@"),
             source.sha256.isEmpty
         else { return nil }
         let parts: [String?] = [
@@ -31,6 +31,13 @@ package struct SourcePin: Sendable {
         // An annotation that was damaged is written again.
         let json: JSON? = object.annotation(Self.annotation).flatMap { try? JSON(parsing: $0) }
         (self.key, record) = (key, json["for"].stringValue == key ? json : nil)
+    }
+
+    /// Whether it names a commit of the hub.
+    static func isCommit(_ uri: String) -> Bool {
+        let revision: Substring = uri.dropFirst(5).drop { $0 != ":" }.dropFirst()
+        return uri.hasPrefix("hf://") && revision.utf8.count == 40
+            && revision.allSatisfy(\.isHexDigit)
     }
 
     /// Whether the source has not been asked yet.

@@ -14,60 +14,6 @@ package enum ModelFiles {
         return parts.joined(separator: "/")
     }
 
-    /// Where a link of an image leads, as a path below the model's directory.
-    /// - Parameter prefix: that directory in the image: empty, or with a slash at its end.
-    package static func target(ofLink name: String, to target: String, below prefix: String)
-        throws(ModelFailure) -> String
-    {
-        var parts: [String] =
-            BytePath(target).isAbsolute ? [] : BytePath(name).components.dropLast()
-        var isInside: Bool = true
-        for part in BytePath(target).components where part != "." {
-            if part != ".." {
-                parts.append(part)
-            } else if parts.popLast() == nil {
-                isInside = false
-            }
-        }
-        let root: [String] = BytePath(prefix).components
-        guard isInside, parts.count > root.count, parts.starts(with: root) else {
-            throw .invalid(
-                "\(GoText.quoted(name)) in the image is a link that leads outside the model")
-        }
-        return parts.dropFirst(root.count).joined(separator: "/")
-    }
-
-    /// The names that links give to files, also through other links and to directories.
-    /// - Throws: if one leads to no file, or they multiply without end.
-    package static func resolve(_ links: [String: String], among files: [String])
-        throws(ModelFailure) -> [(name: String, original: String)]
-    {
-        let byTarget: [String: [String]] = Dictionary(grouping: links.keys) { links[$0] ?? "" }
-        var found: [(name: String, original: String)] = files.map { ($0, $0) }
-        var (seen, unused): (Set<String>, Set<String>) = (Set(files), Set(links.keys))
-        var next: Int = 0
-        while next < found.count {
-            let (parts, original): ([String], String) = (
-                BytePath(found[next].name).components, found[next].original
-            )
-            next += 1
-            guard found.count <= countMax, parts.count <= 64 else {
-                throw .invalid("the image has too many files, or a loop of links")
-            }
-            for count in parts.indices.map({ $0 + 1 }) {
-                for link in byTarget[parts[..<count].joined(separator: "/")] ?? [] {
-                    let name: String = ([link] + parts[count...]).joined(separator: "/")
-                    unused.remove(link)
-                    if seen.insert(name).inserted { found.append((name, original)) }
-                }
-            }
-        }
-        if let link = unused.min() {
-            throw .invalid("\(GoText.quoted(link)) in the image is a link to no file")
-        }
-        return Array(found.dropFirst(files.count))
-    }
-
     /// The files that one of the patterns matches; all without patterns.
     /// - Throws: if there are none or too many, or a pattern matches nothing.
     package static func select<File>(

@@ -23,9 +23,18 @@ struct ModelArchive {
         return entry
     }
 
-    /// Also links and devices, for a caller that skips them.
-    func nextOfAnyKind() throws(ModelFailure) -> ArchiveEntries.Entry? {
-        try Self.unpacking(entries.next)
+    /// Also links and devices, which a layer of an image may have.
+    func nextOfImage() throws(ModelFailure) -> ImageTree.Entry? {
+        guard let entry = try Self.unpacking(entries.next) else { return nil }
+        let kind: ImageTree.Entry.Kind =
+            if let link = entry.link {
+                link.isHard ? .hardLink(link.target) : .symbolicLink(link.target)
+            } else if entry.isDirectory {
+                .directory
+            } else {
+                entry.isRegularFile ? .file : .device
+            }
+        return ImageTree.Entry(entry.name, kind)
     }
 
     /// The next bytes of the entry; none at its end.

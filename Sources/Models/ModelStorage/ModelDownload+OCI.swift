@@ -33,6 +33,8 @@ extension ModelDownload {
         try await cache.expect(
             layers.reduce(0) { $0 + min(max(0, $1["size"].integerValue ?? 0), 1 << 40) },
             for: volume)
+        var tree = ImageTree()
+        var packed: [(path: String, sizeBytes: Int64)] = []
         for layer in layers {
             let (notes, digest): (JSON?, String) = (
                 layer["annotations"], layer["digest"].stringValue ?? ""
@@ -49,7 +51,8 @@ extension ModelDownload {
             // No file of a model has an absolute name.
             let name: String =
                 isPacked
-                ? "/layer" : weights.isEmpty ? try ModelFiles.relativePath(title ?? "") : ""
+                ? "/layer\(packed.count)"
+                : weights.isEmpty ? try ModelFiles.relativePath(title ?? "") : ""
             guard !name.isEmpty || !weights.isEmpty else {
                 throw ModelFailure.invalid("a layer has an empty title")
             }
@@ -67,15 +70,38 @@ extension ModelDownload {
                     "a layer does not have its digest \(GoText.quoted(digest))")
             }
             guard isPacked else { continue }
-            let packedBytes: Int64 = try await draft.beginLayer(below: isImage ? "models/" : "")
-            while let piece = try await draft.nextOfLayer() { try await keep(piece) }
-            try await cache.account(-Int(packedBytes), for: volume)
+            let sizeBytes: Int64 = await draft.partBytes
+            let listing: (path: String, entries: [ImageTree.Entry]) = try await draft.listLayer()
+            try tree.add(listing.entries)
+            packed.append((listing.path, sizeBytes))
         }
-        try await draft.resolveLinks()
+        try await extract(try tree.files(in: isImage ? "models" : ""), from: packed)
         guard await draft.hasFiles else {
             throw ModelFailure.invalid(
                 isImage ? "the image has no files in /models" : "it has no files")
         }
+    }
+
+    /// Only the last layer decides which files there are, so none is unpacked before all are listed.
+    private func extract(
+        _ files: [(name: String, origin: ImageTree.Origin)],
+        from layers: [(path: String, sizeBytes: Int64)]
+    ) async throws {
+        var firstNames: [[Int: String]] = layers.map { _ in [:] }
+        var copies: [(original: String, name: String)] = []
+        for (name, origin) in files {
+            if let original = firstNames[origin.layer][origin.entry] {
+                copies.append((original, name))
+            } else {
+                firstNames[origin.layer][origin.entry] = name
+            }
+        }
+        for (layer, names) in zip(layers, firstNames) {
+            try await draft.beginLayer(at: layer.path, names: names)
+            while let piece = try await draft.nextOfLayer() { try await keep(piece) }
+            try await cache.account(-Int(layer.sizeBytes), for: volume)
+        }
+        for (original, name) in copies { try await draft.copy(original, to: name) }
     }
 }
 

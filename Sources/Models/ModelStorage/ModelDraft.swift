@@ -46,11 +46,9 @@ package actor ModelDraft {
     private var part: Part?
     /// By the path of their parts.
     private var finished: [String: File] = [:]
-    private var layer: (reader: ModelArchive, prefix: String, written: Set<String>)?
+    private var layer: (reader: ModelArchive, names: [Int: String], position: Int)?
     private var archive: (reader: ModelArchive, sha256: String)?
     private var entries: Int = 0
-    /// The symbolic links of an image's layers: their targets by their names.
-    private var links: [String: String] = [:]
     private let executor = QueueExecutor(label: "keelson.model")
     let activity: DownloadActivity
 
@@ -220,19 +218,37 @@ package actor ModelDraft {
         }
     }
 
-    /// Treats the present file as a layer of an image, whose files below `prefix` `nextOfLayer` yields.
-    /// - Returns: its size.
-    func beginLayer(below prefix: String) throws(ModelFailure) -> Int64 {
-        guard let packed = part.take() else { return 0 }
-        layer = (try ModelArchive(packed.path), prefix, [])
-        // The reader keeps it open.
-        try disk { () throws(HostFailure) in try HostFiles.remove(packed.path) }
-        return packed.sizeBytes
+    /// Sets the present file aside as a layer of an image.
+    /// - Returns: its place, for `beginLayer`, and its entries.
+    func listLayer() throws(ModelFailure) -> (path: String, entries: [ImageTree.Entry]) {
+        guard let packed = part.take() else { throw .invalid("a layer is empty") }
+        activity.changeBusy(by: 1)
+        defer { activity.changeBusy(by: -1) }
+        let reader: ModelArchive = try ModelArchive(packed.path)
+        var found: [ImageTree.Entry] = []
+        while let entry = try reader.nextOfImage() {
+            guard !Task.isCancelled else { throw .unwanted }
+            entries += 1
+            guard entries <= ImageTree.entriesMax else { throw .invalid("the image has too many files") }
+            found.append(entry)
+        }
+        return (packed.path, found)
     }
 
-    /// As `nextUnpacked`, with the whiteouts by which a layer deletes files of those below it.
+    /// Takes up a layer that was set aside, whose files `nextOfLayer` yields.
+    /// - Parameter names: what the model calls the layer's entries, by their positions.
+    func beginLayer(at packed: String, names: [Int: String]) throws(ModelFailure) {
+        layer = (try ModelArchive(packed), names, 0)
+        // The reader keeps it open.
+        try disk { () throws(HostFailure) in
+            try finishPart()
+            try HostFiles.remove(packed)
+        }
+    }
+
+    /// As `nextUnpacked`.
     func nextOfLayer() throws(ModelFailure) -> Bytes? {
-        guard let (reader, prefix) = layer.map({ ($0.reader, $0.prefix) }) else { return nil }
+        guard let reader = layer?.reader else { return nil }
         activity.changeBusy(by: 1)
         defer { activity.changeBusy(by: -1) }
         while !Task.isCancelled {
@@ -241,66 +257,32 @@ package actor ModelDraft {
                 if !bytes.isEmpty { return bytes }
                 try disk { () throws(HostFailure) in try finishPart() }
             }
-            guard let entry = try reader.nextOfAnyKind() else {
+            guard let position = layer?.position, layer?.names.isEmpty == false,
+                try reader.nextOfImage() != nil
+            else {
                 layer = nil
                 return nil
             }
-            entries += 1
-            guard entries <= 10 * ModelFiles.countMax, finished.count <= ModelFiles.countMax else {
-                throw .invalid("the image has too many files")
-            }
-            let whole: String = try ModelFiles.relativePath(BytePath(entry.name).components.joined(separator: "/"))
-            guard BytePath(whole).starts(with: prefix), !entry.isDirectory else { continue }
-            let name: BytePath = BytePath(String(decoding: whole.utf8.dropFirst(prefix.utf8.count), as: UTF8.self))
-            if name.name.hasPrefix(".wh.") {
-                let parent: String = name.parent.map { $0 + "/" } ?? ""
-                let gone: String = name.name == ".wh..wh..opq" ? parent : parent + name.name.dropFirst(4) + "/"
-                finished = finished.filter {
-                    layer?.written.contains($1.name) == true || !BytePath($1.name + "/").starts(with: gone)
-                }
-                links = links.filter { name, _ in
-                    layer?.written.contains(name) == true || !BytePath(name + "/").starts(with: gone)
-                }
-            } else if let link = entry.link, !name.text.isEmpty {
-                let target: String = try ModelFiles.target(
-                    ofLink: whole, to: link.isHard ? "/" + link.target : link.target, below: prefix)
-                layer?.written.insert(name.text)
-                try remove(name.text)
-                links[name.text] = target
-                // A hard link keeps its content when a later layer replaces the target.
-                if link.isHard, let file = finished[place(of: target)] { try copy(file, to: name.text) }
-            } else if entry.isRegularFile, !name.text.isEmpty {
-                layer?.written.insert(name.text)
-                try remove(name.text)
-                try open(name.text)
-                try restart(validator: "")
-            } else {
-                throw .invalid("\(whole.debugDescription) in the image is a device")
-            }
+            layer?.position += 1
+            guard let name = layer?.names.removeValue(forKey: position) else { continue }
+            try remove(name)
+            try open(name)
+            try restart(validator: "")
         }
         throw .unwanted
     }
 
-    /// Turns the layers' links into the files that they lead to, so that a model has none.
-    func resolveLinks() throws(ModelFailure) {
-        guard !links.isEmpty else { return }
-        try disk { () throws(HostFailure) in try finishPart() }
-        let names: [(name: String, original: String)] = try ModelFiles.resolve(
-            links, among: finished.values.map(\.name))
-        for (name, original) in names {
-            if let file = finished[place(of: original)] { try copy(file, to: name) }
-        }
+    /// Gives a file that has been written a further name.
+    func copy(_ original: String, to name: String) throws(ModelFailure) {
+        guard let file = finished[place(of: original)] else { return }
+        try remove(name)
+        try disk { () throws(HostFailure) in try hardLink(place(of: name), to: place(of: original)) }
+        finished[place(of: name)] = (name, file.sha256, file.sizeBytes)
     }
 
     private func remove(_ name: String) throws(ModelFailure) {
-        (finished[place(of: name)], links[name]) = (nil, nil)
+        finished[place(of: name)] = nil
         try disk { () throws(HostFailure) in try HostFiles.remove(place(of: name)) }
-    }
-
-    private func copy(_ file: File, to name: String) throws(ModelFailure) {
-        try remove(name)
-        try disk { () throws(HostFailure) in try hardLink(place(of: name), to: place(of: file.name)) }
-        finished[place(of: name)] = (name, file.sha256, file.sizeBytes)
     }
 
     /// Makes the model one of those that are there, if it is the one that is asked for.

@@ -72,22 +72,6 @@ import Testing
                 == #"{"inputs":[{"name":"x","shape":[1,2],"datatype":"FP32","data":[1,1]}]}"#)
         #expect(example([.integer(.max), .integer(.max)]) == nil)
     }
-
-    @Test func `an image's links become its files`() throws {
-        #expect(
-            try ModelFiles.target(ofLink: "models/s/w", to: "../blobs/1", below: "models/")
-                == "blobs/1")
-        for target in ["/etc", "../../../models/x", ".."] {
-            #expect(throws: ModelFailure.self) {
-                try ModelFiles.target(ofLink: "models/s/w", to: target, below: "models/")
-            }
-        }
-        let found = try ModelFiles.resolve(["s/w": "blobs/1", "main": "s"], among: ["blobs/1"])
-        #expect(found.map { $0.name + "=" + $0.original } == ["s/w=blobs/1", "main/w=blobs/1"])
-        for links in [["a": "b", "b": "a"], ["blobs/again": "blobs"]] {
-            #expect(throws: ModelFailure.self) { try ModelFiles.resolve(links, among: ["blobs/1"]) }
-        }
-    }
 }
 
 @Suite struct UploadUpkeepTests {

@@ -157,6 +157,9 @@ def images_and_artifacts_are_read():
     clouds.image("cache", clouds.layer({"models/blobs/1": b"1", "models/hard": "=models/blobs/1", "models/s/w": "../blobs/1", "models/main": "s"}),
                  clouds.layer({"models/blobs/1": b"2"}))
     gives(f"oci://{HOST}/m:cache", digest({"blobs/1": b"2", "hard": b"1", "s/w": b"2", "main/w": b"2"}), secretName=pull)
+    clouds.image("retrained", clouds.layer({"models/old": b"0", "store/w": b"1", "store/unused": b"2"}),
+                 clouds.layer({"models/w": "/store/w", ".wh.models": b"", "models/hard": "=store/w"}))
+    gives(f"oci://{HOST}/m:retrained", digest({"hard": b"1", "w": b"1"}), secretName=pull)
     clouds.image("climbing", clouds.layer({"models/../../x": b"1"}))
     for reference in ":car", "@" + pinned, ":raw":
         gives(f"oci://{HOST}/m{reference}", TREE, secretName=pull)
