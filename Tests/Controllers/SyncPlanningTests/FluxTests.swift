@@ -47,6 +47,39 @@ struct FluxTests {
         }
     }
 
+    @Test(arguments: [
+        "suspend: true", "kubeConfig: {secretRef: {name: far}}", "serviceAccountName: tenant",
+        "dependsOn: [{name: other}]",
+    ])
+    func `what the root asks for and the set would not do is refused`(field: String) {
+        #expect(throws: SyncFailure.self) {
+            try translated(kustomization("flux-system", "path: ./cluster, prune: true, " + field))
+        }
+    }
+
+    @Test func `the root may name Flux's own account, and no second root may differ`() throws {
+        let root = kustomization("a", "path: cluster, serviceAccountName: kustomize-controller")
+        #expect(try translated(root).isEmpty)
+        #expect(throws: SyncFailure.self) {
+            try translated(root, kustomization("b", "path: cluster, targetNamespace: b"))
+        }
+    }
+
+    @Test(arguments: [("{namePrefix: a-}", true), ("{namePrefix: b-}", false)])
+    func `an overlay that the set has already is not applied twice`(given: String, isSame: Bool)
+        throws
+    {
+        var output = try output([kustomization("a", "path: cluster, namePrefix: a-")])
+        let set = ManifestSet(try yaml("{spec: {path: cluster, overlay: \(given)}}"))
+        let found = FluxTranslation(extractingFrom: &output, of: set)
+        let flux = try #require(found)
+        if isSame {
+            #expect(try flux.root().map { $0.overlay == nil } == true)
+        } else {
+            #expect(throws: SyncFailure.self) { try flux.root() }
+        }
+    }
+
     @Test func `an artifact is read where it was copied from`() throws {
         let apps = kustomization("apps", "path: ./live", source: "ExternalArtifact, name: apps")
         #expect(try translated(apps, generator(to: "live")).map(\.spec.path) == ["apps/live"])

@@ -103,6 +103,34 @@ def a_later_commit_keeps_the_order(site):
     assert image() == "app:2"
 
 
+def the_root_patches_substitutes_and_keeps(site):
+    def live(zone):
+        cluster.k("create", "configmap", site.name, "-n", "default", "--from-literal=ZONE=" + zone)
+
+    def settings(name, text):
+        return json.dumps(thing("ConfigMap", name, {"namespace": "default"}, data={"TEXT": text}))
+
+    def text(name):
+        return (cluster.get(path("ConfigMap", "default", name)) or {}).get("data", {}).get("TEXT")
+    # The patch also reaches the root itself.
+    patch = {"target": {"kind": "Kustomization"}, "patch": json.dumps([{"op": "add", "path": "/spec/prune", "value": False}])}
+    variables = {"substitute": {"APP": "shop"}, "substituteFrom": [{"kind": "ConfigMap", "name": name} for name in (site.name, "declared")]}
+    files = {"cluster/self.yaml": kustomization("root", namespace="default", path="./cluster", patches=[patch], postBuild=variables),
+             "cluster/child.yaml": kustomization("child", path="./${APP}"), "shop/all.yaml": settings("of-child", "1"),
+             "cluster/declared.yaml": settings("declared", "git"), "cluster/of-root.yaml": settings("of-root", "${ZONE} ${TEXT}")}
+    live("east")
+    site.commit(files={**files, "cluster/left.yaml": settings("left", "stays")})
+    assert "as it stands" not in site.add("--path=cluster", "--cluster-admin")
+    assert (cluster.get(f"{SETS}/{site.name}-child")["spec"]["prune"], text("of-root"), text("of-child")) == ("Never", "east git", "1")
+    site.commit(files=files)
+    site.k("sync", "trigger", site.name)
+    until("the warning", lambda: "the root Kustomization does not prune" in cluster.k("sync", "show", site.name), pause=0.3)
+    cluster.k("delete", "configmap", site.name, "-n", "default")
+    live("west")
+    site.k("sync", "trigger", site.name)
+    assert (text("of-root"), text("left")) == ("west git", "stays")
+
+
 def a_variable_that_nothing_replaces_gets_a_warning(site):
     site.commit(thing("ConfigMap", "settings", data={"host": "shop.${DOMAIN}"}))
     says(r"\$\{DOMAIN\} is applied as it stands", site.add())
@@ -115,4 +143,4 @@ def another_cluster_is_never_taken_for_this_one(site):
 
 run_cases(cluster, [
     kustomizations_become_sets_in_their_order, the_command_of_the_guide_installs_charts_of_every_source, a_later_commit_keeps_the_order,
-    a_variable_that_nothing_replaces_gets_a_warning, another_cluster_is_never_taken_for_this_one])
+    the_root_patches_substitutes_and_keeps, a_variable_that_nothing_replaces_gets_a_warning, another_cluster_is_never_taken_for_this_one])

@@ -33,7 +33,7 @@ struct Pruner: Sendable {
             }
         }
         guard !candidates.isEmpty else { return plan }
-        let policy = PrunePolicy(set)
+        let policy = PrunePolicy(set, at: commit)
         let ids = Set(candidates.map(\.id))
         let users: [MemberID: MemberID] = commit.users
         let moving: [MemberID: String] = ids.reduce(into: [:]) {

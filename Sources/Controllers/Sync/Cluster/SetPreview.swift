@@ -29,7 +29,7 @@ package struct SetPreview: Sendable {
         let rendered: GeneratedValues? = try await Sandbox.using(
             Standard.variable("TMPDIR") ?? "/tmp"
         ) {
-            try await SourceReader(checker, in: $0, directory: directory)
+            try await SourceReader(checker, in: $0, before: before, directory: directory)
                 .render(&revision, before: before, reuses: set.status.applied) { _ in false }
         }
         let commit: RenderedCommit = try await rendered?.commit(checker, before: before) ?? before

@@ -12,7 +12,8 @@ extension SourceRequest {
         var isEarly: Bool = false
         do {
             return try await Sandbox.using(scratch) { sandbox in
-                let reader = try await SourceReader(checker, in: sandbox, server: server)
+                let reader = try await SourceReader(
+                    checker, in: sandbox, before: before, server: server)
                 (revision.commit, revision.settings) = (reader.head, reader.settings)
                 switch need(atHead: reader.head, settings: reader.settings) {
                 case .nothing: return .unchanged(commit: reader.head)

@@ -65,16 +65,19 @@ struct Renderer: Sendable {
                 throw try explained(locked.first { error.text.contains($0.key) }?.value ?? error)
             }
         }
-        result.documents = try overlaid(collected.documents)
+        let overlay = FluxOverlay(set.spec.overlay)
+        result.documents = try overlaid(collected.documents, with: overlay)
         var second = SourceOutput()
-        second.documents = try overlaid(repeated.documents)
+        second.documents = try overlaid(repeated.documents, with: overlay)
         return (result, second, charts.filter { !markers.contains($0 + ".skip") })
     }
 
-    /// Applies the part of `spec.overlay` that Kustomize knows.
-    private func overlaid(_ documents: [SourceDocument]) throws -> [SourceDocument] {
+    /// Applies the part of an overlay that Kustomize knows.
+    func overlaid(_ documents: [SourceDocument], with overlay: FluxOverlay) throws
+        -> [SourceDocument]
+    {
         guard !documents.isEmpty,
-            let kustomization = FluxOverlay(set.spec.overlay).kustomization(path: set.spec.path)
+            let kustomization = overlay.kustomization(path: set.spec.path)
         else { return documents }
         // The name is new, so no file or link of the source has it.
         let name: String = ".overlay-\(UInt64.random(in: 0...UInt64.max))"

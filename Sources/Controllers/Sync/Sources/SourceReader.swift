@@ -24,11 +24,12 @@ struct SourceReader: Sendable {
     private var set: ManifestSet { checker.set }
 
     /// - Parameters:
+    ///   - before: the enforced commit.
     ///   - directory: a local one to read in place of the source.
     ///   - server: answers in place of the program git.
     init(
-        _ checker: ObjectChecker, in sandbox: Sandbox, directory: String? = nil,
-        server: (any GitServer)? = nil
+        _ checker: ObjectChecker, in sandbox: Sandbox, before: RenderedCommit,
+        directory: String? = nil, server: (any GitServer)? = nil
     ) async throws {
         self.checker = checker
         self.sandbox = sandbox
@@ -45,6 +46,16 @@ struct SourceReader: Sendable {
         if let variables = substitution?.variables {
             settings = Self.digest(
                 ([settings] + variables.map { "\($0)=\($1)" }.sorted()).map { Bytes($0.utf8) })
+        }
+        if !before.variableSources.isEmpty {
+            // The next commit may do without them. If it does not, its render says why they cannot be read.
+            let found: [FluxInput: [String: String]]? = try? await FluxReader(
+                checker: checker, sandbox: sandbox
+            ).data(of: before.variableSources)
+            let values: [String] = before.variableSources.flatMap {
+                (found?[$0] ?? [:]).map { "\($0.key)=\($0.value)" }.sorted()
+            }
+            settings = Self.digest(([settings] + values).map { Bytes($0.utf8) })
         }
         if let config = login[".dockerconfigjson"] {
             downloader.addLogins(ofDockerConfig: config, beside: login)
@@ -151,23 +162,35 @@ struct SourceReader: Sendable {
             ) { try files.render() }
         output.warnings += fetcher.warnings
         let served: [MemberKind] = try await kinds
-        if substitution == nil { output.warnings += Substitution.warnings(forUnreplacedIn: output) }
+        var unreplaced: [String] =
+            substitution == nil ? Substitution.warnings(forUnreplacedIn: output) : []
         try substitution?.apply(to: &output)
         try substitution?.apply(to: &repeated)
         let own: [ChartSource] = try charts(at: paths, &output, served: served)
         // A chart may install Flux, and then Flux acts on its objects.
         let mayHaveFlux: Bool =
             !own.isEmpty || served.contains { $0.type.group.hasSuffix(".toolkit.fluxcd.io") }
-        let sources: [ChartSource] =
-            mayHaveFlux
-            ? own : try await FluxReader(checker: checker, sandbox: sandbox).translate(&output)
+        var releases: [ChartSource] = own
+        if !mayHaveFlux {
+            let flux: (releases: [ChartSource], substitutes: Bool) = try await FluxReader(
+                checker: checker, sandbox: sandbox
+            ).translate(&output, repeated: &repeated, files)
+            releases = flux.releases
+            if flux.substitutes { unreplaced = [] }
+        }
+        output.warnings += unreplaced
+        let sources: [ChartSource] = releases
         let digests: [String] = try await runBlocking { try sources.map(digest(of:)) }
+        let rootRules: [String] =
+            (output.neverPrunes ? ["neverPrunes"] : []) + output.variableSources.map(\.name)
         revision.inputs =
             sources.isEmpty
             ? ""
             : Self.digest(
                 output.documents.map(\.bytes)
-                    + (digests + output.skippedFiles + [settings]).map { Bytes($0.utf8) })
+                    + (digests + output.skippedFiles + [settings] + rootRules).map {
+                        Bytes($0.utf8)
+                    })
         guard sources.isEmpty || !isKnown(revision.inputs) else { return nil }
         var inputs: [ChartRenderer.Input] = []
         for (source, digest) in zip(sources, digests) {

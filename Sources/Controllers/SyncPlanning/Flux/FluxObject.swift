@@ -58,7 +58,33 @@ package struct FluxInput: Hashable, Sendable {
         name = reference[string: "name"]
     }
 
+    /// A reference, with its namespace.
+    var json: JSON {
+        [
+            "kind": isSecret ? "Secret" : "ConfigMap", "name": .string(name),
+            "namespace": .string(namespace),
+        ]
+    }
+
     var text: String { "\(isSecret ? "secret" : "configmap")/\(name) in \(namespace)" }
+
+    /// The data of those that a source declares.
+    /// - Parameter namespace: of the manifests that name none.
+    package static func data(
+        of inputs: [FluxInput], among documents: [SourceDocument], in namespace: String
+    ) -> [FluxInput: [String: String]] {
+        var found: [FluxInput: [String: String]] = [:]
+        for document in documents where !inputs.isEmpty {
+            let object = Resource(document.json)
+            let input = FluxInput(
+                ["kind": .string(object.kind.kind), "name": .string(object.name)],
+                in: object.namespace.isEmpty ? namespace : object.namespace)
+            if ["ConfigMap", "Secret"].contains(object.kind.kind), inputs.contains(input) {
+                found[input] = data(of: object.json)
+            }
+        }
+        return found
+    }
 
     /// The data of such an object, which may be a manifest.
     package static func data(of object: JSON) -> [String: String] {

@@ -42,6 +42,16 @@ package struct FluxOverlay: Sendable {
         return result
     }
 
+    /// Whether both do the same, although only one may name the namespace of its variables.
+    func isSame(as other: FluxOverlay) -> Bool {
+        let both: [JSON] = [json, other.json].map { given in
+            var plain: JSON = given
+            if plain["postBuild"] != nil { plain["postBuild"]["namespace"] = nil }
+            return plain
+        }
+        return both[0] == both[1] && inputs == other.inputs
+    }
+
     /// What it takes variables from.
     package var inputs: [FluxInput] {
         references.map {

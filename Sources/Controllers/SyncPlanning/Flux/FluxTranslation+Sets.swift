@@ -4,6 +4,13 @@ internal import Primitives
 internal import ResourceModel
 
 extension FluxTranslation {
+    /// The fields of a Kustomization that a set honours, or that ask for what it does anyway.
+    static let kustomizationFields = Set<String>(
+        SyncV1alpha1.ManifestSetSpec.overlayFields + [
+            "sourceRef", "path", "prune", "interval", "retryInterval", "timeout", "wait",
+            "healthChecks", "dependsOn", "decryption", "suspend", "serviceAccountName",
+        ])
+
     /// Nil for the Kustomization with which Flux follows the set's own path.
     func childSet(of object: FluxObject, warnings: inout [String]) throws(SyncFailure)
         -> ManifestSet?
@@ -11,11 +18,7 @@ extension FluxTranslation {
         let (git, path): (SyncV1alpha1.GitSource, String) = try location(
             of: object, warnings: &warnings)
         guard try !isParent(object) else { return nil }
-        warnings += try object.check(
-            read: Set(SyncV1alpha1.ManifestSetSpec.overlayFields).union([
-                "sourceRef", "path", "prune", "interval", "retryInterval", "timeout", "wait",
-                "healthChecks", "dependsOn", "decryption", "suspend", "serviceAccountName",
-            ]), refused: ["kubeConfig"])
+        warnings += try object.check(read: Self.kustomizationFields, refused: ["kubeConfig"])
         var child = ManifestSet([
             "apiVersion": .string("\(ManifestSet.groupVersionKind.groupVersion)"),
             "kind": "ManifestSet",
@@ -56,7 +59,7 @@ extension FluxTranslation {
         return child
     }
 
-    private func isParent(_ object: FluxObject) throws(SyncFailure) -> Bool {
+    func isParent(_ object: FluxObject) throws(SyncFailure) -> Bool {
         var repeated: [String] = []
         let (git, path): (SyncV1alpha1.GitSource, String) = try location(
             of: object, warnings: &repeated)

@@ -32,17 +32,7 @@ package struct FluxTranslation: Sendable {
         }
         output.documents = zip(output.documents, found).filter { $0.1 == nil }.map(\.0)
         output.isTranslated = true
-        let wanted = Set(inputs)
-        for document in output.documents where !wanted.isEmpty {
-            let json: JSON = document.json
-            let object = Resource(json)
-            let input = FluxInput(
-                ["kind": .string(object.kind.kind), "name": .string(object.name)],
-                in: object.namespace.isEmpty ? set.spec.defaultNamespace : object.namespace)
-            if ["ConfigMap", "Secret"].contains(object.kind.kind), wanted.contains(input) {
-                data[input] = FluxInput.data(of: json)
-            }
-        }
+        data = FluxInput.data(of: inputs, among: output.documents, in: set.spec.defaultNamespace)
     }
 
     /// What the HelmReleases take values from.
@@ -56,6 +46,10 @@ package struct FluxTranslation: Sendable {
     /// - Returns: the releases.
     package func translate(into output: inout SourceOutput) throws(SyncFailure) -> [ChartSource] {
         var charts: [ChartSource] = []
+        if let root = try root() {
+            output.warnings += try root.check(for: set)
+            output.neverPrunes = !root.prunes
+        }
         for object in objects where !Self.sourceKinds.contains(object.kind) {
             switch object.kind {
             case "HelmRelease": charts.append(try chart(of: object, warnings: &output.warnings))

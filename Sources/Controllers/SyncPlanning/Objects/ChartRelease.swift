@@ -71,6 +71,9 @@ package struct SourceOutput: Sendable {
     package var warnings: [String] = []
     /// Whether Flux's objects were taken out of the documents.
     package var isTranslated: Bool = false
+    /// See the same properties of `RenderedCommit`.
+    package var neverPrunes: Bool = false
+    package var variableSources: [FluxInput] = []
 
     package init() {}
 }

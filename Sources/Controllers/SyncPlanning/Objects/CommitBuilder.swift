@@ -22,6 +22,8 @@ package struct CommitBuilder {
                 (served + MemberKind.defined(among: output)).map { ($0.type, $0) }
             ) { first, _ in first })
         builder.commit.warnings = output.warnings
+        builder.commit.neverPrunes = output.neverPrunes
+        builder.commit.variableSources = output.variableSources
         for document in output.documents { try builder.add(document, chart: nil) }
         for chart in output.charts { try builder.add(chart) }
         try builder.carry(output, from: before)

@@ -17,11 +17,13 @@ package struct PrunePolicy: Sendable {
     /// `spec.prune`; empty for a command.
     private let mode: String
     private let isRolledBack: Bool
+    private var isForbiddenBySource: Bool = false
 
-    package init(_ set: ManifestSet) {
+    package init(_ set: ManifestSet, at commit: RenderedCommit = RenderedCommit()) {
         self.init(
             mode: set.spec.prune.isEmpty ? "KeepData" : set.spec.prune,
             isRolledBack: set.status.isRolledBack)
+        isForbiddenBySource = commit.neverPrunes
     }
 
     private init(mode: String, isRolledBack: Bool) {
@@ -34,6 +36,7 @@ package struct PrunePolicy: Sendable {
     /// Why an object stays that is no longer declared.
     package func exemption(_ item: PruneDecision.Item) -> String? {
         if mode == "Never" { return "spec.prune is Never" }
+        if isForbiddenBySource { return "the root Kustomization does not prune" }
         if let mark = Self.keepMark(of: item) { return "it has " + mark }
         guard !mode.isEmpty else { return nil }
         // Its deletion would wait for as long as it is needed, and no later commit could take that back.

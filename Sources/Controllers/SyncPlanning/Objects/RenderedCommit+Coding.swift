@@ -17,6 +17,8 @@ extension RenderedCommit {
             "run": .string(run), "needsBackup": .bool(needsBackup),
             "listsUnproven": .bool(unproven != nil),
         ]
+        if neverPrunes { rest["neverPrunes"] = true }
+        if !variableSources.isEmpty { rest[items: "variableSources"] = variableSources.map(\.json) }
         rest[strings: "findings"] = baseline.findings
         rest[strings: "reportingKinds"] = reportingKinds.sorted()
         rest[items: "hooks"] = hooks.map(Self.json)
@@ -50,6 +52,10 @@ extension RenderedCommit {
         baseline.findings = rest[strings: "findings"]
         run = rest[string: "run"]
         needsBackup = rest[bool: "needsBackup"]
+        neverPrunes = rest[bool: "neverPrunes"]
+        variableSources = rest[items: "variableSources"].map {
+            FluxInput($0, in: $0[string: "namespace"])
+        }
         reportingKinds = Set(rest[strings: "reportingKinds"])
         hooks = rest[items: "hooks"].compactMap(Self.hook)
         lastingHooks = rest[items: "lastingHooks"].map(Self.object)

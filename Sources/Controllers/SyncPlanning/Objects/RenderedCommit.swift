@@ -19,6 +19,10 @@ package struct RenderedCommit: Sendable {
     /// The custom kinds whose controllers report in a status.
     package var reportingKinds: Set<String> = []
     package var needsBackup: Bool = false
+    /// Whether its root Kustomization forbids pruning.
+    package internal(set) var neverPrunes: Bool = false
+    /// The objects of the cluster from which its root Kustomization takes variables.
+    package internal(set) var variableSources: [FluxInput] = []
     /// Tells its hooks from those of an earlier sync.
     package var run: String = ""
     /// Declared, but not to be applied. Their kinds may be unknown, so each is listed with and without a namespace.
@@ -95,6 +99,8 @@ package struct RenderedCommit: Sendable {
         {
             digest.update(bytes)
         }
+        if neverPrunes { digest.update(Bytes("neverPrunes".utf8)) }
+        for source in variableSources { digest.update(source.json.encoded) }
         return String(digest.text.suffix(24))
     }
 
