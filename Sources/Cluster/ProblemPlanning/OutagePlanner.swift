@@ -188,6 +188,7 @@ struct OutagePlanner: Sendable {
             }
             if !problem.status.undo.isEmpty {
                 finding.evidence.append("its undo was: " + problem.status.undo)
+                finding.evidence += problem.undoNotes
             }
             finding.nextCommand =
                 "keelson problem dismiss " + host.name.shellQuoted + host.namespaceFlag

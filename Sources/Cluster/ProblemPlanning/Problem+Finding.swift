@@ -18,7 +18,10 @@ extension Problem {
     private static let linesMax: Int = 8
     /// A finding can lag so long behind the requests, as while the last pods start.
     private static let settlingSeconds: Int64 = 45
+    private static let notePrefix: String = "Note: "
 
+    /// The lines of the evidence that belong to the undo, and are sent with it.
+    var undoNotes: [String] { status.evidence.filter { $0.hasPrefix(Self.notePrefix) } }
     package var subject: ObjectID {
         ObjectID(status.object.kind, status.object.namespace, status.object.name)
     }
@@ -90,6 +93,7 @@ extension Problem {
     /// Takes the facts of an outage, and those of its cause that a tenant of its namespace may read.
     package mutating func record(_ outage: Outage, cause: Finding) {
         (status.changes, status.log, status.undo) = ([], [], "")
+        status.evidence = status.evidence.filter { !$0.hasPrefix(Self.notePrefix) }
         let isOwn: Bool = subject.namespace.isEmpty || cause.object.namespace == subject.namespace
         if isOwn { record(cause) }
         status.cause =
@@ -125,7 +129,11 @@ extension Problem {
             finding.affects.map {
                 $0.namespace == finding.object.namespace ? $0.shortName : $0.description
             })
-        status.evidence = bounded(finding.evidence + lines.dropFirst())
+        let notes: [String]? = finding.change?.notes.prefix(Self.linesMax).map {
+            cut(Self.notePrefix + $0, 1_000)
+        }
+        let kept: [String] = notes ?? undoNotes
+        status.evidence = bounded(finding.evidence + lines.dropFirst()) + kept
         let log: [String] = (finding.output.isEmpty ? [] : [finding.output]) + finding.logLines
         if !log.isEmpty { status.log = bounded(log) }
         guard let change = finding.change else { return }

@@ -82,6 +82,7 @@ package struct ProblemMessage: Sendable {
         }
         lines += status.changes.map { "Changed before: " + $0 }
         if !status.undo.isEmpty { lines.append("Undo: " + status.undo) }
+        lines += problem.undoNotes
         return lines + (settings.includeLogs ? status.log.map { "Log: " + $0 } : [])
     }
 

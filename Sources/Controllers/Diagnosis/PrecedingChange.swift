@@ -29,6 +29,13 @@ package struct PrecedingChange: Sendable {
     package var commit: String?
     /// The command line that takes all of them back.
     package var undo: String?
+    /// Whether that is a ManifestSet's or a restart, which need no good state.
+    package var isUndoUnconditional: Bool = false
+    package var keptData: KeptData?
+    var remarks: [String] = []
+
+    /// What to know before running the undo, or why there is none.
+    package var notes: [String] { remarks + (keptData.map { [$0.note] } ?? []) }
 
     /// - Parameters:
     ///   - before: nil if the write created the object.
@@ -123,6 +130,7 @@ package struct PrecedingChange: Sendable {
         json[stringOrNil: "manifestSet"] = manifestSet
         json[stringOrNil: "commit"] = commit
         json[stringOrNil: "undo"] = undo
+        json[strings: "notes"] = notes
         return json
     }
 }

@@ -4,6 +4,7 @@ internal import Kinds
 internal import Messages
 internal import Objects
 internal import ResourceModel
+internal import VolumeProtocol
 
 /// Reads the history that `Undo` needs to find the last good state before a finding.
 struct ChangeSearch {
@@ -50,13 +51,33 @@ struct ChangeSearch {
                 latest = latest ?? change
                 if undo.predates(past) { break search }
                 guard undo.isGood(past, writes) else { continue }
-                if let change { return await addingCommit(to: change) }
+                if let change { return await addingBackups(to: addingCommit(to: change)) }
                 if undo.mayFailUnchanged, hasWorked { break search }
             }
         }
         // Without a good state, the last change is still worth knowing.
-        latest?.undo = nil
+        if latest?.isUndoUnconditional == false {
+            latest?.undo = nil
+            latest?.keptData = nil
+        }
         return latest
+    }
+
+    private func addingBackups(to given: PrecedingChange) async -> PrecedingChange {
+        guard var data = given.keptData else { return given }
+        for claim in data.claims where .now < deadline {
+            let path: String = [claim.namespace, claim.name].map(ObjectClient.escaped).joined(
+                separator: "/")
+            // A cluster may take no backups of volumes, and the note then says that none was found.
+            let list: JSON? = try? await history.call(
+                APIRequest("GET", "/keelson/v1/volumes/claims/\(path)/backups"))
+            let earlier: [VolumeBackup] = KeelsonV1.BackupList(list ?? .null).items
+                .compactMap { VolumeBackup(name: $0) }.filter { $0.seconds <= data.seconds }
+            data.backups[claim] = earlier.max { $0.milliseconds < $1.milliseconds }?.time
+        }
+        var change: PrecedingChange = given
+        change.keptData = data
+        return change
     }
 
     /// The writes of people and tools to the namespace, and to the suspects outside it. The latest is first.

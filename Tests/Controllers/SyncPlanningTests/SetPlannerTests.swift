@@ -56,6 +56,37 @@ struct SetPlannerTests {
         #expect(rig.image == (state == "Failed" ? "bad" : "good"))
     }
 
+    @Test(arguments: [(false, true, "Failed"), (true, true, "RolledBack"), (false, false, "Ready")])
+    func `a commit is judged only by pods that have read it`(
+        hasRestarted: Bool, fails: Bool, state: String
+    ) throws {
+        var rig = try ready()
+        let start = hasRestarted ? rig.now.wall : PlannerRig.start
+        let pod = try yaml(
+            """
+            {metadata: {name: web-1, namespace: shop}, spec: {containers: [{name: c, envFrom: [{configMapRef: {name: notes}}]}]},
+             status: {phase: Running, containerStatuses: [{name: c, ready: true, state: {running: {startedAt: '\(start.text)'}}}]}}
+            """)
+        rig.pods = [Pod(pod)]
+        var outage = Finding(PlannerRig.web.objectID, .requestsFail, "requests fail")
+        outage.pods = [ObjectID("Pod", "shop", "web-1")]
+        rig.findings = fails ? [outage] : []
+        rig.push("two", try PlannerRig.commit("good", note: "rotated"))
+        rig.pass(seconds: 40)
+        #expect(rig.set.state == state)
+        let said = rig.set.status.problems.map(\.message) + rig.set.status.warnings
+        #expect(
+            said.contains {
+                $0.contains("pod/web-1 started before the change of configmap/notes")
+                    && $0.hasSuffix("keelson rollout restart deployment/web -n shop")
+            } == !hasRestarted)
+        guard state == "Failed" else { return }
+        rig.findings = []
+        rig.trigger("restarted")
+        rig.pass(seconds: 12)
+        #expect(rig.set.state == "Ready" && rig.set.status.commit == "two")
+    }
+
     @Test func `a pod that has started counts after its deletion and a restart`() throws {
         var rig = try ready(claimIn: "shop")
         rig.push("two", try PlannerRig.commit("bad"))

@@ -32,6 +32,7 @@ package enum FindingText {
             lines += shortened(change.fields.map(\.text)).map { "  " + $0 }
         }
         if let undo = finding.change?.undo { lines.append("Undo: " + undo) }
+        lines += (finding.change?.notes ?? []).map { "Note: " + $0 }
         return lines + ["Next: " + finding.nextCommand]
     }
 

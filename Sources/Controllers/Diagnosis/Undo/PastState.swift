@@ -83,6 +83,19 @@ package struct PastState: Sendable {
         }
     }
 
+    /// The owners are those at every level.
+    var podsWithOwners: [(pod: Pod, owners: [ObjectID])] {
+        objects.filter { $0.key.kind == "Pod" }.map { id, pod in
+            var owners: [ObjectID] = []
+            var next: Resource? = pod
+            while let owner = next?.controller, owners.count < 3 {
+                owners.append(id.sibling(owner.kind?.kind ?? "", owner.name))
+                next = objects[owners[owners.count - 1]]
+            }
+            return (Pod(pod), owners)
+        }
+    }
+
     /// The pods that a workload's selector chooses.
     func pods(of workload: Resource) -> [Pod] {
         let labels: StringMap = Deployment(workload.json).spec.selector?.matchLabels ?? [:]

@@ -10,6 +10,11 @@ extension Undo {
         package var cluster: [String] = []
 
         package init() {}
+
+        func line(of commands: [String]) -> String {
+            commands.map { (["keelson", $0] + cluster.map(\.shellQuoted)).joined(separator: " ") }
+                .joined(separator: " && ")
+        }
     }
 
     /// Nil if nothing that matters differs between the two states.
@@ -34,6 +39,10 @@ extension Undo {
         if admitsNewerObject(restoring: steps.map(\.object), good, now) {
             steps.removeAll { Self.isGuard($0.object) }
         }
+        let unread: [(step: PrecedingChange, pods: ConfigurationReaders)] = unreadChanges(
+            among: steps, since, now)
+        steps.removeAll { step in unread.contains { $0.step.object == step.object } }
+        if let restart = restart(for: unread, beside: steps, application, flags) { return restart }
         // Where no suspect has changed, the cause must be among what the application needs.
         let isAnyCause: Bool = mayFailUnchanged || !finding.outages.isEmpty
         let likeliest: PrecedingChange? =
@@ -41,13 +50,73 @@ extension Undo {
             ?? (isAnyCause
                 ? steps.first { application.needed.contains($0.object) } ?? steps.first : nil)
         guard var change = likeliest else { return changes.first(where: isSuspected) }
+        change.others = steps.filter { $0.object != change.object }
+        change.remarks = unread.compactMap(\.pods.advice)
+        var ofSets: [String] = []
+        for name in Set(steps.compactMap(\.manifestSet)).sorted() {
+            switch undo(
+                ofSet: name, steps.filter { $0.manifestSet == name }, since, good, now, flags)
+            {
+            case .objectsAlone: break
+            case .withData(let commands, let note):
+                ofSets += commands
+                change.remarks.append(note)
+                steps.removeAll { $0.manifestSet == name }
+            case .refused(let note):
+                change.remarks = [note]
+                return change
+            }
+        }
         let restarted: [ObjectID] = now.objects.keys.filter { id in
             coversNamespace && application.includes(id) && hasRead(steps, id, in: now)
         }.sorted()
-        change.others = steps.filter { $0.object != change.object }
-        change.undo = commands(for: steps, restarting: restarted, good, now, flags).map {
-            (["keelson", $0] + flags.cluster.map(\.shellQuoted)).joined(separator: " ")
-        }.joined(separator: " && ")
+        change.undo = flags.line(
+            of: commands(for: steps, restarting: restarted, good, now, flags) + ofSets)
+        change.isUndoUnconditional = steps.isEmpty
+        if ofSets.isEmpty { change.keptData = keptData(by: steps, good, now, flags) }
+        return change
+    }
+
+    /// The changes of configuration against which no pod speaks. Taking one back could restore a revoked password.
+    private func unreadChanges(
+        among steps: [PrecedingChange], _ writes: [HistoricWrite], _ now: PastState
+    )
+        -> [(step: PrecedingChange, pods: ConfigurationReaders)]
+    {
+        steps.compactMap { step in
+            guard ["ConfigMap", "Secret"].contains(step.object.kind), step.action == .changed,
+                step.concerns(Finding.Suspect(step.object, ["data", "binaryData"])),
+                let first = writes.last(where: { $0.object == step.object })
+            else { return nil }
+            let pods = ConfigurationReaders(
+                of: step.object, changedAt: first.seconds, among: now.podsWithOwners)
+            // Any other finding that suspects it has seen the fault in the object itself, such as a missing key.
+            let isUnread: Bool = pods.isUnread && (mayFailUnchanged || !isSuspected(step))
+            return isUnread || pods.areStale(podsOf: finding) ? (step, pods) : nil
+        }
+    }
+
+    /// The restart of the pods that have old values, unless one of the other steps is the likelier cause.
+    private func restart(
+        for unread: [(step: PrecedingChange, pods: ConfigurationReaders)],
+        beside steps: [PrecedingChange],
+        _ application: Application, _ flags: Flags
+    ) -> PrecedingChange? {
+        let needed: [(step: PrecedingChange, pods: ConfigurationReaders)] = unread.filter {
+            application.needed.contains($0.step.object)
+        }
+        let failsWithOldValues: Bool = needed.contains { $0.pods.areStale(podsOf: finding) }
+        let hasOtherCause: Bool = steps.contains {
+            isSuspected($0)
+                || !failsWithOldValues && application.needed.contains($0.object)
+                    && $0.concerns(Finding.Suspect($0.object, ["spec", "data"]))
+        }
+        guard mayFailUnchanged, !hasOtherCause, var change = needed.first?.step else { return nil }
+        let commands: [String] = Set(needed.flatMap(\.pods.restartCommands)).sorted()
+        change.others = needed.dropFirst().map(\.step)
+        change.remarks = needed.compactMap(\.pods.stalePods).map { $0 + "." }
+        change.undo = commands.isEmpty ? nil : flags.line(of: commands)
+        change.isUndoUnconditional = true
         return change
     }
 

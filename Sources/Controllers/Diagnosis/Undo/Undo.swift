@@ -29,7 +29,7 @@ package struct Undo: Sendable {
     package let namespace: String
     /// The objects that fail.
     let failing: Set<ObjectID>
-    private let present: ClusterSnapshot
+    let present: ClusterSnapshot
     /// The keys of the other present findings, which have undo lines of their own.
     private let separate: Set<String>
 

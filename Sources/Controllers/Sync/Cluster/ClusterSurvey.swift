@@ -13,7 +13,7 @@ struct ClusterSurvey: Sendable {
     func pods(_ query: PodQuery) async throws -> PodSurvey {
         var survey = PodSurvey(query)
         var chains = OwnerChains(checker.controller)
-        for namespace in query.risk.current.podNamespaces {
+        for namespace in query.namespaces {
             let pods: [Pod?] = try await checker.controller.list(
                 target: (namespace.isEmpty ? "/api/v1" : "/api/v1/namespaces/" + namespace)
                     + "/pods?limit=500"

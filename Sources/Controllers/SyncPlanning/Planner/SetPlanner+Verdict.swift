@@ -113,13 +113,20 @@ extension SetPlanner {
             set.status.fail(
                 because: cause, rollback: set.spec.rollback,
                 danger: "a rollback would not cure that")
+        case .awaitRestart(let text) where state == .progressing:
+            set.status.updateCurrent {
+                $0.state = .failed
+                $0.message = text
+            }
         case .ready:
-            keepWarnings(CommitJudge.warnings(among: facts.worse ?? []))
+            keepWarnings(
+                CommitJudge.warnings(among: facts.worse ?? [])
+                    + facts.pods.configuration.compactMap(\.advice).prefix(10))
             set.status.markReady()
             (trial, fallback) = (Trial(set.spec, at: now.elapsed), RenderedCommit())
             rollout.reconsiderKept()
             needsPass = true
-        case .fail, .hold, .inspect: break
+        case .fail, .hold, .awaitRestart, .inspect: break
         }
         return .report
     }

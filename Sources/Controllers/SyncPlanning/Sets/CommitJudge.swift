@@ -54,6 +54,8 @@ package struct CommitJudge: Sendable {
         case fail(String)
         /// It is not Ready, and a rollback would not change that.
         case hold(String)
+        /// What fails has not read the commit. The text offers a restart.
+        case awaitRestart(String)
     }
 
     package struct Facts: Sendable {
@@ -112,7 +114,8 @@ package struct CommitJudge: Sendable {
                 return .wait(facts.pods.restarted?.text ?? facts.pods.starting ?? text)
             }
             guard let worse = facts.worse else { return .inspect }
-            return Self.blame(worse) ?? (facts.health == .held(text) ? .hold(text) : .fail(text))
+            return Self.blame(worse, facts.pods)
+                ?? (facts.health == .held(text) ? .hold(text) : .fail(text))
         case .ready(let hasPods):
             let since: Duration = readySince ?? facts.now
             readySince = since
@@ -123,17 +126,28 @@ package struct CommitJudge: Sendable {
                 return .inspect
             }
             if let finding = worse.first {
-                return (isLate ? Self.blame(worse) : nil) ?? .wait(finding.headline)
+                let advice: String = facts.pods.excuse(for: finding).map { ". " + $0 } ?? ""
+                return (isLate ? Self.blame(worse, facts.pods) : nil)
+                    ?? .wait(finding.headline + advice)
             }
             guard let (text, count) = facts.pods.restarted else { return .ready }
             return isLate && count >= Self.restartsMax ? .fail(text) : .wait(text)
         }
     }
 
-    /// No commit takes a node down.
-    private static func blame(_ worse: [Finding]) -> Verdict? {
-        worse.first { $0.object.kind != "Node" }.map { .fail($0.summary) }
-            ?? worse.first.map { .hold($0.summary) }
+    /// No commit takes a node down, or breaks a pod that has not read it.
+    private static func blame(_ worse: [Finding], _ pods: PodReport) -> Verdict? {
+        if let finding = worse.first(where: {
+            $0.object.kind != "Node" && pods.excuse(for: $0) == nil
+        }) {
+            return .fail(finding.summary)
+        }
+        for finding in worse {
+            guard let advice = pods.excuse(for: finding) else { continue }
+            return .awaitRestart(
+                "\(finding.summary.prefix(600)). It stays applied, since \(advice)")
+        }
+        return worse.first.map { .hold($0.summary) }
     }
 }
 
@@ -143,8 +157,25 @@ package struct PodReport: Sendable {
     package private(set) var starting: String?
     /// A container that has exited, and has not yet run again for ten seconds and for twice as long as before.
     package private(set) var restarted: (text: String, count: Int)?
+    /// One for each ConfigMap and Secret whose data the commit has changed.
+    var configuration: [ConfigurationReaders] = []
+    /// The other objects that it has changed.
+    var otherChanges: Set<ObjectID> = []
 
     package init() {}
+
+    /// Names the pods that have not read the commit, if a finding may be due to that.
+    func excuse(for finding: Finding) -> String? {
+        if let own = configuration.first(where: { $0.areStale(podsOf: finding) }) {
+            return own.advice
+        }
+        // The pods may be behind a proxy.
+        let path: [ObjectID] = [finding.object] + finding.affects + finding.suspects.map(\.object)
+        guard finding.hasReason(.requestsFail), otherChanges.isDisjoint(with: path),
+            configuration.allSatisfy(\.isUnread)
+        else { return nil }
+        return configuration.first?.advice
+    }
 
     package var isEmpty: Bool { starting == nil && restarted == nil }
 

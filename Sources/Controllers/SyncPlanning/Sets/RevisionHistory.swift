@@ -1,3 +1,4 @@
+internal import Diagnosis
 package import Objects
 internal import ResourceModel
 
@@ -110,24 +111,20 @@ extension SyncV1alpha1.ManifestSetStatus {
     package mutating func fail(
         because cause: String, rollback policy: String, danger: String? = nil
     ) {
-        let job: String = currentRevision?.job ?? ""
         let target: Revision? = history.first { $0.number == lastReady }
         let obstacle: String? =
             if target == nil { "there is no Ready commit to return to" } else if policy == "Never" {
                 "spec.rollback is Never"
-            } else if policy != "Always", !job.isEmpty {
-                "\(job) has run, and spec.rollback is not Always"
-            } else if policy != "Always", let writer = currentRevision?.writer, !writer.isEmpty {
-                writer.replacing(
-                    " on claim ", with: " has started and may have changed the data of claim ")
-                    + ", and spec.rollback is not Always"
+            } else if let reason = currentRevision?.dataObstacle(under: policy) {
+                reason + ", and spec.rollback is not Always"
             } else { danger }
         updateCurrent {
             $0.state = obstacle == nil ? .rolledBack : .failed
             let advice: String =
-                $0.backup.isEmpty
-                ? ""
-                : ". Push a fix, or take back program and data with: keelson restore --to \($0.backup)"
+                $0.restoreCommand.map {
+                    ". Push a fix, or take back program and data with: keelson " + $0
+                }
+                ?? ""
             $0.message = cause + (obstacle.map { ". It stays applied, since " + $0 + advice } ?? "")
         }
         if let target, obstacle == nil { enforce(target) }

@@ -8,6 +8,8 @@ package struct RollbackRisk: Sendable {
     package let changed: Set<MemberID>
     package let current: RenderedCommit
     package let sinceSeconds: Int64
+    /// The ConfigMaps and Secrets among them that the target has with other data.
+    let reconfigured: Set<MemberID>
     /// Those of the commit's objects and hooks, and those that the set's spec adds.
     private let namespaces: Set<String>
 
@@ -20,6 +22,13 @@ package struct RollbackRisk: Sendable {
         self.target = target
         self.sinceSeconds = sinceSeconds
         changed = current.changes(since: target)
+        reconfigured = changed.filter { id in
+            guard ["ConfigMap", "Secret"].contains(id.groupKind),
+                let old = target.objects[id]?.document.json,
+                let new = current.objects[id]?.document.json
+            else { return false }
+            return ["data", "binaryData", "stringData"].contains { old[$0] != new[$0] }
+        }
         namespaces = Inventory(of: current.objects.keys + current.hooks.map(\.id)).namespaces.union(
             dataNamespaces)
     }

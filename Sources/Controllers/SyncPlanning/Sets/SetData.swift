@@ -40,10 +40,18 @@ package struct PodQuery: Sendable {
     let needsWriter: Bool
     let now: WallTime
 
+    /// Where to look; one empty name for all. The pods that use the commit's configuration may be another set's.
+    package var namespaces: [String] {
+        let own: [String] = risk.current.podNamespaces
+        return own == [""] ? own : Set(own + risk.reconfigured.map(\.namespace)).sorted()
+    }
+
     /// Whether a pod of the commit's namespaces has to be in the answer.
     package func wants(_ pod: Pod) -> Bool {
         pod.creation.seconds >= risk.sinceSeconds && !PodReport(pod, at: now).isEmpty
             || needsWriter && (!risk.startedContainers(of: pod).isEmpty || isUnreported(pod))
+            || !risk.reconfigured.isEmpty
+                && !risk.reconfigured.isDisjoint(with: pod.spec.references(in: pod.namespace))
     }
 
     /// The nodes whose readiness the answer needs.
@@ -72,6 +80,13 @@ package struct PodQuery: Sendable {
                 ?? data.map { "\($0.namespace)/\($0.name)" }
             writer = claim.map { "pod/\(pod.name) on claim \($0)" }
         }
+        let pods: [(pod: Pod, owners: [ObjectID])] = survey.pods.map {
+            ($0.pod, $0.owners.map(\.objectID))
+        }
+        report.configuration = risk.reconfigured.sorted().map {
+            ConfigurationReaders(of: $0.objectID, changedAt: risk.sinceSeconds, among: pods)
+        }.filter(\.isUsed)
+        report.otherChanges = Set(risk.changed.subtracting(risk.reconfigured).map(\.objectID))
         return (report, writer)
     }
 

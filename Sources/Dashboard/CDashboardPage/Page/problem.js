@@ -65,6 +65,7 @@ function changeDetails(change) {
       one.fields.length > 0 && table(index ? `Changes of ${one.object.kind} ${one.object.name}` : "Changed fields", ["Field", "Before", "After"],
         list(one, "fields").map(({ path, before, after }) => ({ key: path, cells: [h("span.wraps", null, path), text(before), text(after)] })))))),
     change.undo && h("p.note", null, "To take it back, run ", code(change.undo)),
+    list(change, "notes").map((note) => h("p.note", null, String(note))),
     change.undo && undoButton(change.undo));
 }
 
