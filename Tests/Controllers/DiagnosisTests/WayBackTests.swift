@@ -129,6 +129,18 @@ private func started(_ time: String) -> String {
         #expect(change.notes.first?.hasSuffix("rollout restart deployment/web -n shop") == true)
     }
 
+    @Test func `a release that has moved a Service goes back with what its database has read`()
+        throws
+    {
+        let reader = """
+            Pod/db: {spec: {containers: [{name: c, envFrom: [{secretRef: {name: login}}]}]},
+              status: {containerStatuses: [{name: c, ready: true, state: {running: {startedAt: NEW}}}]}}
+            """
+        let port = "Service/db: {spec: {ports: [{port: 5433}]}}"
+        let change = try change([started("OLD"), reader], [rotation, port])
+        #expect(change.undo?.hasPrefix("keelson restore secret/login service/db -n shop") == true)
+    }
+
     @Test(arguments: [
         ("Secret", "secret: {secretName: x}", "", true),
         ("ConfigMap", "configMap: {name: x}", "", false),

@@ -87,6 +87,26 @@ struct SetPlannerTests {
         #expect(rig.set.state == "Ready" && rig.set.status.commit == "two")
     }
 
+    @Test(
+        arguments: [
+            ("metadata: {name: db, namespace: shop}, spec: {ports: [{port: 2}]}", ["shop"]),
+            (
+                "metadata: {name: db, namespace: shop, labels: {a: b}}, spec: {ports: [{port: 1}]}",
+                []
+            ),
+        ] as [(String, Set<String>)])
+    func `a Service's new spec counts against a commit, whatever its pods have read`(
+        service: String, namespaces: Set<String>
+    ) throws {
+        func commit(_ fields: String) throws -> RenderedCommit {
+            let row = try yaml("[services, file, {apiVersion: v1, kind: Service, \(fields)}]")
+            return try RenderedCommit(decoding: Array(("[]\n" + row.encodedText).utf8))
+        }
+        let ready = try commit("metadata: {name: db, namespace: shop}, spec: {ports: [{port: 1}]}")
+        let risk = RollbackRisk(from: try commit(service), to: ready, sinceSeconds: 0)
+        #expect(risk.reroutedNamespaces == namespaces)
+    }
+
     @Test func `a pod that has started counts after its deletion and a restart`() throws {
         var rig = try ready(claimIn: "shop")
         rig.push("two", try PlannerRig.commit("bad"))

@@ -41,8 +41,14 @@ extension Undo {
         }
         let unread: [(step: PrecedingChange, pods: ConfigurationReaders)] = unreadChanges(
             among: steps, since, now)
-        steps.removeAll { step in unread.contains { $0.step.object == step.object } }
-        if let restart = restart(for: unread, beside: steps, application, flags) { return restart }
+        let others: [PrecedingChange] = steps.filter { step in
+            !unread.contains { $0.step.object == step.object }
+        }
+        if let restart = restart(for: unread, beside: others, application, flags) { return restart }
+        // With another cause, what some pod has read goes back with its release.
+        let kept: [(step: PrecedingChange, pods: ConfigurationReaders)] = unread.filter(
+            \.pods.isUnread)
+        steps.removeAll { step in kept.contains { $0.step.object == step.object } }
         // Where no suspect has changed, the cause must be among what the application needs.
         let isAnyCause: Bool = mayFailUnchanged || !finding.outages.isEmpty
         let likeliest: PrecedingChange? =
@@ -51,7 +57,7 @@ extension Undo {
                 ? steps.first { application.needed.contains($0.object) } ?? steps.first : nil)
         guard var change = likeliest else { return changes.first(where: isSuspected) }
         change.others = steps.filter { $0.object != change.object }
-        change.remarks = unread.compactMap(\.pods.advice)
+        change.remarks = kept.compactMap(\.pods.advice)
         var ofSets: [String] = []
         for name in Set(steps.compactMap(\.manifestSet)).sorted() {
             switch undo(
@@ -106,10 +112,13 @@ extension Undo {
             application.needed.contains($0.step.object)
         }
         let failsWithOldValues: Bool = needed.contains { $0.pods.areStale(podsOf: finding) }
-        let hasOtherCause: Bool = steps.contains {
-            isSuspected($0)
-                || !failsWithOldValues && application.needed.contains($0.object)
-                    && $0.concerns(Finding.Suspect($0.object, ["spec", "data"]))
+        let hasOtherCause: Bool = steps.contains { step in
+            // A database may have got a new template in order to read the same password.
+            let mayHaveRestarted: Bool =
+                failsWithOldValues && Self.rollingKinds.contains(step.object.kind)
+            return isSuspected(step)
+                || !mayHaveRestarted && application.needed.contains(step.object)
+                    && step.concerns(Finding.Suspect(step.object, ["spec", "data"]))
         }
         guard mayFailUnchanged, !hasOtherCause, var change = needed.first?.step else { return nil }
         let commands: [String] = Set(needed.flatMap(\.pods.restartCommands)).sorted()

@@ -161,11 +161,14 @@ package struct PodReport: Sendable {
     var configuration: [ConfigurationReaders] = []
     /// The other objects that it has changed.
     var otherChanges: Set<ObjectID> = []
+    /// Where it has changed the spec of a Service. That reaches old pods too.
+    var reroutedNamespaces: Set<String> = []
 
     package init() {}
 
     /// Names the pods that have not read the commit, if a finding may be due to that.
     func excuse(for finding: Finding) -> String? {
+        guard !reroutedNamespaces.contains(finding.object.namespace) else { return nil }
         if let own = configuration.first(where: { $0.areStale(podsOf: finding) }) {
             return own.advice
         }

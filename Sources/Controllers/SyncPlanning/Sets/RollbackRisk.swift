@@ -42,6 +42,15 @@ package struct RollbackRisk: Sendable {
     /// The objects that the rollback leaves as they are, because the commit has not created them.
     package var adopted: [MemberID] { current.adopted.sorted().filter { !target.declares($0) } }
 
+    /// The namespaces in which the target has a Service with another spec.
+    var reroutedNamespaces: Set<String> {
+        let services: Set<MemberID> = changed.filter { id in
+            guard id.groupKind == "Service", let earlier = target.objects[id] else { return false }
+            return earlier.document.json["spec"] != current.objects[id]?.document.json["spec"]
+        }
+        return Set(services.map(\.namespace))
+    }
+
     /// The containers of a pod that have started since the commit.
     package func startedContainers(of pod: Pod) -> [String] {
         (pod.status.initContainerStatuses + pod.status.containerStatuses).filter { status in

@@ -87,6 +87,7 @@ package struct PodQuery: Sendable {
             ConfigurationReaders(of: $0.objectID, changedAt: risk.sinceSeconds, among: pods)
         }.filter(\.isUsed)
         report.otherChanges = Set(risk.changed.subtracting(risk.reconfigured).map(\.objectID))
+        if !report.configuration.isEmpty { report.reroutedNamespaces = risk.reroutedNamespaces }
         return (report, writer)
     }
 
