@@ -7,6 +7,9 @@ internal import ResourceModel
 /// `gs://BUCKET/PREFIX`, `azblob://CONTAINER/PREFIX` or `sftp://USER@HOST:PORT/PATH`, which rclone reaches (docs/reference/BUCKETS.md).
 package struct RcloneLocation: Sendable {
     static let knownHosts: String = "SFTP_KNOWN_HOSTS"
+    /// From 1.76.1 on, rclone serves the files only of a remote that has a name. Variables define it.
+    private static let remoteName: String = "keelson"
+    private static let remotePrefix: String = "RCLONE_CONFIG_KEELSON_"
     /// By scheme, the variables that a Secret may hold. None of them names a file or a command.
     package static let settingNames: [String: [String]] = [
         "gs": [
@@ -65,10 +68,7 @@ package struct RcloneLocation: Sendable {
     }
 
     /// The bucket or the server's root, as rclone names it.
-    var remote: String {
-        guard let server else { return (scheme == "gs" ? ":gcs:" : ":azureblob:") + authority }
-        return ":sftp,user=\(server.user),host=\(server.host),port=\(server.port):/"
-    }
+    var remote: String { Self.remoteName + ":" + (scheme == "sftp" ? "/" : authority) }
 
     private static func text(at path: String) -> String? {
         guard let bytes = try? HostFiles.read(path) else { return nil }
@@ -131,6 +131,7 @@ package struct RcloneLocation: Sendable {
     /// rclone's variables for these settings. Without credentials it uses the identity of its pod or machine.
     package func variables(_ settings: [String: String]) throws(ArchiveError) -> [String: String] {
         var all: [String: String] = settings
+        all[Self.remotePrefix + "TYPE"] = ["gs": "gcs", "azblob": "azureblob"][scheme] ?? scheme
         switch scheme {
         case "gs":
             for name in ["ENV_AUTH", "BUCKET_POLICY_ONLY", "NO_CHECK_BUCKET"] {
@@ -149,6 +150,9 @@ package struct RcloneLocation: Sendable {
                     "sftp:// needs the server's host key: put it in ~/.ssh/known_hosts, or set RCLONE_SFTP_KNOWN_HOSTS_FILE"
                 )
             }
+            all[Self.remotePrefix + "USER"] = String(server.user)
+            all[Self.remotePrefix + "HOST"] = String(server.host)
+            all[Self.remotePrefix + "PORT"] = String(server.port)
             all["RCLONE_SFTP_KEY_PEM"] = all["RCLONE_SFTP_KEY_PEM"]?.split(
                 whereSeparator: \.isNewline
             ).joined(separator: "\\n")

@@ -104,16 +104,18 @@ package final class RcloneStore: BackupStore {
         return try Upload(name, to: self)
     }
 
+    /// rclone has one status for all failures. A location that keeps answering, and keeps the file, forbids its deletion.
     package func remove(_ names: [String]) throws {
-        for name in names {
+        func isRemoved(_ name: String) throws -> Bool {
             do {
                 _ = try call("deletefile", name, .emptyObject)
-            } catch ArchiveError.failed(let reason)
-                where ["Error 403", "RESPONSE 403", "Immutable", "permission denied"].contains(
-                    where: { reason.firstRange(of: $0) != nil })
-            {
-                throw ArchiveError.deletionDenied(path: path(of: name))
+                return true
+            } catch {
+                return try size(of: name) == nil
             }
+        }
+        for name in names where try !isRemoved(name) && !isRemoved(name) {
+            throw ArchiveError.deletionDenied(path: path(of: name))
         }
     }
 

@@ -57,15 +57,14 @@ package struct BackupFiles: Sendable {
     /// - Returns: a warning, if some metadata was refused.
     package func fetch(_ path: String, to target: String, staging: String) async throws -> String? {
         let source: String = try await root() + (path.isEmpty ? "" : "/" + path)
-        let warning: String? = try await restic.restore(
-            Restic.escaped(source), of: backup, into: staging)
+        let warning: String? = try await restic.restore(path, of: backup, into: staging)
         try await runBlocking { try HostFiles.rename(staging + source, to: target) }
         return warning
     }
 
     /// Restores all files without keeping them, which reads and authenticates every byte.
     package func test() async throws {
-        try await restic.run(["dump", "--no-lock", backup.snapshot, "/"], outputPath: "/dev/null")
+        try await restic.run(["dump", "--no-lock", backup.snapshot, "/"], output: .file("/dev/null"))
     }
 
     /// A snapshot holds the volume's directory under the name that it had on its node.
@@ -79,7 +78,7 @@ package struct BackupFiles: Sendable {
     private func nodes(_ arguments: [String]) async throws -> [JSON] {
         let file: String = restic.directory + "/listing"
         try await restic.run(
-            ["ls", "--no-lock", "--json", backup.snapshot] + arguments, outputPath: file)
+            ["ls", "--no-lock", "--json", backup.snapshot] + arguments, output: .file(file))
         let text: Bytes = try await runBlocking {
             try HostFiles.read(file, bytesMax: Self.listingBytesMax)
         }

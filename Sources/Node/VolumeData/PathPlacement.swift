@@ -18,8 +18,7 @@ struct PathPlacement: Sendable {
     func fetch(from backup: VolumeBackup, with restic: Restic, into staging: String) async throws
         -> String?
     {
-        let warning: String? = try await restic.restore(
-            "/*/" + Restic.escaped(path), of: backup, into: staging)
+        let warning: String? = try await restic.restore(path, of: backup, into: staging)
         guard (try? walk(from: RestoreJob.directory(in: staging)))?.isPresent == true else {
             throw VolumeError(
                 "\(backup.summary) has no file \(path). To see its files, give --list-files",

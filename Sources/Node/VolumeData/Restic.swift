@@ -7,6 +7,12 @@ internal import VolumeProtocol
 
 /// A volume's repository, as the server has opened it for this node.
 struct Restic: Sendable {
+    private struct Ending {
+        let code: Int32
+        let output: String
+        let snapshot: String?
+    }
+
     /// Three uploads of this size, with the largest blob on top, fit a connection to the server.
     private static let options: [String] = [
         "--quiet", "--pack-size", "8", "--option", "rest.connections=3",
@@ -32,7 +38,10 @@ struct Restic: Sendable {
                 try await relay.store(file.content, as: file.name)
             }
         }
-        if opened.needsIndex { try await run(["rebuild-index"]) }
+        guard opened.needsIndex else { return }
+        // 0.16 has renamed it.
+        let isRenamed: Bool = tools == nil ? try await Self.knows(["repair", "index"]) : false
+        try await run(isRenamed ? ["repair", "index"] : ["rebuild-index"])
     }
 
     /// - Returns: the ID of the snapshot.
@@ -81,10 +90,8 @@ struct Restic: Sendable {
                 }
             }
             defer { group.cancelAll() }
-            return try await run(
-                ["restore", "--no-lock", "--target", staging, backup.snapshot]
-                    + (writesHoles ? ["--sparse"] : [])
-            ).output.warning
+            return try await download(
+                "", of: backup, into: staging, options: writesHoles ? ["--sparse"] : [])
         }
         try await runBlocking {
             if backup.isSparse { try VolumeFiles.digHoles(in: staging) }
@@ -94,21 +101,48 @@ struct Restic: Sendable {
     }
 
     /// Writes one file or directory of a backup durably below a new directory, with the directories above it.
-    /// - Parameter pattern: its path in the snapshot, in which `*` may stand for the volume's directory.
-    /// - Returns: a warning, as `restore` does.
-    func restore(_ pattern: String, of backup: VolumeBackup, into staging: String) async throws
+    /// - Parameter path: from the root of the volume; empty for all of it.
+    /// - Returns: a warning, if the storage has taken the data but refused some metadata.
+    func restore(_ path: String, of backup: VolumeBackup, into staging: String) async throws
         -> String?
     {
         try await runBlocking { try HostFiles.makeFolder(staging) }
-        let output: ResticOutput = try await run([
-            "restore", "--no-lock", "--target", staging, "--include", pattern, backup.snapshot,
-        ]).output
+        let warning: String? = try await download(
+            path, of: backup, into: staging,
+            options: path.isEmpty ? [] : ["--include", "/*/" + Self.escaped(path)])
         try await runBlocking { try HostFiles.syncFileSystem(of: staging) }
-        return output.warning
+        return warning
+    }
+
+    /// restic also fails if only an owner, a mode or a time was refused. The restore then counts if all data is there.
+    private func download(
+        _ path: String, of backup: VolumeBackup, into staging: String, options: [String]
+    ) async throws -> String? {
+        let ended: Ending = try await launch(
+            ["restore", "--no-lock", "--target", staging] + options + [backup.snapshot])
+        guard ended.code != 0 else { return nil }
+        let reason: String = Self.reason(code: ended.code, output: ended.output, verb: "restore")
+        guard ended.code == 1, let top = try? RestoreJob.directory(in: staging) else {
+            throw VolumeError(reason)
+        }
+        let scope: String = BytePath(top).name + (path.isEmpty ? "" : "/" + path)
+        let restored: String = staging + "/" + scope
+        // restic writes an archive only of a directory.
+        let isDirectory: Bool = HostFiles.link(restored) == nil && HostFiles.isFolder(restored)
+        let dumped: String = isDirectory ? "/" + scope : BytePath("/" + scope).directory
+        let comparison = DumpComparison(root: staging, scope: scope)
+        do {
+            try await run(
+                ["dump", "--no-lock", backup.snapshot, dumped],
+                output: .reader { try comparison.run(reading: $0) })
+        } catch let error as VolumeError {
+            throw VolumeError("\(reason); \(error)")
+        }
+        return "all data is restored, but the storage refused the owner, mode or attributes of some files"
     }
 
     /// The pattern that matches only this path.
-    static func escaped(_ path: String) -> String {
+    private static func escaped(_ path: String) -> String {
         path.unicodeScalars.map { "*?[\\".unicodeScalars.contains($0) ? "\\\($0)" : String($0) }
             .joined()
     }
@@ -116,7 +150,7 @@ struct Restic: Sendable {
     /// Reads and authenticates all of a backup, without keeping it. Files are deleted to make room only after this.
     func verify(_ backup: VolumeBackup) async throws {
         do {
-            try await run(["dump", "--no-lock", backup.snapshot, "/"], outputPath: "/dev/null")
+            try await run(["dump", "--no-lock", backup.snapshot, "/"], output: .file("/dev/null"))
         } catch let error as VolumeError {
             throw VolumeError(
                 "\(backup.summary) cannot be read completely, so the volume was not changed: \(error)"
@@ -129,15 +163,31 @@ struct Restic: Sendable {
     @discardableResult
     func run(
         _ arguments: [String], in workingDirectory: String = "/", toleratesUnread: Bool = false,
-        outputPath: String? = nil,
+        output: ResticProcess.Output = .text,
         onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
-    ) async throws -> (snapshot: String?, output: ResticOutput) {
+    ) async throws -> (snapshot: String?, output: String) {
+        let ended: Ending = try await launch(
+            arguments, in: workingDirectory, output: output, onStage: onStage)
+        guard ended.code == 0 || (ended.code == 3 && toleratesUnread) else {
+            throw VolumeError(
+                Self.reason(code: ended.code, output: ended.output, verb: arguments[0]),
+                cause: ended.code == 3 ? .skippedFiles : nil)
+        }
+        return (ended.snapshot, ended.output)
+    }
+
+    /// - Throws: if the repository has failed, whatever restic makes of that.
+    private func launch(
+        _ arguments: [String], in workingDirectory: String = "/",
+        output: ResticProcess.Output = .text,
+        onStage: (@Sendable (RepositoryRelay.Stage) async throws -> Void)? = nil
+    ) async throws -> Ending {
         try HostFiles.makeFolder(directory)
-        let process = ResticProcess(outputPath: outputPath)
+        let process = ResticProcess(output: output)
         let relay: RepositoryRelay = RepositoryRelay(
             transport, route: route, stop: process.stop, onStage: onStage
         )
-        let (code, output): (Int32, ResticOutput) = try await withThrowingTaskGroup(of: Void.self) {
+        let (code, printed): (Int32, String) = try await withThrowingTaskGroup(of: Void.self) {
             group in
             group.addTask {
                 var shown: Int64 = 0
@@ -156,7 +206,7 @@ struct Restic: Sendable {
                         to: RepositoryListener.Request(method: $0, path: $1, body: $2))
                     return (response.status, response.body)
                 }
-                return (code, ResticOutput())
+                return (code, "")
             }
             return try await RepositoryListener.serve(relay.respond) { url in
                 let environment: [String] = [
@@ -168,15 +218,7 @@ struct Restic: Sendable {
             }
         }
         if let failure = await relay.failure { throw VolumeError(failure) }
-        guard
-            code == 0 || (code == 3 && toleratesUnread)
-                || (code == 1 && output.hasOnlyMetadataErrors)
-        else {
-            throw VolumeError(
-                Self.reason(code: code, output: output.text, verb: arguments[0]),
-                cause: code == 3 ? .skippedFiles : nil)
-        }
-        return (await relay.snapshot, output)
+        return Ending(code: code, output: printed, snapshot: await relay.snapshot)
     }
 
     /// One line for what restic prints once for each file, and then with a stack trace.
@@ -196,8 +238,11 @@ struct Restic: Sendable {
     /// `restore --sparse` came with 0.15.
     static func writesHoles(_ backup: VolumeBackup) async throws -> Bool {
         guard backup.isSparse else { return false }
-        return try await ResticProcess().run(["restore", "--help"]).output.text.firstRange(
-            of: "--sparse")
-            != nil
+        return try await knows(["restore", "--sparse"])
+    }
+
+    /// Whether the installed restic has a command with these flags.
+    private static func knows(_ command: [String]) async throws -> Bool {
+        try await ResticProcess().run(command + ["--help"]).code == 0
     }
 }

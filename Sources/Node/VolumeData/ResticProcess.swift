@@ -10,17 +10,28 @@ internal import VolumeProtocol
 ///
 /// SAFETY: the structure that describes the child lives until it has started.
 final class ResticProcess: Sendable {
+    /// Where its standard output goes.
+    enum Output: Sendable {
+        /// It is returned together with the errors.
+        case text
+        case file(String)
+        /// The errors are dropped. If the reader throws, restic is killed.
+        case reader(@Sendable (Descriptor) throws -> Void)
+    }
+
     private struct State {
         var process: Int32?
         var isStopped: Bool = false
     }
 
+    /// restic prints a line for each file that fails, and there may be millions.
+    private static let textBytesMax: Int = 16 << 10
+
     private let state: Mutex<State> = Mutex(State())
 
-    private let outputPath: String?
+    private let output: Output
 
-    /// - Parameter outputPath: gets its standard output, so that only its errors are kept.
-    init(outputPath: String? = nil) { self.outputPath = outputPath }
+    init(output: Output = .text) { self.output = output }
 
     /// The archive's runs through its loader, so that it needs neither root nor a writable /run.
     static var command: [String]? {
@@ -32,24 +43,22 @@ final class ResticProcess: Sendable {
     /// - Returns: its exit code, and the start of what it printed.
     func run(
         _ arguments: [String], environment: [String] = [], in directory: String = "/"
-    ) async throws -> (code: Int32, output: ResticOutput) {
+    ) async throws -> (code: Int32, output: String) {
         guard let command = Self.command else {
             throw VolumeError("restic is not installed on the node: run apt-get install restic")
         }
-        let result: (Int32, ResticOutput) = try await withTaskCancellationHandler {
-            try await runBlocking { () throws(RuntimeFailure) in
-                do throws(HostFailure) {
-                    return try self.block(
+        let result: Result<(Int32, String), any Error> = await withTaskCancellationHandler {
+            await runBlocking {
+                Result {
+                    try self.block(
                         command[0], command.dropFirst() + arguments, environment, directory)
-                } catch {
-                    throw .host(error)
                 }
             }
         } onCancel: {
             stop()
         }
         try Task.checkCancellation()
-        return result
+        return try result.get()
     }
 
     /// Kills it. A repository stays valid whenever restic ends.
@@ -62,23 +71,34 @@ final class ResticProcess: Sendable {
 
     private func block(
         _ path: String, _ arguments: [String], _ environment: [String], _ directory: String
-    ) throws(HostFailure) -> (Int32, ResticOutput) {
-        let (process, output): (Int32, Descriptor) = try start(
+    ) throws -> (Int32, String) {
+        let (process, pipe): (Int32, Descriptor) = try start(
             path, arguments, environment, directory)
         state.withLock { state in
             state.process = process
             if state.isStopped { kill(process, SIGKILL) }
         }
-        var printed = ResticOutput()
+        var failure: (any Error)?
+        if case .reader(let read) = output {
+            do {
+                try read(pipe)
+            } catch {
+                failure = error
+                stop()
+            }
+        }
+        var printed: Bytes = []
         // A pipe that cannot be read has ended.
-        while let more = try? HostFiles.read(from: output.number, path: path, bytesMax: 4_096),
+        while let more = try? HostFiles.read(from: pipe.number, path: path, bytesMax: 4_096),
             !more.isEmpty
         {
-            printed.append(more)
+            printed += more.prefix(Self.textBytesMax - printed.count)
         }
         // Once it has been waited for, its number may be another process's.
         state.withLock { $0.process = nil }
-        return (Spawn.wait(for: process), printed)
+        let code: Int32 = Spawn.wait(for: process)
+        if let failure { throw failure }
+        return (code, String(decoding: printed, as: UTF8.self))
     }
 
     private func start(
@@ -86,22 +106,24 @@ final class ResticProcess: Sendable {
     ) throws(HostFailure) -> (Int32, Descriptor) {
         let pipe: Pipe = try Pipe()
         let nothing: Descriptor = try HostFiles.open("/dev/null", O_RDWR)
-        let output: Descriptor =
-            try outputPath.map { path throws(HostFailure) in
-                try HostFiles.open(path, O_WRONLY | O_CREAT | O_TRUNC)
-            } ?? pipe.writer
+        var standardOutput: Descriptor = pipe.writer
+        var standardError: Descriptor = pipe.writer
+        switch output {
+        case .text: break
+        case .file(let file):
+            standardOutput = try HostFiles.open(file, O_WRONLY | O_CREAT | O_TRUNC)
+        case .reader: standardError = nothing
+        }
         var spawn: Spawn = Spawn(
             path: path, arguments: [path] + arguments,
-            standard: [
-                nothing.number, output.number, pipe.writer.number,
-            ])
+            standard: [nothing.number, standardOutput.number, standardError.number])
         spawn.environment = environment
         spawn.workingDirectory = directory
         let started: keelson_start = unsafe spawn.start { process in
             unsafe process.parent_death_signal = SIGKILL
             return unsafe keelson_start_process(&process)
         }
-        withExtendedLifetime((pipe, nothing, output)) {}
+        withExtendedLifetime((pipe, nothing, standardOutput)) {}
         guard started.error == 0 else { throw HostFailure("exec", path, started.error) }
         return (started.process, pipe.reader)
     }

@@ -117,6 +117,22 @@ enum VolumeFiles {
         try HostCalls.check("fchmod", name) { fchmod(directory.number, mode & 0o7777) }
     }
 
+    /// Of the symlink itself, if the path names one.
+    static func status(ofEntry path: Bytes) -> stat? {
+        var status = stat()
+        let name: [CChar] = (path + [0]).map { CChar(truncatingIfNeeded: $0) }
+        return unsafe lstat(name, &status) == 0 ? status : nil
+    }
+
+    /// For reading. It follows no symlink.
+    static func open(entry path: Bytes) throws(HostFailure) -> Descriptor {
+        let name: [CChar] = (path + [0]).map { CChar(truncatingIfNeeded: $0) }
+        return Descriptor(
+            try HostCalls.check("open", String(decoding: path, as: UTF8.self)) {
+                unsafe Glibc.open(name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+            })
+    }
+
     /// It neither follows a symlink nor replaces a file.
     static func hardLink(_ path: String, as target: String) throws(HostFailure) {
         try HostCalls.check("linkat", target) { unsafe linkat(AT_FDCWD, path, AT_FDCWD, target, 0) }

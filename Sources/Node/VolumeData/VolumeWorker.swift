@@ -126,7 +126,7 @@ package struct VolumeWorker: Sendable {
         case ("owner", let backup?):
             let listing: String = try await restic.run([
                 "ls", "--no-lock", "--json", backup.snapshot,
-            ]).output.text
+            ]).output
             // The first line is the snapshot's, and the last may be cut.
             return listing.split(separator: "\n").dropFirst().compactMap {
                 try? JSON(parsing: String($0))
