@@ -28,6 +28,8 @@ package struct VolumeTask: Sendable, Equatable {
     package var savesFirst: Bool = false
     /// The kept directory that a restore puts in place, instead of a backup.
     package var kept: String?
+    /// The other volumes of its pods, which a backup saves at the same instant.
+    package var partners: [String] = []
 
     package init() {}
 
@@ -43,12 +45,13 @@ package struct VolumeTask: Sendable, Equatable {
         // A server of an earlier release leaves it to the node.
         takesKept = task.takesKept ?? task.prefersKept
         path = task.path
+        partners = task.partners
     }
 
     package var message: KeelsonV1.VolumeTask {
         KeelsonV1.VolumeTask(
             action: action.rawValue, request: request, checkSeconds: checkSeconds,
             prefersKept: prefersKept, mayStartEmpty: mayStartEmpty, savesFirst: savesFirst,
-            kept: kept, takesKept: takesKept, path: path)
+            kept: kept, takesKept: takesKept, path: path, partners: partners.isEmpty ? nil : partners)
     }
 }

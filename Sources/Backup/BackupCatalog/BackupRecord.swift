@@ -15,6 +15,8 @@ extension BackupRecord {
 
     package enum State: String, Sendable {
         case complete, partial
+        /// It has all data, but the claims of a pod as of different moments.
+        case maybeInconsistent = "maybe-inconsistent"
         /// There is no record, as for the backups of earlier releases, or no key to read it.
         case unknown
     }
@@ -42,7 +44,9 @@ extension BackupRecord {
             }
     }
 
-    package var state: State { gaps.isEmpty ? .complete : .partial }
+    package var state: State {
+        !gaps.isEmpty ? .partial : splitGroups.isEmpty ? .complete : .maybeInconsistent
+    }
 
 }
 

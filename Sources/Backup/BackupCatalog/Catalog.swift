@@ -14,6 +14,8 @@ package struct Catalog {
 
     private let ancestors: [String]
     private let keys: BackupKeys
+    /// Describes the running cluster, whose pods stand in for those that an old record does not name.
+    package var present: () -> BackupRecord? = { nil }
 
     /// - Parameters:
     ///   - cluster: nil for the backups of all clusters.
@@ -55,11 +57,19 @@ package struct Catalog {
     {
         var list: KeelsonV1.SnapshotList = list(of: snapshots)
         let recorded: [SnapshotName] = try store.recordedSnapshots()
+        var used: [KeelsonV1.RecordedClaim]?
         list.items = try list.items.map { given in
             var item: KeelsonV1.Snapshot = given
-            let record: BackupRecord? = try SnapshotName(item.file).flatMap {
+            var record: BackupRecord? = try SnapshotName(item.file).flatMap {
                 recorded.contains($0) ? try readableRecord(of: $0) : nil
             }
+            if record?.lacksGroups == true {
+                used = used ?? present()?.claims.filter { $0.group != "" } ?? []
+                record = record?.assumingGroups { namespace, name in
+                    used?.first { $0.namespace == namespace && $0.name == name }?.group
+                }
+            }
+            if let warnings = record?.warnings(), !warnings.isEmpty { item.warnings = warnings }
             item.state = (record?.state ?? .unknown).rawValue
             item.purpose = record?.purpose
             if let gaps = record?.gaps, !gaps.isEmpty { item.gaps = gaps }

@@ -56,6 +56,7 @@ extension HistoryService {
             list.items = list.items.map { given in
                 var item: KeelsonV1.Snapshot = given
                 item[optional: \.gaps] = nil
+                item[optional: \.warnings] = nil
                 item.record = item.record.map {
                     KeelsonV1.BackupRecord(
                         version: $0.version, purpose: $0.purpose,

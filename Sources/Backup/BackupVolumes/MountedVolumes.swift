@@ -57,6 +57,7 @@ extension VolumeService {
         let isHeld: Bool = situation.annotation(VolumeKeys.hold) != nil
         if overwrites { _ = try await replaceablePods(of: claim, isHeld: isHeld) }
         if !isHeld { try await annotate(situation, [VolumeKeys.hold: "true"]) }
+        if overwrites { try await holdPartners(of: situation) }
         // One that was about to start has not seen the hold.
         let users: [Pod] = try await pods(of: claim).filter {
             Self.hasStarted($0) || $0.isTerminating

@@ -140,12 +140,17 @@ struct NodeRoutes {
                 request.id, of: given.identity, in: service.store
             ) { $0.isCancelled = false }
         }
-        if given.request == nil, given.order(hasData: hasData).action == .backup {
-            situation.isExcludedByPod = try await service.pods(in: given.identity.namespace)
-                .flatMap(\.excludedClaims).contains(given.identity.name)
-        }
+        let pods: [Pod] =
+            given.order(hasData: hasData).action == .backup
+            ? try await service.pods(in: given.identity.namespace) : []
+        situation.isExcludedByPod =
+            given.request == nil && pods.flatMap(\.excludedClaims).contains(given.identity.name)
         let isEmpty: Bool = state.isEmpty
         var order: VolumeTask = situation.order(hasData: hasData)
+        // A restore point would expire the backups that its partners are about to get.
+        if order.action == .backup, situation.request?.isRestorePoint != true {
+            order.partners = try await service.partners(of: situation, among: pods)
+        }
         order.takesKept =
             order.action == .restore && order.path == nil && state.keepsDeleted != false
             && DataGoal(seconds: nil, overwrites: !order.prefersKept).prefersKept
@@ -325,7 +330,10 @@ struct NodeRoutes {
             throw APIFailure.badRequest("expected the name of a backup")
         }
         // A recorder knows when it took a snapshot.
-        if service.recorder == nil { backup.milliseconds = VolumeService.nowMilliseconds }
+        if service.recorder == nil {
+            backup.milliseconds = VolumeBackupState.time(
+                ofBackupAt: backup.milliseconds, nowMilliseconds: VolumeService.nowMilliseconds)
+        }
         let pruned: Int64 = situation.annotation(Self.lastPrune).flatMap(Timestamp.seconds) ?? 0
         let isDue: Bool = abs(situation.nowSeconds - pruned) > Self.pruneSeconds
         let own: VolumeLocation = try await service.locations().own
@@ -358,7 +366,7 @@ struct NodeRoutes {
             changes[VolumeBackupState.firstBackup] = backup.time
         }
         try await service.annotate(situation, changes)
-        return KeelsonV1.CommitResponse(prunes: prunes)
+        return KeelsonV1.CommitResponse(prunes: prunes, milliseconds: backup.milliseconds)
     }
 
     /// Deletes the volume's pods, which only a user's request allows.
@@ -372,6 +380,7 @@ struct NodeRoutes {
             request.action == .restore && situation.annotation(VolumeKeys.hold) != nil
         _ = try await service.replaceablePods(of: situation.identity, isHeld: isHeld)
         try await service.annotate(situation, [VolumeKeys.hold: "true"])
+        try await service.holdPartners(of: situation)
         let pods: [Pod] = try await service.replaceablePods(of: situation.identity, isHeld: isHeld)
         try await service.delete(pods, isForced: false)
         return KeelsonV1.VolumeRelease(pods: pods.map(\.uid))

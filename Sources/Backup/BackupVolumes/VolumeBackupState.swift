@@ -58,6 +58,8 @@ struct VolumeBackupState: Sendable {
     var restore: VolumeRun?
     /// Whether the annotation of a pod keeps it out of Velero's backups.
     var isExcludedByPod: Bool = false
+    /// The first of the claims that share a pod with it; empty if no pod uses it. Only a backup's record needs it.
+    var group: String = ""
 
     /// The node of a volume that is a directory of Keelson's; nil for other storage.
     static func node(of volume: PersistentVolume) -> String? {

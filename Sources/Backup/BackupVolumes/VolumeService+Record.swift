@@ -30,13 +30,15 @@ extension VolumeService {
 
     private func situationsWithExclusions() async throws -> [(ClaimIdentity, VolumeBackupState?)] {
         var all: [(ClaimIdentity, VolumeBackupState?)] = try await situations(in: nil)
-        var excluded: [String: [String]] = [:]
+        var namespaces: [String: (excluded: [String], groups: ClaimGroups)] = [:]
         for (index, (claim, state)) in all.enumerated() where state != nil {
-            if state?.exemption == nil, excluded[claim.namespace] == nil {
-                excluded[claim.namespace] = try await pods(in: claim.namespace).flatMap(
-                    \.excludedClaims)
+            if state?.exemption == nil, namespaces[claim.namespace] == nil {
+                let pods: [Pod] = try await pods(in: claim.namespace)
+                namespaces[claim.namespace] = (pods.flatMap(\.excludedClaims), ClaimGroups(pods))
             }
-            all[index].1?.isExcludedByPod = excluded[claim.namespace]?.contains(claim.name) == true
+            guard let (excluded, groups) = namespaces[claim.namespace] else { continue }
+            all[index].1?.isExcludedByPod = excluded.contains(claim.name)
+            all[index].1?.group = groups.members(with: claim.name).first ?? ""
         }
         return all
     }
@@ -90,6 +92,7 @@ extension VolumeService {
                 entry.hasFailed = true
             }
             if isPending { entry.isPending = true }
+            entry.group = state?.exemption == nil ? state?.group ?? "" : ""
             claims.append(entry)
         }
         let drill: BackupV1alpha1.DrillResult = locations.own.settings.policy.object.status

@@ -79,6 +79,7 @@ extension VolumeService {
         where rest.contains(where: isDue) {
             let pods: [Pod] = try await pods(in: namespace)
             let excluded = Set(pods.flatMap(\.excludedClaims))
+            let shared = ClaimGroups(pods)
             for index in rest.indices {
                 rest[index].isExcludedByPod = excluded.contains(rest[index].identity.name)
             }
@@ -87,11 +88,7 @@ extension VolumeService {
                 let name: String = first.identity.name
                 // The others of a restore point's pod get their own, which expire nothing.
                 let names: [String] =
-                    first.request?.isRestorePoint == true
-                    ? [name]
-                    : pods.map { Array($0.claimsByVolume.values) }.first { $0.contains(name) } ?? [
-                        name
-                    ]
+                    [name] + (first.request?.isRestorePoint == true ? [] : shared.members(with: name))
                 groups.append(rest.filter { names.contains($0.identity.name) }.map(DueClaim.init))
                 rest.removeAll { names.contains($0.identity.name) }
             }

@@ -233,7 +233,7 @@ struct RestoreJob: Sendable {
             try HostFiles.replaceDurably(journal, with: Bytes(seen.utf8))
             return false
         }
-        _ = try await BackupJob(job: job, isUnreplaced: isUnreplaced).run()
+        try await BackupJob.run(job, isUnreplaced: isUnreplaced)
     }
 
     private func install() throws {

@@ -13,6 +13,7 @@ final class VolumeActivity: Sendable {
         var texts: [String: String] = [:]
         var uses: [String: Int] = [:]
         var held: Set<String> = []
+        var joins: [String: Int] = [:]
         /// By volume, the containers of its last freeze, and the end; nil while it lasts.
         var freezes: [String: (containers: Set<String>, end: ContinuousClock.Instant?)] = [:]
     }
@@ -37,6 +38,26 @@ final class VolumeActivity: Sendable {
             return true
         }
     }
+
+    /// Makes a volume part of another's backup, which has the slot.
+    /// - Returns: false if it has a job of its own.
+    func join(_ volume: String, in namespace: String) -> Bool {
+        state.withLock { state in
+            guard state.jobs[volume] == nil else { return false }
+            state.jobs[volume] = Job(namespace: namespace, isRestore: false, hasSlot: false)
+            return true
+        }
+    }
+
+    func leave(_ volume: String) {
+        state.withLock { state in
+            state.jobs[volume] = nil
+            state.joins[volume, default: 0] += 1
+        }
+    }
+
+    /// Counts the backups of others that a volume has been part of.
+    func joins(of volume: String) -> Int { state.withLock { $0.joins[volume] ?? 0 } }
 
     /// For a job that is about to wait for a pod, whose tenant decides how long that takes.
     func releaseSlot(of volume: String) { state.withLock { $0.jobs[volume]?.hasSlot = false } }
@@ -65,6 +86,7 @@ final class VolumeActivity: Sendable {
 
     func forget(_ volume: String) {
         endHold(of: volume)
+        state.withLock { $0.joins[volume] = nil }
         state.withLock { ($0.texts[volume], $0.uses[volume], $0.freezes[volume]) = (nil, nil, nil) }
     }
 

@@ -191,17 +191,23 @@ package actor VolumeAgent {
         activity.wasFrozen(container, since: start)
     }
 
+    private func makeJob(for volume: PersistentVolume, _ pods: @escaping @Sendable () async -> [JSON])
+        -> VolumeJob
+    {
+        let claim: CoreV1.ObjectReference = volume.spec.claimRef ?? .absent
+        return VolumeJob(
+            client: VolumeClient(transport: transport, volume: volume.name),
+            nodeDirectory: directory,
+            users: VolumeUsers(
+                namespace: claim.namespace, claim: claim.name, runtime: runtime, all: pods),
+            activity: activity)
+    }
+
     private func reconcile(
         _ volume: PersistentVolume, _ pods: @escaping @Sendable () async -> [JSON]
     ) async {
         let claim: CoreV1.ObjectReference = volume.spec.claimRef ?? .absent
-        let job: VolumeJob = VolumeJob(
-            client: VolumeClient(transport: transport, volume: volume.name),
-            nodeDirectory: directory,
-            users: VolumeUsers(
-                namespace: claim.namespace,
-                claim: claim.name, runtime: runtime, all: pods),
-            activity: activity)
+        let job: VolumeJob = makeJob(for: volume, pods)
         var delay: Duration = .seconds(2)
         do {
             try await job.recover()
@@ -235,7 +241,10 @@ package actor VolumeAgent {
         let state = KeelsonV1.VolumeState(
             hasData: await job.hasData(), node: node, isEmpty: await job.isEmpty(),
             keepsDeleted: await kept.has(job.name))
+        let joins: Int = activity.joins(of: job.name)
         let task = try await KeelsonV1.VolumeTask(job.client.post("order", state.json))
+        // Its partner's backup may just have done what the order asks.
+        guard activity.joins(of: job.name) == joins else { return .zero }
         return await perform(VolumeTask(task), job, claim)
     }
 
@@ -300,15 +309,7 @@ package actor VolumeAgent {
             entries[job.name]?.failures += 1
             activity.show(text, for: job.name)
         }
-        // Unless the server hears of it, the work is repeated.
-        for attempt in 0..<30 where (try? await Task.sleep(for: .seconds(min(attempt, 1)))) != nil {
-            do throws(APIFailure) {
-                try await job.client.post("report", report.json)
-                break
-            } catch {
-                if [403, 404].contains(error.code) { break }
-            }
-        }
+        await job.client.send(report)
         // After a hand-over, the hold lasts until the cache shows that the volume has left.
         if order.action != .handOver || report.error != nil { activity.endHold(of: job.name) }
         let failures: Int = entries[job.name]?.failures ?? 0
@@ -323,11 +324,20 @@ package actor VolumeAgent {
         if order.action == .restore {
             return try await RestoreJob(job: job, kept: kept, order: order).run()
         }
-        let message: String = try await BackupJob(job: job).run()
-        guard order.action == .handOver else { return (message, nil) }
+        guard order.action == .handOver else {
+            let group = BackupGroup(job: job, mounts: mounts)
+            return (try await group.run(with: await partners(order.partners, of: job)), nil)
+        }
+        try await BackupJob.run(job)
         // The backup above has shown that one can be made, and leaves little for this one.
         try await job.stopPods()
-        return (try await BackupJob(job: job).run(), nil)
+        return (try await BackupJob.run(job), nil)
+    }
+
+    private func partners(_ names: [String], of job: VolumeJob) -> [BackupGroup.Partner] {
+        names.compactMap { entries[$0]?.volume }.map {
+            (makeJob(for: $0, job.users.all), VolumeKeys.isMounted($0.json))
+        }
     }
 
     private func tell(

@@ -1,4 +1,5 @@
 internal import APIClient
+internal import Messages
 internal import ResourceModel
 internal import VolumeProtocol
 
@@ -15,6 +16,18 @@ struct VolumeClient: Sendable {
         try await objects.call(
             APIRequest(
                 "POST", "\(route)/\(verb)", contentType: "application/json", body: body.encoded))
+    }
+
+    /// Unless the server hears of it, the work is repeated.
+    func send(_ report: KeelsonV1.VolumeReport) async {
+        for attempt in 0..<30 where (try? await Task.sleep(for: .seconds(min(attempt, 1)))) != nil {
+            do throws(APIFailure) {
+                try await post("report", report.json)
+                return
+            } catch {
+                if [403, 404].contains(error.code) { return }
+            }
+        }
     }
 
     /// Shows progress or an error on the PersistentVolume. One that is lost is replaced by the next.

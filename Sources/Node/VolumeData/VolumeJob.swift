@@ -10,7 +10,7 @@ internal import VolumeProtocol
 struct VolumeJob: Sendable {
     let client: VolumeClient
     let nodeDirectory: String
-    let users: VolumeUsers
+    var users: VolumeUsers
     let activity: VolumeActivity
     /// Where a CSI or NFS volume is mounted; nil for a directory of the node.
     var mountPoint: String?

@@ -6,7 +6,7 @@ internal import ResourceModel
 internal import Runtimes
 internal import VolumeProtocol
 
-/// The pods of this node that use one claim.
+/// The pods of this node that use a claim, or one of its partners.
 struct VolumeUsers: Sendable {
 
     let namespace: String
@@ -14,11 +14,13 @@ struct VolumeUsers: Sendable {
     let runtime: any ContainerRuntime
     /// All pods of this node.
     let all: @Sendable () async -> [JSON]
+    /// The claims that are backed up together with it.
+    var partners: [String] = []
 
     func pods() async -> [JSON] {
         await all().filter {
             Pod($0).namespace == namespace
-                && PodReferences.claims(of: $0).contains(claim)
+                && PodReferences.claims(of: $0).contains { $0 == claim || partners.contains($0) }
         }
     }
 

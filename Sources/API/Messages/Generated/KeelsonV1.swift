@@ -628,7 +628,7 @@ package enum KeelsonV1 {
     package struct SnapshotList: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil, now: Int64? = nil, recoveryFile: RecoveryFile? = nil, recoveryNote: String? = nil, savesVolumes: Bool? = nil, pending: [String]? = nil) {
+        package init(location: String? = nil, retention: String? = nil, items: [Snapshot]? = nil, ranges: [TimeRange]? = nil, now: Int64? = nil, recoveryFile: RecoveryFile? = nil, recoveryNote: String? = nil, savesVolumes: Bool? = nil, pending: [String]? = nil, server: String? = nil) {
             json = .emptyObject
             if let location { self.location = location }
             if let retention { self.retention = retention }
@@ -639,6 +639,7 @@ package enum KeelsonV1 {
             if let recoveryNote { self.recoveryNote = recoveryNote }
             if let savesVolumes { self.savesVolumes = savesVolumes }
             if let pending { self.pending = pending }
+            if let server { self.server = server }
         }
         package var location: String? { get { json[stringOrNil: "location"] } set { json[stringOrNil: "location"] = newValue } }
         package var retention: String? { get { json[stringOrNil: "retention"] } set { json[stringOrNil: "retention"] = newValue } }
@@ -649,13 +650,14 @@ package enum KeelsonV1 {
         package var recoveryNote: String? { get { json[stringOrNil: "recoveryNote"] } set { json[stringOrNil: "recoveryNote"] = newValue } }
         package var savesVolumes: Bool { get { json[bool: "savesVolumes"] } set { json[bool: "savesVolumes"] = newValue } }
         package var pending: [String] { get { json[strings: "pending"] } set { json[strings: "pending"] = newValue } }
+        package var server: String? { get { json[stringOrNil: "server"] } set { json[stringOrNil: "server"] = newValue } }
     }
 
     /// One backup. A name keeps it until it expires.
     package struct Snapshot: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(time: String? = nil, revision: Int64? = nil, cluster: String? = nil, file: String? = nil, name: String? = nil, expires: String? = nil, purpose: String? = nil, state: String? = nil, gaps: [String]? = nil, record: BackupRecord? = nil) {
+        package init(time: String? = nil, revision: Int64? = nil, cluster: String? = nil, file: String? = nil, name: String? = nil, expires: String? = nil, purpose: String? = nil, state: String? = nil, gaps: [String]? = nil, record: BackupRecord? = nil, warnings: [String]? = nil) {
             json = .emptyObject
             if let time { self.time = time }
             if let revision { self.revision = revision }
@@ -667,6 +669,7 @@ package enum KeelsonV1 {
             if let state { self.state = state }
             if let gaps { self.gaps = gaps }
             if let record { self.record = record }
+            if let warnings { self.warnings = warnings }
         }
         package var time: String { get { json[string: "time"] } set { json[string: "time"] = newValue } }
         package var revision: Int64 { get { json[int64: "revision"] } set { json[int64: "revision"] = newValue } }
@@ -678,6 +681,7 @@ package enum KeelsonV1 {
         package var state: String? { get { json[stringOrNil: "state"] } set { json[stringOrNil: "state"] = newValue } }
         package var gaps: [String] { get { json[strings: "gaps"] } set { json[strings: "gaps"] = newValue } }
         package var record: BackupRecord? { get { json[viewOrNil: "record"] } set { json[viewOrNil: "record"] = newValue } }
+        package var warnings: [String] { get { json[strings: "warnings"] } set { json[strings: "warnings"] = newValue } }
     }
 
     /// Exactly what a backup holds. A location has one beside each snapshot.
@@ -725,7 +729,7 @@ package enum KeelsonV1 {
     package struct RecordedClaim: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil, hasFailed: Bool? = nil) {
+        package init(namespace: String? = nil, name: String? = nil, uid: String? = nil, backup: String? = nil, place: String? = nil, missing: String? = nil, isExempt: Bool? = nil, isPending: Bool? = nil, hasFailed: Bool? = nil, group: String? = nil) {
             json = .emptyObject
             if let namespace { self.namespace = namespace }
             if let name { self.name = name }
@@ -736,6 +740,7 @@ package enum KeelsonV1 {
             if let isExempt { self.isExempt = isExempt }
             if let isPending { self.isPending = isPending }
             if let hasFailed { self.hasFailed = hasFailed }
+            if let group { self.group = group }
         }
         package var namespace: String { get { json[string: "namespace"] } set { json[string: "namespace"] = newValue } }
         package var name: String { get { json[string: "name"] } set { json[string: "name"] = newValue } }
@@ -746,6 +751,7 @@ package enum KeelsonV1 {
         package var isExempt: Bool { get { json[bool: "isExempt"] } set { json[bool: "isExempt"] = newValue } }
         package var isPending: Bool { get { json[bool: "isPending"] } set { json[bool: "isPending"] = newValue } }
         package var hasFailed: Bool { get { json[bool: "hasFailed"] } set { json[bool: "hasFailed"] = newValue } }
+        package var group: String? { get { json[stringOrNil: "group"] } set { json[stringOrNil: "group"] = newValue } }
     }
 
     /// An uploaded model or an imported image, as the digests of its pieces.
@@ -1196,15 +1202,19 @@ package enum KeelsonV1 {
     package struct BackupList: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(items: [String]? = nil, claimUIDs: [String]? = nil, safetyMarks: [String]? = nil) {
+        package init(items: [String]? = nil, claimUIDs: [String]? = nil, safetyMarks: [String]? = nil, branches: [String]? = nil, branchUIDs: [String]? = nil) {
             json = .emptyObject
             if let items { self.items = items }
             if let claimUIDs { self.claimUIDs = claimUIDs }
             if let safetyMarks { self.safetyMarks = safetyMarks }
+            if let branches { self.branches = branches }
+            if let branchUIDs { self.branchUIDs = branchUIDs }
         }
         package var items: [String] { get { json[strings: "items"] } set { json[strings: "items"] = newValue } }
         package var claimUIDs: [String] { get { json[strings: "claimUIDs"] } set { json[strings: "claimUIDs"] = newValue } }
         package var safetyMarks: [String] { get { json[strings: "safetyMarks"] } set { json[strings: "safetyMarks"] = newValue } }
+        package var branches: [String] { get { json[strings: "branches"] } set { json[strings: "branches"] = newValue } }
+        package var branchUIDs: [String] { get { json[strings: "branchUIDs"] } set { json[strings: "branchUIDs"] = newValue } }
     }
 
     /// The body of each `POST` for a claim.
@@ -1318,7 +1328,7 @@ package enum KeelsonV1 {
     package struct VolumeTask: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil, kept: String? = nil, takesKept: Bool? = nil, path: String? = nil) {
+        package init(action: String? = nil, request: String? = nil, checkSeconds: Int64? = nil, prefersKept: Bool? = nil, mayStartEmpty: Bool? = nil, savesFirst: Bool? = nil, kept: String? = nil, takesKept: Bool? = nil, path: String? = nil, partners: [String]? = nil) {
             json = .emptyObject
             if let action { self.action = action }
             if let request { self.request = request }
@@ -1329,6 +1339,7 @@ package enum KeelsonV1 {
             if let kept { self.kept = kept }
             if let takesKept { self.takesKept = takesKept }
             if let path { self.path = path }
+            if let partners { self.partners = partners }
         }
         package var action: String { get { json[string: "action"] } set { json[string: "action"] = newValue } }
         package var request: String { get { json[string: "request"] } set { json[string: "request"] = newValue } }
@@ -1339,6 +1350,7 @@ package enum KeelsonV1 {
         package var kept: String? { get { json[stringOrNil: "kept"] } set { json[stringOrNil: "kept"] = newValue } }
         package var takesKept: Bool? { get { json[boolOrNil: "takesKept"] } set { json[boolOrNil: "takesKept"] = newValue } }
         package var path: String? { get { json[stringOrNil: "path"] } set { json[stringOrNil: "path"] = newValue } }
+        package var partners: [String] { get { json[strings: "partners"] } set { json[strings: "partners"] = newValue } }
     }
 
     /// The response to `open` and `open-source`.
@@ -1381,11 +1393,13 @@ package enum KeelsonV1 {
     package struct CommitResponse: JSONView, Equatable {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        package init(prunes: Bool? = nil) {
+        package init(prunes: Bool? = nil, milliseconds: Int64? = nil) {
             json = .emptyObject
             if let prunes { self.prunes = prunes }
+            if let milliseconds { self.milliseconds = milliseconds }
         }
         package var prunes: Bool { get { json[bool: "prunes"] } set { json[bool: "prunes"] = newValue } }
+        package var milliseconds: Int64? { get { json[int64OrNil: "milliseconds"] } set { json[int64OrNil: "milliseconds"] = newValue } }
     }
 
     /// The body of `activity`.

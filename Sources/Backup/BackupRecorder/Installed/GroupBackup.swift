@@ -134,6 +134,11 @@ final class GroupBackup {
             forEach {
                 if $0.snapshotClass == nil { try readInPlace($0, mayRepeat: hookResults.isEmpty) }
             }
+            // Only hooks, or the absence of pods, make one instant of several readings. One time says so.
+            if hookResults == [true] || pods.isEmpty {
+                let time: Int64 = items.map(\.milliseconds).max() ?? 0
+                for item in items where item.isPending { item.milliseconds = time }
+            }
         case .unlock(let uids):
             postFailure = try hooks.unlock(
                 uids.filter { !skipped.contains($0) }, in: items[0].name.namespace)

@@ -79,6 +79,9 @@ struct RestoreParts {
         }
         pruner?.allowsDataLoss = spec.options.allowsDataLoss
         history?.allowsDataLoss = spec.options.allowsDataLoss
+        for warning in spec.named?.record?.warnings(in: spec.selection.namespace) ?? [] {
+            console.show(.warning("the backup \(spec.named?.name ?? "") \(warning)"))
+        }
         if let named = spec.named, named.record == nil {
             remarks.append(
                 "The backup \(named.name ?? "") has no record, so whether it is complete is unknown. Volumes get their last backup before it."

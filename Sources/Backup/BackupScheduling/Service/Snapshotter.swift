@@ -163,9 +163,14 @@ final class Snapshotter {
         let store: any BackupStore = try service.openStore { [service] in service.isStopping }
         let cluster: String = try service.identity(source)
         func open() throws -> Catalog {
-            try Catalog(
+            var catalog = try Catalog(
                 store, cluster: cluster, ancestors: service.cluster.withLock { $0.ancestors },
                 keys: service.keys)
+            // Without it, the catalog warns of all claims of a namespace.
+            catalog.present = { [service] in
+                try? service.describe(at: BackupService.now / 1_000, since: nil, of: nil)
+            }
+            return catalog
         }
         guard let request else { return try open().list() }
         if let name = request.show { return try open().named(name) }

@@ -77,7 +77,14 @@ struct BackupListCommand: LocationCommand {
         let gaps: [String] = list.items.prefix(1).flatMap { item in
             item.gaps.map { "The newest backup lacks the \($0)." }
         }
-        if !gaps.isEmpty { Standard.say([""] + gaps.map { PlainText.line($0) }) }
+        let doubtful: [KeelsonV1.Snapshot] = list.items.filter { !$0.warnings.isEmpty }
+        let warnings: [String] = doubtful.prefix(1).flatMap { item in
+            item.warnings.map { "The backup \(item.name ?? "of " + item.time) \($0)." }
+                + (doubtful.count > 1 ? ["So may \(doubtful.count - 1) of the earlier ones."] : [])
+        }
+        if !(gaps + warnings).isEmpty {
+            Standard.say([""] + (gaps + warnings).map { PlainText.line($0) })
+        }
         if !points.isEmpty {
             Standard.say(
                 [""]
@@ -187,6 +194,7 @@ extension KeelsonV1.Snapshot {
         return [head]
             + (rows.isEmpty
                 ? [] : PrintedTable(names: ["WHAT", "THE BACKUP HOLDS"], rows: rows).lines)
+            + record.warnings().map { "The backup \($0)." }
     }
 }
 

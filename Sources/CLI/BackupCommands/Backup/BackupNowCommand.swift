@@ -90,6 +90,9 @@ struct BackupNowCommand: ClusterCommand {
             ),
             "To restore it, run: keelson restore --all --to \(name)",
         ])
+        for warning in taken.warnings {
+            Standard.complain(PlainText.line("Warning: the backup \(name) \(warning)"))
+        }
         for file in taken.record?.files ?? [] where !file.isExempt {
             if let reason = file.missing, file.hasFailed {
                 session.tell(PlainText.line("error: cannot back up the \(file.name): \(reason)"))

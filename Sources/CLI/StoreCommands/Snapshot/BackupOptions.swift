@@ -214,6 +214,7 @@ struct BackupOpener {
             let named: KeelsonV1.Snapshot = try Catalog(store, cluster: cluster, keys: keys)
                 .named(name).only(name)
             for gap in named.gaps { complain("Warning: the backup \(name) lacks the \(gap)") }
+            for warning in named.warnings { complain("Warning: the backup \(name) \(warning)") }
             if isOnePass, let record = named.record {
                 // A volume without its directory would get an older backup.
                 let isPartial: Bool = record.claims.contains { !$0.isExempt && $0.missing != nil }

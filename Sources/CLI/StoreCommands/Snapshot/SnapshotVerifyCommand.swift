@@ -120,6 +120,11 @@ private struct Check {
                 if record.hasCopy {
                     notedAfter.merge([snapshot.cluster: snapshot.revision], uniquingKeysWith: min)
                 }
+                for warning in record.assumingGroups(of: image).warnings() {
+                    complain(
+                        "Warning: the backup \(title ?? "of " + record.time) "
+                            + PlainText.line(warning))
+                }
                 for gap in record.gaps {
                     complain(
                         "Warning: the backup \(title ?? "of " + record.time) is partial: "

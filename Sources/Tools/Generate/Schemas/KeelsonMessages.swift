@@ -93,16 +93,17 @@ extension MessageSchema {
               names:[String] dryRun:Bool retention:JSON?
             SnapshotList: The response of `history/backups`, newest first. A POST lists what it took or removed.
               location? retention? items:[Snapshot] ranges:[TimeRange] now:Int64?
-              recoveryFile:RecoveryFile? recoveryNote? savesVolumes:Bool pending:[String]
+              recoveryFile:RecoveryFile? recoveryNote? savesVolumes:Bool pending:[String] server?
             Snapshot: One backup. A name keeps it until it expires.
               time revision:Int64 cluster file name? expires? purpose? state? gaps:[String]
-              record:BackupRecord?
+              record:BackupRecord? warnings:[String]
             BackupRecord: Exactly what a backup holds. A location has one beside each snapshot.
               version:Int purpose time revision:Int64 cluster clusterUID? parent? locationMark?
               claims:[RecordedClaim] files:[RecordedFile] sets:[RecordedSet]
               name? expirySeconds:Int64? hasCopy:Bool since:Int64? drillTime?
             RecordedClaim: The volume backup of a claim, or why there is none.
               namespace name uid backup? place? missing? isExempt:Bool isPending:Bool hasFailed:Bool
+              group?
             RecordedFile: An uploaded model or an imported image, as the digests of its pieces.
               name digests:[String] missing? isExempt:Bool isPending:Bool hasFailed:Bool
             RecordedSet: The commit of a ManifestSet.
@@ -158,7 +159,7 @@ extension MessageSchema {
             UnclaimedVolume: A directory on a node that no claim uses.
               node volume state
             BackupList: The response to `GET volumes/claims/NAMESPACE/NAME/backups`.
-              items:[String] claimUIDs:[String] safetyMarks:[String]
+              items:[String] claimUIDs:[String] safetyMarks:[String] branches:[String] branchUIDs:[String]
             ClaimRequest: The body of each `POST` for a claim.
               isRestorePoint:Bool overwrite:Bool dryRun:Bool seconds:Int64? node? kept?
               request? source? backup? path?
@@ -174,13 +175,13 @@ extension MessageSchema {
               hasData:Bool node? isEmpty:Bool dataBytes:Int64 asksAgain:Bool keepsDeleted:Bool?
             VolumeTask: The response to `order`.
               action request checkSeconds:Int64? prefersKept:Bool mayStartEmpty:Bool savesFirst:Bool kept?
-              takesKept:Bool? path?
+              takesKept:Bool? path? partners:[String]
             Repository: The response to `open` and `open-source`.
               password isInitialized:Bool backup needsIndex:Bool advice?
             CommitRequest: The body of `commit`.
               backup isRepaired:Bool method isUnreplaced:Bool
             CommitResponse: The response to `commit`.
-              prunes:Bool
+              prunes:Bool milliseconds:Int64?
             VolumeActivity: The body of `activity`.
               text?
             VolumeRelease: The response to `release`: the UIDs of the pods that must end first.
