@@ -89,6 +89,7 @@ package struct UploadBackups: Sendable {
         {
             return
         }
+        try locations.own.settings.checkPlainFiles(in: store)
         let sink: any BackupSink = try store.create(name, replaces: true)
         defer { sink.abort() }
         var writer: PackWriter = PackWriter(keys: keys, compresses: compresses, output: sink.write)

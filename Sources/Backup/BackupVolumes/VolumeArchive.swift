@@ -99,6 +99,7 @@ struct VolumeArchive {
     func preparedPassword(of claim: ClaimIdentity, cluster: String, namespaceUID: String) throws
         -> String
     {
+        if settings.needsKey { try settings.checkPlainFiles(in: openCatalog()) }
         let found: (json: JSON, isCurrent: Bool)? = try document("claims/" + claim.repository)
         if found == nil, try storage.size(of: claim.repository + "/config") != nil {
             return try access(to: claim).password

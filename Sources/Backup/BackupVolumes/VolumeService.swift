@@ -130,7 +130,7 @@ package struct VolumeService: Sendable {
                 period = .nanoseconds(
                     min(3_600_000_000_000, settings.policy.settings.intervalNanoseconds ?? .max))
                 period = max(period, .seconds(10))
-                if settings.keys.text != keys, settings.keys.text.split(separator: "\n").count > 1 {
+                if settings.keys.text != keys, !settings.keys.isEmpty {
                     let cluster: String = try await clusterID()
                     try await VolumeArchive.with(try await locations().own) {
                         try $0.reencrypt(cluster: cluster)

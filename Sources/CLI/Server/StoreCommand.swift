@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BackupArchive
 internal import BackupScheduling
 internal import ClusterHost
 internal import EtcdServer
@@ -59,6 +60,9 @@ struct StoreCommand: ParsableCommand {
         let backups: BackupService?
         do {
             backups = try BackupService(settings, log: log)
+            if backups?.needsKey == true, try !settings.checkData() {
+                throw PlainFiles.refusal(of: settings.backups.location)
+            }
             try node.start()
             try backups?.start(node, publishes: false)
         } catch {

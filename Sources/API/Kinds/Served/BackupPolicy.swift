@@ -19,7 +19,27 @@ extension KindDefinition {
         ],
         strategy: Strategy(
             prepareForCreate: { $0[as: BackupV1alpha1.BackupPolicy.self].status = .absent },
-            validate: { object, _ in Findings.collect { $0.backupPolicy(object) } }))
+            validate: { object, old in
+                Findings.collect {
+                    $0.backupPolicy(object)
+                    // A policy that is stored without a key can still be edited.
+                    let location: String? = unkeyedBucket(of: object)
+                    guard location != nil, location != old.flatMap(unkeyedBucket) else { return }
+                    $0.required(
+                        "spec.secretName",
+                        "backups in a bucket need a Secret with an encryptionKey, or the annotation backup.keelson.dev/encryption=none"
+                    )
+                }
+            }))
+}
+
+/// The bucket of a policy that neither names a Secret nor allows plain files.
+private func unkeyedBucket(of object: JSON) -> String? {
+    let policy = BackupV1alpha1.BackupPolicy(object)
+    let isPlain: Bool =
+        policy.spec.secretName.isEmpty
+        && policy.annotation("backup.keelson.dev/encryption") != "none"
+    return isPlain && policy.spec.location.utf8.first ?? 0x2F != 0x2F ? policy.spec.location : nil
 }
 
 /// The durations of a BackupPolicy: whole numbers with units, as in `1h30m` or `30d`.
@@ -173,7 +193,7 @@ extension ObjectSchema {
         [
             Field(
                 1, "enabled", .boolean,
-                "If unset, true for a bucket, and for the directory of a single server if maxLocalSize is set."
+                "If unset, true for a bucket, and for a directory if maxLocalSize is set."
             ),
             Field(
                 2, "keepDeleted", .text,

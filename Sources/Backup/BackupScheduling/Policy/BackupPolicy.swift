@@ -21,6 +21,8 @@ package struct BackupPolicy: Sendable, Equatable {
     /// Only for what is shown and scheduled: `ClusterLineage` keeps a rehearsal from writing.
     package static let rehearsalAnnotation: String = "backup.keelson.dev/rehearsal"
     package static let savedKeyAnnotation: String = "backup.keelson.dev/encryption-config-saved"
+    /// `none` allows a bucket without a key. It is no field, so that it can be set before an upgrade from 0.6.0.
+    package static let encryptionAnnotation: String = "backup.keelson.dev/encryption"
     /// The Secret that flags seed.
     package static let seededSecretName: String = "keelson-backup"
 
@@ -45,6 +47,9 @@ package struct BackupPolicy: Sendable, Equatable {
             nanoseconds.map { PolicyDuration.text(milliseconds: $0 / 1_000_000) }
         }
         object = .with {
+            if settings.allowsPlainFiles {
+                $0.metadata.annotations[Self.encryptionAnnotation] = "none"
+            }
             $0.spec.location = settings.location
             $0.spec.schedule = settings.schedule
             $0.spec.volumes.enabled = backsUpVolumes
@@ -113,6 +118,7 @@ package struct BackupPolicy: Sendable, Equatable {
         settings.segmentNanoseconds =
             nanoseconds(spec.segmentInterval) ?? settings.segmentNanoseconds
         settings.compresses = spec.compression != "none"
+        settings.allowsPlainFiles = object.annotation(Self.encryptionAnnotation) == "none"
         settings.count = spec.retention[optional: \.count] ?? settings.count
         settings.ageNanosecondsMax = nanoseconds(spec.retention.maxAge)
         // The API has validated it.

@@ -19,6 +19,8 @@ package struct PolicySeed: Sendable {
     package static let defaultVolumeSize: String = "10Gi"
     /// Among the remembered flags, the digests of what goes into the Secret.
     private static let secretFields: [String] = ["key", "s3"]
+    /// The one flag that sets an annotation.
+    private static let encryptionField: String = "encryption"
 
     private let member: String
     /// By path in the policy's spec.
@@ -51,6 +53,7 @@ package struct PolicySeed: Sendable {
             ("continuous", "continuous", .bool(settings.isContinuous)),
             ("segment-interval", "segmentInterval", duration(settings.segmentNanoseconds)),
             ("compression", "compression", settings.compresses ? "zstd" : "none"),
+            ("encryption", Self.encryptionField, settings.allowsPlainFiles ? "none" : "required"),
             ("keep", "retention.count", .integer(Int64(settings.count))),
             ("max-age", "retention.maxAge", duration(settings.ageNanosecondsMax)),
             ("keep-daily", "retention.daily", .integer(Int64(settings.daily))),
@@ -174,7 +177,11 @@ package struct PolicySeed: Sendable {
         if stored == nil, isNewCluster {
             policy.spec.volumes.maxLocalSize = Self.defaultVolumeSize
         }
-        for path in news where !Self.secretFields.contains(path) {
+        if news.contains(Self.encryptionField) {
+            policy.metadata.annotations[BackupPolicy.encryptionAnnotation] =
+                own[Self.encryptionField].stringValue
+        }
+        for path in news where !Self.secretFields.contains(path) && path != Self.encryptionField {
             policy.json.setValue(own[path], at: "spec." + path)
             if path == "interval" { policy.spec[optional: \.schedule] = nil }
             if path == "schedule" { policy.spec[optional: \.interval] = nil }
@@ -201,6 +208,10 @@ package struct PolicySeed: Sendable {
         return own.keys.sorted().compactMap { path in
             guard !Self.secretFields.contains(path) else {
                 return mayFill || path == "s3" ? nil : "secretName"
+            }
+            guard path != Self.encryptionField else {
+                let value: String? = policy.annotation(BackupPolicy.encryptionAnnotation)
+                return value == own[path].stringValue ? nil : path
             }
             return effective.json.value(at: path) == own[path] ? nil : path
         }

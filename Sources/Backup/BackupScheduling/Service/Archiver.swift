@@ -117,6 +117,7 @@ final class Archiver {
             }
         }
         if let segment = position.pending {
+            try service.checkEncryption(for: store, cluster: position.cluster)
             try makeRoom(for: segment, in: store, &position)
             try store.put(segment)
             position.unnotedEnd = segment.name.last

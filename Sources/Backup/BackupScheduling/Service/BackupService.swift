@@ -42,11 +42,15 @@ package final class BackupService: Sendable {
         package var contents: Contents?
         /// The IDs of the clusters that it was restored from, the parent first.
         var ancestors: [String] = []
+        /// The name of a Secret that holds a key for backups; nil if there is none.
+        var findKey: (@Sendable () async throws -> String?)?
     }
 
     package let cluster = Mutex(Cluster())
     /// Whether the archiver has to write the heartbeats that it holds back.
     let needsFlush = Atomic(false)
+    /// Whether a bucket gets plain files only because it has some already.
+    let continuesPlain = Atomic(false)
     let settings: BackupSettings
     let member: String
     /// A name under which this member's older snapshots may be.

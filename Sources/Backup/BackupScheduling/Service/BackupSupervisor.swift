@@ -203,8 +203,9 @@ package actor BackupSupervisor {
         }
         let lineage = ClusterLineage(
             try await store.document(ClusterLineage.key, isLocal: true).value)
-        service.cluster.withLock { [contents] in
+        service.cluster.withLock { [contents, store] in
             $0.contents = contents
+            $0.findKey = { try await BackupSecret.nameOfAnyKey(in: store) }
             $0.ancestors = lineage.ancestors.compactMap(\.cluster)
         }
         await stopService()
@@ -238,6 +239,9 @@ package actor BackupSupervisor {
             report?.problems[job].map { "backup of member \(member): \(job) failed: \($0)" }
         }
         errors += report?.findings ?? []
+        if let running, running.service.continuesPlain.load(ordering: .relaxed) {
+            errors.append(running.resolved.exposure)
+        }
         errors +=
             policy.value.flatMap { BackupPolicy($0).unsavedKeyProblem(atRestKey) }.map { [$0] }
             ?? []

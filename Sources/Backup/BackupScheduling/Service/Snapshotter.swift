@@ -301,6 +301,7 @@ final class Snapshotter {
             member: member, milliseconds: 0, cluster: cluster, revision: .zero)
         var upload: SnapshotUpload?
         defer { upload?.abort() }
+        try service.checkEncryption(for: store, cluster: cluster)
         try source.snapshot { [service] revision in
             (name.revision, name.milliseconds) = (revision, BackupService.now)
             upload = SnapshotUpload(
@@ -311,6 +312,7 @@ final class Snapshotter {
             try upload?.write(bytes)
         }
         if !source.keepsChanges { awaitArchive(through: name.revision) }
+        try service.checkEncryption(for: store, cluster: cluster)
         try upload?.finish()
         // Only a snapshot that reads back may displace older ones.
         let bytes: Int

@@ -39,6 +39,10 @@ struct BackupRunCommand: ClusterCommand {
     @Flag(help: "Take one backup and exit.") var once: Bool = false
     @Option(help: ArgumentHelp("File with the key that encrypts the recording.", valueName: "file"))
     var encryptionKeyFile: String?
+    @Option(
+        help: ArgumentHelp(
+            "required (default), or none to record to a bucket without a key.", valueName: "mode"))
+    var backupEncryption: String?
     @OptionGroup var options: RecordingOptions
     @Option(
         help: ArgumentHelp(
@@ -99,6 +103,11 @@ struct BackupRunCommand: ClusterCommand {
         let recorder: Recorder = try Recorder(
             try source(session, transport), called: endpoints ?? session.client.endpoint.place,
             settings: try settings(), backsUpVolumes: volumeImage != nil, log: log)
+        if PlainFiles.needKey(in: to, keys: recorder.keys, areAllowed: backupEncryption == "none"),
+            try !openBackupStore(to).hasPlainBackups()
+        {
+            throw PlainFiles.refusal(of: to)
+        }
         let server: RecorderServer? = try server(of: recorder, session, log)
         if !recorder.isEncrypted, recorder.scope?.includes(resource: "secrets") != false {
             Standard.complain(
@@ -249,7 +258,7 @@ struct BackupRunCommand: ClusterCommand {
         return try options.settings(
             adding: Self.flags([
                 "backup-dir": to, "backup-continuous": "\(!once)",
-                "encryption-key-file": encryptionKeyFile,
+                "encryption-key-file": encryptionKeyFile, "backup-encryption": backupEncryption,
                 // `backup install` has chosen the retention of a recorder that serves.
                 "backup-keep-daily": serve == nil && options.retention.given.isEmpty
                     ? "\(BackupSettings.defaultDays)" : nil,

@@ -208,6 +208,8 @@ struct ServerFlag: Sendable {
             "--backup-dir LOCATION", "A directory or s3://BUCKET/PREFIX (default: no backups)"),
         ServerFlag(
             "--default-backup-dir DIR", "Default for --backup-dir; ignored with --store-endpoints"),
+        ServerFlag(
+            "--backup-encryption MODE", "none allows a bucket without --encryption-key-file"),
         ServerFlag("--backup-interval DURATION", "Time between snapshots (default 1h)"),
         ServerFlag(
             "--backup-continuous", "Also archive every change, for point-in-time restore",

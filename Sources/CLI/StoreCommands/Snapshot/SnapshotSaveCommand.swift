@@ -21,6 +21,8 @@ struct SnapshotSaveCommand: ParsableCommand {
     @Flag(help: "Replace an existing file.") var force = false
     @Option(help: "zstd or none (default: zstd with a key or a bucket, else none).")
     var compression: String?
+    @Option(help: "required, or none to save to a bucket without a key.")
+    var encryption: String = "required"
     @OptionGroup var key: KeyOptions
     @OptionGroup var connection: ConnectionOptions
 
@@ -39,6 +41,13 @@ struct SnapshotSaveCommand: ParsableCommand {
                 "invalid --compression \"\(compression)\": expected zstd or none")
         }
         let (path, keys) = (path, try key.keys())
+        guard ["required", "none"].contains(encryption) else {
+            throw CommandFailure.badArguments(
+                "invalid --encryption \"\(encryption)\": expected required or none")
+        }
+        if PlainFiles.needKey(in: file, keys: keys, areAllowed: encryption == "none") {
+            throw PlainFiles.refusal(of: file, flag: "--encryption")
+        }
         let transfer: Transfer = Transfer(isPacked: compression == "zstd" || !keys.isEmpty)
         try transfer.state.withLock { state in
             let (store, name) = try openBackupFile(path)

@@ -37,6 +37,9 @@ struct APIHost: Sendable {
     var isAlone: @Sendable () -> Bool = { false }
     var goneMembers: @Sendable () -> [String] = { [] }
 
+    /// Throws if the server's backup flags do not suit what the store has.
+    var checkBackupFlags: @Sendable (any KeyValueClient) async throws -> Void = { _ in }
+
     /// Returns after a signal.
     func run(on raw: any KeyValueClient) async throws {
         let lock: ServerLock = try ServerLock(taking: settings.api.dataDirectory)
@@ -59,6 +62,7 @@ struct APIHost: Sendable {
             try await settings.security.agreeOnKeys(store, member: member)
             return settled
         }
+        if !options.machine.isRehearsal { try await checkBackupFlags(store) }
         let machine: MachineSettings = options.machine
         var own: APIServerSettings = options.api
         own.createsKubernetesService = !machine.roles.contains(.controllers)

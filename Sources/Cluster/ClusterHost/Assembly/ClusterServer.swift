@@ -48,12 +48,13 @@ package enum ClusterServer {
                 enrollment.settings.store.quietCommitMilliseconds = 120_000
                 return (enrollment.settings, startup)
             }
+        let seed: PolicySeed = try settings.policySeed(keys: keys, isNewCluster: startup == .found)
+        if seed.isNewCluster { try await seed.checkKey(in: nil) }
         let node: StoreNode = StoreNode.ofProcess(settings.store, log) {
             given.environment.exit($0)
         }
-        let backups: BackupSupervisor = try backups(
-            of: node, settings, keys: keys, isNewCluster: startup == .found, in: given.environment,
-            log)
+        let backups: BackupSupervisor = backups(
+            of: node, settings, seed: seed, in: given.environment, log)
         try await node.start()
         try await given.environment.interruptible {
             try await ServerJoin(settings: settings, log: log).awaitPromotion()
@@ -63,6 +64,7 @@ package enum ClusterServer {
         var host: APIHost = given
         host.settings = settings
         host.settings.isNewCluster = startup == .found
+        host.checkBackupFlags = { try await seed.checkKey(in: $0) }
         host.hooks.administration = administration
         host.hooks.storeMetrics = { await node.metricsPage() }
         host.hooks.memberName = settings.store.name
@@ -92,20 +94,10 @@ package enum ClusterServer {
     }
 
     private static func backups(
-        of node: StoreNode, _ settings: ServerSettings, keys: BackupKeys, isNewCluster: Bool,
-        in environment: any HostEnvironment,
-        _ log: Logger
-    ) throws -> BackupSupervisor {
+        of node: StoreNode, _ settings: ServerSettings, seed: PolicySeed,
+        in environment: any HostEnvironment, _ log: Logger
+    ) -> BackupSupervisor {
         let store: StoreSettings = settings.store
-        let isRecovering: Bool =
-            settings.restoreKeyFile ?? store.backups.keyFile
-            == StoredV1.RecoveredFlags.keyFile(in: settings.api.dataDirectory)
-        var seed: PolicySeed = try PolicySeed(
-            store.backups, given: store.givenFlags,
-            keys: store.backups.keyFile.isEmpty || isRecovering ? BackupKeys() : keys,
-            member: store.name)
-        if isRecovering { seed.recoveredKeys = keys }
-        seed.isNewCluster = isNewCluster
         var flags: RecoveryFile = settings.recoveryFlags
         flags.flags += [
             "--node-name=" + settings.machine.nodeName,
@@ -120,5 +112,21 @@ package enum ClusterServer {
             try await environment.drill(
                 $0, location: $1, cluster: $2, in: settings.api.dataDirectory + "/drill")
         }
+    }
+}
+
+extension ServerSettings {
+    /// - Parameter keys: those of `--encryption-key-file`.
+    func policySeed(keys: BackupKeys, isNewCluster: Bool) throws -> PolicySeed {
+        let isRecovering: Bool =
+            restoreKeyFile ?? store.backups.keyFile
+            == StoredV1.RecoveredFlags.keyFile(in: api.dataDirectory)
+        var seed: PolicySeed = try PolicySeed(
+            store.backups, given: store.givenFlags,
+            keys: store.backups.keyFile.isEmpty || isRecovering ? BackupKeys() : keys,
+            member: store.name)
+        if isRecovering { seed.recoveredKeys = keys }
+        seed.isNewCluster = isNewCluster
+        return seed
     }
 }

@@ -1,4 +1,5 @@
 internal import APIServer
+internal import BackupArchive
 internal import BackupScheduling
 internal import Certificates
 internal import ClusterRecords
@@ -18,12 +19,14 @@ internal import StoreModel
 package enum StartCheck {
     /// - Returns: false if the store does not run, so that its contents were not checked.
     package static func run(_ settings: ServerSettings, _ log: Logger) async throws -> Bool {
-        _ = try BackupService(settings.store, log: log)
+        let keys: BackupKeys = try BackupService(settings.store, log: log)?.keys ?? BackupKeys()
+        let seed: PolicySeed = try settings.policySeed(keys: keys, isNewCluster: false)
         try settings.checkTokenFile()
         try checkRecords(in: settings.api.dataDirectory)
         guard settings.restore == nil else { return true }
         if settings.external == nil, try !settings.store.checkData() {
             try refuseOtherDirectory(settings.api.dataDirectory)
+            if settings.join == nil { try await seed.checkKey(in: nil) }
             return true
         }
         var remote =
@@ -33,6 +36,10 @@ package enum StartCheck {
         let client = RemoteClient(remote)
         do {
             let isChecked: Bool = try await checkContents(of: client, settings)
+            if isChecked, settings.external == nil, settings.machine.roles.contains(.api) {
+                let store = EncryptingClient(client, settings.security.encryption)
+                try await seed.checkKey(in: store, includesPresent: true)
+            }
             await client.close()
             return isChecked
         } catch {

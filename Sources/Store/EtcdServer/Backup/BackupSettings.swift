@@ -17,6 +17,8 @@ package struct BackupSettings: Sendable, Equatable {
     package var archiveBytesMax: Int?
     package var compresses: Bool = true
     package var keyFile: String = ""
+    /// Whether a bucket may get files without a key.
+    package var allowsPlainFiles: Bool = false
 
     package init() {}
 }

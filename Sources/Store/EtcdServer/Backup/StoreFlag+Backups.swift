@@ -45,6 +45,16 @@ extension StoreFlag {
             }
             settings.backups.compresses = value == "zstd"
         },
+        StoreFlag(
+            name: "backup-encryption", isBoolean: false,
+            help: "required, or none to back up to a bucket without a key (required)"
+        ) { (value, settings) throws(SettingsError) in
+            guard ["required", "none"].contains(value) else {
+                throw .badValue(
+                    flag: "backup-encryption", value: value, expected: "required or none")
+            }
+            settings.backups.allowsPlainFiles = value == "none"
+        },
         text("encryption-key-file", "file with the key that encrypts backups") {
             $0.backups.keyFile = $1
         },
