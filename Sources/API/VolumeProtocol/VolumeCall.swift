@@ -16,6 +16,8 @@ package struct VolumeCall: Sendable {
     /// The node that the user is.
     package var node: String?
     package var isAdministrator: Bool
+    /// For another server: the path and query as they were sent, and the headers that impersonate the user.
+    package var relay: (target: String, headers: [(name: String, value: String)])?
 
     package init(
         method: String, path: [String], query: @escaping @Sendable (String) -> String?,

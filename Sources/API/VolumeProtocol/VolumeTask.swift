@@ -52,6 +52,7 @@ package struct VolumeTask: Sendable, Equatable {
         KeelsonV1.VolumeTask(
             action: action.rawValue, request: request, checkSeconds: checkSeconds,
             prefersKept: prefersKept, mayStartEmpty: mayStartEmpty, savesFirst: savesFirst,
-            kept: kept, takesKept: takesKept, path: path, partners: partners.isEmpty ? nil : partners)
+            kept: kept, takesKept: takesKept, path: path,
+            partners: partners.isEmpty ? nil : partners)
     }
 }

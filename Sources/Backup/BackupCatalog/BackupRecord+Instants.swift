@@ -66,7 +66,9 @@ extension BackupRecord {
         func time(_ claim: KeelsonV1.RecordedClaim) -> Int64? {
             claim.backup.flatMap(VolumeBackup.init(name:))?.milliseconds
         }
-        let saved: [KeelsonV1.RecordedClaim] = claims.filter { time($0) != nil && $0.missing == nil }
+        let saved: [KeelsonV1.RecordedClaim] = claims.filter {
+            time($0) != nil && $0.missing == nil
+        }
         return Dictionary(grouping: saved) { "\($0.namespace)/\($0.group ?? "")" }
             .sorted { $0.key < $1.key }.map(\.value).filter { Set($0.map(time)).count > 1 }
     }

@@ -225,7 +225,7 @@ struct ClaimRoutes {
         }
         guard situation.policy?.backsUpVolumes == true else {
             throw VolumeError(
-                situation.policy?.isOnByDefault == true
+                situation.policy?.awaitsUpgrade == true
                     ? situation.exemption ?? ""
                     : service.recorder == nil
                         ? Self.disabled

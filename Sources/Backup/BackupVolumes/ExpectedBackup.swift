@@ -1,7 +1,6 @@
 package import BackupCatalog
 package import BackupPlan
 internal import BackupScheduling
-internal import ClusterRecords
 internal import Messages
 internal import Objects
 internal import Primitives
@@ -159,12 +158,6 @@ extension VolumeService {
     /// - Returns: the volumes that have lost it.
     func findLostBackups() async throws -> [VolumeBackupState] {
         guard let policy = try await policy(), policy.backsUpVolumes else { return [] }
-        // Each server has a directory of its own.
-        if !policy.isRemote, recorder == nil,
-            try await keys(under: RecordKind.servers.prefix).count > 1
-        {
-            return []
-        }
         let locations: VolumeLocations = try await locations()
         var lost: [VolumeBackupState] = []
         for case (_, var state?) in try await situations(in: nil) where state.exemption == nil {

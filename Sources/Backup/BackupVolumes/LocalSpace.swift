@@ -66,7 +66,7 @@ extension LocalSpace {
             used += files.reduce(0) { $0 + Int64($1.bytes) }
         }
         let disk: [FileAttributeKey: Any] = try FileManager.default.attributesOfFileSystem(
-            forPath: location.settings.policy.location)
+            forPath: location.settings.policy.directory)
         func size(_ key: FileAttributeKey) -> Int64 {
             (disk[key] as? any BinaryInteger).map { Int64(clamping: $0) } ?? 0
         }

@@ -1,5 +1,4 @@
 internal import BackupPlan
-internal import ClusterRecords
 internal import Messages
 internal import Objects
 internal import Primitives
@@ -218,12 +217,6 @@ struct NodeRoutes {
                 situation, [RunMark.key: RunMark.begun(seconds: situation.nowSeconds).text])
         }
         let own: VolumeLocation = try await service.locations().own
-        // Each server has a directory of its own, and a repository must not be spread over them.
-        if !own.settings.policy.isRemote, service.recorder == nil,
-            try await service.keys(under: RecordKind.servers.prefix).count > 1
-        {
-            throw VolumeError("with several servers, volume backups need an s3:// location")
-        }
         let (claim, cluster): (ClaimIdentity, String) = (
             situation.identity, try await service.clusterID()
         )

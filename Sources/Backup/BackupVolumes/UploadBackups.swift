@@ -1,5 +1,5 @@
 internal import BackupArchive
-internal import BackupScheduling
+package import BackupScheduling
 internal import Glibc
 internal import HostSystem
 internal import Messages
@@ -23,8 +23,10 @@ package struct UploadBackups: Sendable {
     var imagePieces: Set<String> = []
 
     /// Nil if the cluster has no policy.
-    package static func read(from store: any KeyValueClient) async throws -> UploadBackups? {
-        guard let settings = try await ResolvedBackupPolicy.read(from: store) else { return nil }
+    package static func read(from store: any KeyValueClient, on server: OwnServer) async throws
+        -> UploadBackups?
+    {
+        guard let settings = try await server.settings(in: store) else { return nil }
         return UploadBackups(
             locations: try await VolumeLocations.read(settings, store),
             imagePieces: Set(
@@ -52,7 +54,7 @@ package struct UploadBackups: Sendable {
         -> any BackupStore
     {
         try openBackupStore(
-            place.settings.policy.location, isPersistent: true, isStopped: isStopped,
+            place.settings.policy.directory, isPersistent: true, isStopped: isStopped,
             secret: place.settings.secret, s3: place.settings.s3Configuration)
     }
 

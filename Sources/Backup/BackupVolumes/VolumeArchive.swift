@@ -44,7 +44,7 @@ struct VolumeArchive {
         } onCancel: {
             deadline.withLock { $0 = .now + .seconds(5) }
         }
-        return try result.mapError { VolumeError("\(location.settings.policy.location): \($0)") }
+        return try result.mapError { VolumeError("\(location.settings.policy.directory): \($0)") }
             .get()
     }
 
@@ -227,7 +227,7 @@ struct VolumeArchive {
     /// The whole location, with its snapshots and records.
     func openCatalog() throws -> any BackupStore {
         try openBackupStore(
-            settings.policy.location, isStopped: isStopped, secret: settings.secret,
+            settings.policy.directory, isStopped: isStopped, secret: settings.secret,
             s3: settings.s3Configuration)
     }
 

@@ -132,8 +132,8 @@ struct VolumeBackupState: Sendable {
     var exemption: String? {
         if policy?.isRehearsal == true { return "a rehearsal takes no backups" }
         guard policy?.backsUpVolumes == true else {
-            return policy?.isOnByDefault == true
-                ? "with several servers, volume backups need a bucket" : "volume backups are off"
+            return policy?.awaitsUpgrade == true
+                ? "volume backups resume after the upgrade" : "volume backups are off"
         }
         if isFilling { return "it is being restored" }
         return reasonToOptOut

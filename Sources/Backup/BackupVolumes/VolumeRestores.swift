@@ -287,6 +287,9 @@ package struct VolumeRestores {
             try await (try? ResolvedBackupPolicy.read(from: store))
             ?? ResolvedBackupPolicy(BackupPolicy(policy.json), secret: nil)
         do {
+            if let server = try await VolumeServer.read(under: settings.policy, from: store) {
+                return try await server.history(of: claim, at: goal.seconds(of: claim), in: store)
+            }
             return try await VolumeLocations.read(settings, store)
                 .history(of: claim, at: goal.seconds(of: claim)).history
         } catch {

@@ -59,7 +59,8 @@ extension VolumeBackupState {
     var joinsBackups: Bool {
         let isNeverSaved: Bool =
             annotation(VolumeKeys.lastBackup) == nil && annotation(VolumeKeys.error) != nil
-        let isPlainRequest: Bool = request.map { $0.action == .backup && !$0.isRestorePoint } ?? true
+        let isPlainRequest: Bool =
+            request.map { $0.action == .backup && !$0.isRestorePoint } ?? true
         return exemption == nil && isPlainRequest && !isNeverSaved && settlement.isEmpty
             && annotation(VolumeKeys.hold) == nil && !volume.isTerminating
     }

@@ -11,6 +11,7 @@ extension VolumeService {
     /// Has each volume that wants backups take one. `describe` says which are still pending.
     /// - Parameter only: the claims to ask for, as `NAMESPACE/NAME`; nil for all.
     package func askForBackups(of only: Set<String>?) async throws {
+        guard try await otherVolumeServer() == nil else { return }
         for case (let claim, let state?) in try await situationsWithExclusions()
         where state.exemption == nil && state.isSupported && Self.includes(only, claim) {
             var changes: [String: String?] = [RunMark.key: RunMark.asked.text]
@@ -65,6 +66,34 @@ extension VolumeService {
     package func describe(
         at seconds: Int64, since start: Int64?, of only: Set<String>?,
         models: [KeelsonV1.RecordedFile] = []
+    ) async throws -> BackupRecord {
+        guard let other = try await otherVolumeServer() else {
+            return try await record(at: seconds, since: start, of: only, models: models)
+        }
+        // The directory may be shared.
+        var own: VolumeService = self
+        own.readsOwnDirectory = true
+        var record: BackupRecord = try await own.record(
+            at: seconds, since: start, of: only, models: models)
+        // A run asks this server for volumes only if the other is away.
+        let reason: String =
+            start == nil ? "its backups are on server \(other.name)" : other.absence
+        for (index, claim) in record.claims.enumerated()
+        where claim.missing != nil && !claim.isExempt {
+            record.claims[index].missing = reason
+            record.claims[index].isPending = false
+        }
+        for index in record.files.indices.dropFirst(models.count)
+        where record.files[index].missing != nil {
+            record.files[index].missing = reason
+            record.files[index].isPending = false
+        }
+        return record
+    }
+
+    private func record(
+        at seconds: Int64, since start: Int64?, of only: Set<String>?,
+        models: [KeelsonV1.RecordedFile]
     ) async throws -> BackupRecord {
         let locations: VolumeLocations = try await locations()
         var claims: [KeelsonV1.RecordedClaim] = []

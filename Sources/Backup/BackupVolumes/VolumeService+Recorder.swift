@@ -88,7 +88,8 @@ extension VolumeService {
                 let name: String = first.identity.name
                 // The others of a restore point's pod get their own, which expire nothing.
                 let names: [String] =
-                    [name] + (first.request?.isRestorePoint == true ? [] : shared.members(with: name))
+                    [name]
+                    + (first.request?.isRestorePoint == true ? [] : shared.members(with: name))
                 groups.append(rest.filter { names.contains($0.identity.name) }.map(DueClaim.init))
                 rest.removeAll { names.contains($0.identity.name) }
             }

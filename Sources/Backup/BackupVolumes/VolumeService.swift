@@ -1,6 +1,6 @@
 package import APIClient
 internal import BackupPlan
-internal import BackupScheduling
+package import BackupScheduling
 internal import ClusterRecords
 internal import HostSystem
 package import Logging
@@ -12,11 +12,15 @@ package import StoreModel
 package import VolumeProtocol
 
 /// The routes under `/keelson/v1/volumes` (docs/internals/formats/volume-backups.md). It keeps no
-/// state, so any server takes any request.
+/// state, so any server takes any request, and relays it if another has the files.
 package struct VolumeService: Sendable {
     private let ownStore: (any KeyValueClient)?
     /// Set in a recorder, which reaches a stock Kubernetes through its API alone.
     let recorder: RecorderSettings?
+    /// Nil in a recorder.
+    let server: OwnServer?
+    /// Whether it reads this server's directory although another has the volume backups.
+    var readsOwnDirectory: Bool = false
     let api: ObjectClient
     /// Why the scheduler would not put a pod on a node; nil if it could.
     package var obstacle: @Sendable (_ pod: JSON, _ node: JSON) -> String? = { _, _ in nil }
@@ -24,13 +28,15 @@ package struct VolumeService: Sendable {
     /// - Parameters:
     ///   - store: must decrypt what is encrypted at rest.
     ///   - transport: has an administrator's rights.
-    package init(store: any KeyValueClient, transport: any APITransport) {
+    package init(store: any KeyValueClient, transport: any APITransport, on server: OwnServer) {
         (ownStore, recorder) = (store, nil)
+        self.server = server
         api = ObjectClient(transport, manager: "volume-backup")
     }
 
     package init(_ recorder: RecorderSettings, transport: any APITransport) {
         (ownStore, self.recorder) = (nil, recorder)
+        server = nil
         api = ObjectClient(transport, manager: "volume-backup")
     }
 
@@ -67,7 +73,7 @@ package struct VolumeService: Sendable {
 
     private func settings() async throws -> ResolvedBackupPolicy? {
         if let recorder { return recorder.location.settings }
-        return try await ResolvedBackupPolicy.read(from: store)
+        return try await server?.settings(in: store)
     }
 
     static var nowMilliseconds: Int64 { HostClock.now() / 1_000_000 }
@@ -75,7 +81,9 @@ package struct VolumeService: Sendable {
     /// - Returns: the body of a successful response.
     package func respond(to call: VolumeCall) async throws(APIFailure) -> Bytes {
         do {
+            if let response = try await relay(call) { return response }
             switch call.path.first {
+            case "history" where call.isAdministrator: return try await history(call).json.encoded
             case "node" where call.path.count >= 3:
                 return try await NodeRoutes(self).respond(to: call)
             case "claims": return try await ClaimRoutes(self).respond(to: call).json.encoded
@@ -124,9 +132,8 @@ package struct VolumeService: Sendable {
         // The policy is read more often than that, since its interval may become shorter.
         while (try? await Task.sleep(for: min(period, .seconds(30)))) != nil {
             do {
-                guard let settings = try await settings() else {
-                    continue
-                }
+                guard let settings = try await settings(), try await otherVolumeServer() == nil
+                else { continue }
                 period = .nanoseconds(
                     min(3_600_000_000_000, settings.policy.settings.intervalNanoseconds ?? .max))
                 period = max(period, .seconds(10))
@@ -205,11 +212,16 @@ package struct VolumeService: Sendable {
         return try await BackupPolicy.read(from: store)
     }
 
-    /// - Throws: if the cluster has no policy.
+    /// - Throws: if the cluster has no policy, or another server has the volume backups.
     func locations() async throws -> VolumeLocations {
         if let recorder { return VolumeLocations(own: recorder.location) }
-        guard let settings = try await ResolvedBackupPolicy.read(from: store) else {
+        guard let settings = try await settings() else {
             throw VolumeError("the cluster has no backup location: create backuppolicy/default")
+        }
+        if !readsOwnDirectory,
+            let other = try await server?.otherVolumeServer(under: settings.policy, in: store)
+        {
+            throw VolumeError(other.absence)
         }
         return try await VolumeLocations.read(settings, store)
     }
@@ -394,21 +406,6 @@ package struct VolumeService: Sendable {
             ![node, nil].contains($0.nodeName)
         }
         try await delete(pods, isForced: isForced)
-    }
-}
-
-extension BackupPolicy {
-    /// Nil if the cluster has none.
-    static func read(from store: any KeyValueClient) async throws -> BackupPolicy? {
-        guard var policy = try await store.document(key).value.map(BackupPolicy.init) else {
-            return nil
-        }
-        if policy.isOnByDefault {
-            let servers = RangeRequest(.prefix(RecordKind.servers.prefix), isKeysOnly: true)
-            policy.hasOtherServers =
-                try await store.range(servers, isSerializable: false).answer.keyValues.count > 1
-        }
-        return policy
     }
 }
 

@@ -55,7 +55,7 @@ private struct ReadOnlyVolumes: VolumeStorage {
 private func openWritable(_ place: VolumeLocation, _ isStopped: @escaping () -> Bool) throws
     -> any VolumeStorage
 {
-    let location: String = place.settings.policy.location
+    let location: String = place.settings.policy.directory
     guard place.settings.policy.isRemote else {
         return DirectoryVolumes(location: location, top: place.directory)
     }

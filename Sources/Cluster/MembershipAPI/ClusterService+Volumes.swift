@@ -21,7 +21,7 @@ extension ClusterService {
         guard let transport = cluster.changing.withLock({ $0.transport }) else {
             throw .serviceUnavailable("the server is starting")
         }
-        let call: VolumeCall = VolumeCall(
+        var call: VolumeCall = VolumeCall(
             method: request.method, path: Array(request.segments.dropFirst(3)),
             query: { [query = request.query] in query[$0] }, body: request.body,
             node: NodeRules.node(ofUser: user.name, groups: user.groups),
@@ -36,6 +36,7 @@ extension ClusterService {
                     resource: String(plain), namespace: namespace, name: name),
                 user)
         }
+        call.relay = (request.target, user.impersonationHeaders)
         var answer: Answer = Answer(body: try await respond(call, transport))
         if request.isVolumeFile || service == "releases" && !call.path.isEmpty {
             answer.contentType = "application/octet-stream"

@@ -64,7 +64,8 @@ package struct BackupFiles: Sendable {
 
     /// Restores all files without keeping them, which reads and authenticates every byte.
     package func test() async throws {
-        try await restic.run(["dump", "--no-lock", backup.snapshot, "/"], output: .file("/dev/null"))
+        try await restic.run(
+            ["dump", "--no-lock", backup.snapshot, "/"], output: .file("/dev/null"))
     }
 
     /// A snapshot holds the volume's directory under the name that it had on its node.

@@ -138,7 +138,8 @@ struct Restic: Sendable {
         } catch let error as VolumeError {
             throw VolumeError("\(reason); \(error)")
         }
-        return "all data is restored, but the storage refused the owner, mode or attributes of some files"
+        return
+            "all data is restored, but the storage refused the owner, mode or attributes of some files"
     }
 
     /// The pattern that matches only this path.

@@ -191,7 +191,9 @@ package actor VolumeAgent {
         activity.wasFrozen(container, since: start)
     }
 
-    private func makeJob(for volume: PersistentVolume, _ pods: @escaping @Sendable () async -> [JSON])
+    private func makeJob(
+        for volume: PersistentVolume, _ pods: @escaping @Sendable () async -> [JSON]
+    )
         -> VolumeJob
     {
         let claim: CoreV1.ObjectReference = volume.spec.claimRef ?? .absent

@@ -161,15 +161,17 @@ final class BackupSite {
         let said = try sh(
             """
             keelson snapshot save 's3://bucket/by hand/a+1' $K
-            keelson snapshot save 's3://bucket/by hand/a+1' 2>&1 || true
+            keelson snapshot save 's3://bucket/by hand/a+1' $K 2>&1 || true
+            keelson snapshot save 's3://bucket/by hand/plain' 2>&1 || true
             sleep 1
-            keelson snapshot save 's3://bucket/by hand/' --compression none
+            keelson snapshot save 's3://bucket/by hand/' --compression none --encryption none
             keelson snapshot verify 's3://bucket/by hand/a+1' $K
             keelson snapshot restore 's3://bucket/by hand' --data-dir by-hand
             keelson snapshot prune 's3://bucket/by hand' --keep 1
             keelson snapshot list 's3://bucket/by hand' | wc -l
             """)
         #expect(said.contains("a+1 exists already") && said.contains("a+1: good ("), "\(said)")
+        #expect(said.contains("need an encryption key"), "\(said)")
         #expect(said.hasSuffix("removed a+1\n1\n"), "\(said)")
     }
 

@@ -67,7 +67,7 @@ import Testing
     @Test(
         arguments: [
             ("", true, 1 << 30, .everyMember), ("--backup-dir=/b", true, 1 << 30, .leaderArchives),
-            ("--backup-dir=/b --backup-continuous", true, nil, .leader),
+            ("--backup-dir=/b --backup-continuous", true, nil, .leaderArchives),
             ("--backup-continuous=false", false, nil, .everyMember),
         ] as [(String, Bool, Int?, BackupWriters)])
     func `a new cluster has a bounded continuous backup unless a flag decides`(
@@ -139,7 +139,7 @@ import Testing
     @Test(
         arguments: [
             ["location": "relative"], ["location": "https://user:password@host/b"],
-            ["location": "s3://a"],
+            ["location": "s3://a", "secretName": "s"],
             ["interval": "0s"], ["interval": "soon"], ["interval": "4294967295d"],
             ["interval": "5"],
             ["schedule": "0 0 30 2 *"], ["schedule": "@daily", "interval": "1h"],
@@ -150,6 +150,37 @@ import Testing
         spec["location"] = spec["location"] ?? "/b"
         let object: JSON = ["metadata": ["name": "default"], "spec": spec]
         #expect(KindDefinition.backupPolicy.strategy.validate(object, nil).count == 1)
+    }
+
+    @Test func `a new bucket needs a Secret or the annotation, and a stored one can be edited`() {
+        func policy(_ spec: JSON, encryption: String? = nil) -> JSON {
+            var object: JSON = ["metadata": ["name": "default"], "spec": spec]
+            if let encryption {
+                object["metadata"]["annotations"] = [
+                    "backup.keelson.dev/encryption": .string(encryption)
+                ]
+            }
+            return object
+        }
+        func isValid(_ object: JSON, after old: JSON? = nil) -> Bool {
+            KindDefinition.backupPolicy.strategy.validate(object, old).isEmpty
+        }
+        let plain = policy(["location": "s3://bucket"])
+        let keyed = policy(["location": "s3://bucket", "secretName": "s"])
+        #expect(!isValid(plain) && !isValid(plain, after: keyed))
+        #expect(!isValid(policy(["location": "gs://other"]), after: plain))
+        #expect(!isValid(policy(["location": "s3://bucket"], encryption: "required")))
+        #expect(isValid(keyed) && isValid(policy(["location": "s3://bucket"], encryption: "none")))
+        #expect(isValid(policy(["location": "s3://bucket", "interval": "5m"]), after: plain))
+    }
+
+    @Test func `the flag for plain files reaches the policy`() throws {
+        var cluster = Cluster(isNew: true)
+        for (value, allows) in [("none", true), ("required", false)] {
+            let started = try cluster.start("a", "--backup-dir=/b --backup-encryption=\(value)")
+            #expect(started.overridden == [])
+            #expect(BackupPolicy(try #require(cluster.policy)).settings.allowsPlainFiles == allows)
+        }
     }
 
     @Test func `a misspelt key of the Secret does not turn encryption off`() {

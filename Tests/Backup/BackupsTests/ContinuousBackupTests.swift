@@ -107,6 +107,40 @@ private struct Model: Equatable {
         return times
     }
 
+    @Test func `a bucket gets plain files only if they are allowed, or it has some already`()
+        async throws
+    {
+        let server = try MockS3Server()
+        let open: BackupService.StoreOpener = { [configuration = server.configuration] in
+            BucketStore(S3Location(bucket: "bucket", key: "p"), configuration, isStopped: $0)
+        }
+        func run(allows: Bool, _ body: (BackedUpStore) async throws -> Void) async throws {
+            try await BackedUpStore(folder / "data", to: "s3://bucket/p", open: open) {
+                ($0.isContinuous, $0.allowsPlainFiles) = (true, allows)
+            }.run(body)
+        }
+        try await run(allows: false) { store in
+            try await store.put("secret")
+            try await store.wait(for: "a refusal") {
+                $0.problems[.snapshot]?.contains("need an encryption key") == true
+            }
+        }
+        #expect(try Timeline.all(in: open { false }).isEmpty)
+        try await run(allows: true) { store in
+            try await store.wait(for: "a snapshot") { $0.snapshotMilliseconds != nil }
+        }
+        try await run(allows: false) { store in
+            try await store.waitForArchive(through: try await store.put("later"))
+            store.service.cluster.withLock { $0.findKey = { "backups" } }
+            let revision = try await store.put("key")
+            try await store.wait(for: "a pause") {
+                $0.problems[.segment]?.contains("kube-system/backups") == true
+            }
+            #expect(
+                try Timeline.all(in: open { false }).allSatisfy { $0.newestRevision < revision })
+        }
+    }
+
     @Test func `a hundred random revisions equal the model, through faults and a restart`()
         async throws
     {

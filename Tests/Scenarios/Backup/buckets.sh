@@ -31,12 +31,15 @@ GOOGLE_APPLICATION_CREDENTIALS=$T/user must fails_with 'not a Google credentials
 sed 's/$/\r/' "$T/user" | iconv --to-code UTF-16 > "$T/saved"
 export RCLONE_SFTP_KEY_FILE=$T/saved
 
+openssl rand -base64 32 > "$T/key"
+key=(--encryption-key-file "$T/key")
 schemes=("${@:2}")
 [ $# -gt 1 ] || schemes=(sftp gs azblob)
 for scheme in "${schemes[@]}"; do
     step "$scheme"
     location=${locations[$scheme]}
-    must k up --runtime process --backup-dir "$location" --backup-continuous
+    must fails_with 'need an encryption key' k up --runtime process --backup-dir "$location"
+    must k up --runtime process --backup-dir "$location" --backup-continuous "${key[@]}"
     must k create namespace shop
     application shop host /run/data 'sleep 9999'
     must k exec -n shop app-0 -- sh -c 'head -c 10000000 /dev/urandom > /run/data/rows'
@@ -45,14 +48,14 @@ for scheme in "${schemes[@]}"; do
     hooked() { k volume backup data-app-0 -n shop && says 'between hooks' k backup status; }
     eventually hooked
     must k apply -n shop -f - <<< '{apiVersion: v1, kind: ConfigMap, metadata: {name: cache, labels: {velero.io/exclude-from-backup: "true"}}}'
-    eventually k get configmap cache -n shop --from "$location"
+    eventually k get configmap cache -n shop --from "$location" "${key[@]}"
     must k annotate pod app-0 -n shop backup.velero.io/backup-volumes-excludes=data
     must says backup-volumes-excludes k backup status
     must k down --purge
     must rm -rf "$DATA"
-    must k snapshot verify "$location"
+    must k snapshot verify "$location" "${key[@]}"
     must k up --runtime process
-    must k restore -n shop --from "$location" --yes
+    must k restore -n shop --from "$location" "${key[@]}" --yes
     must says "^$sum$" k exec -n shop app-0 -- cksum /run/data/rows
     must k exec -n shop app-0 -- test -e /run/data/flushed
     must fails_with NotFound k get configmap cache -n shop
@@ -60,7 +63,7 @@ for scheme in "${schemes[@]}"; do
     must rm -rf "$DATA"
     pack=$(find "$T/cloud/$scheme" -path '*/data/*' -type f | head -n 1)
     printf changed | dd of="$pack" conv=notrunc status=none
-    must fails_with "${pack##*/} is damaged" k snapshot verify "$location"
+    must fails_with "${pack##*/} is damaged" k snapshot verify "$location" "${key[@]}"
 done
 eventually not pgrep --full 'rclone rcd'
 passed

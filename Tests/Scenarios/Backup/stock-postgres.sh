@@ -55,7 +55,8 @@ step "into Keelson"
 stock=$KUBECONFIG
 sysctl -qw net.ipv4.ip_forward=1
 plug s1 0 1
-with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd --backup-dir s3://bucket/keelson --backup-continuous
+with_s3 start s1 server --api-listen 10.9.0.1:6443 --runtime containerd --backup-dir s3://bucket/keelson --backup-continuous \
+    --encryption-key-file keelson-backup.key
 export KUBECONFIG=$T/s1/kubeconfig
 eventually k image import --data-dir "$T/s1" "$T/postgres.tar"
 with_s3 must guide 'restore -n shop --from'
@@ -69,7 +70,7 @@ step "and back"
 must sql 'create table moved (id int)'
 must k volume backup data-app-0 -n shop
 export KUBECONFIG=$stock
-KEELSON_BACKUP_LOCATION=s3://bucket/keelson with_s3 must k restore -n shop --to "$(now)" --yes
+KEELSON_BACKUP_LOCATION=s3://bucket/keelson KEELSON_BACKUP_KEY_FILE=keelson-backup.key with_s3 must k restore -n shop --to "$(now)" --yes
 has_rows
 must sql 'select from moved'
 eventually is_clean

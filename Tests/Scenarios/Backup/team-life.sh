@@ -16,7 +16,7 @@ else
     if [ "$2" = three ]; then
         bucket
         export ${S3?}
-        cluster s1 s2 s3 -- --backup-dir s3://bucket/teams
+        cluster s1 s2 s3 -- --backup-dir s3://bucket/teams --backup-encryption none
     else
         mkdir "$T/manifests"
         echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: platform}}' > "$T/manifests/platform.yaml"

@@ -74,6 +74,25 @@ must k restore -n solo --to "$good" --overwrite-volumes --yes
 eventually says '^good$' k exec -n solo solo -- cat /data/at-start
 must k delete namespace solo
 
+step "the claims of one pod are saved at one instant, and come back together"
+must k create namespace pair
+must k apply -n pair -f - <<'END'
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: app}, spec: {selector: {matchLabels: {app: app}},
+ template: {metadata: {labels: {app: app}, annotations: {backup.keelson.dev/pre-command: 'echo >> /data/hooks'}}, spec: {terminationGracePeriodSeconds: 0,
+  containers: [{name: c, image: "localhost/hello:1", volumeMounts: [{name: data, mountPath: /data}, {name: log, mountPath: /log}],
+   command: [sh, -c, 'touch /log/a /data/z; echo $(($(wc -c < /log/a) - $(wc -c < /data/z))) >> /log/ahead; : > /log/a; : > /data/z;
+    while :; do echo >> /log/a; echo >> /data/z; usleep 2000; done']}]}},
+ volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}},
+  {metadata: {name: log}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}}
+END
+running pair
+must says 'at one instant with data-app-0' k volume backup log-app-0 -n pair
+must says '^1$' k exec -n pair app-0 -- sh -c 'wc -l < /data/hooks'
+must k restore -n pair --to "$(newest)" --overwrite-volumes --yes
+running pair
+eventually says '^0,[01],$' k exec -n pair app-0 -- sh -c 'tr "\n" , < /log/ahead'
+must k delete namespace pair
+
 step "neither a tenant nor an agent reaches other data"
 as_tenant shop must fails_with Forbidden k volume list -n default
 as_tenant shop must fails_with Forbidden k volume move data-app-0

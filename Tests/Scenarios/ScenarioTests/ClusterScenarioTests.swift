@@ -49,6 +49,7 @@ struct FullClusterScenarioTests {
         "Cluster/components", "Cluster/rotation", "Network/routing",
         "Node/doctor", "Node/power-cuts", "Node/shutdown", "Backup/commands", "Packaging/archive",
         "Cluster/identity", "Cluster/large-transfers", "Backup/every-file",
+        "Backup/volume-server", "Backup/bucket-key",
     ])
     func `the scenario passes`(name: String) throws { try Scenario.run(name) }
 

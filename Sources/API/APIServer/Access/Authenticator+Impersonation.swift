@@ -1,3 +1,4 @@
+internal import APIClient
 internal import Authorization
 internal import ResourceModel
 
@@ -111,5 +112,19 @@ extension ServiceAccountName {
             NameRule.dns1123Subdomain.allows(parts[1])
         else { return nil }
         self.init(namespace: parts[0], name: parts[1])
+    }
+}
+
+extension UserInfo {
+    /// With these, another server takes a request as this user's.
+    package var impersonationHeaders: [(name: String, value: String)] {
+        var headers: [(name: String, value: String)] = [("impersonate-user", name)]
+        headers += groups.map { ("impersonate-group", $0) }
+        if !uid.isEmpty { headers.append(("impersonate-uid", uid)) }
+        for member in extra.objectValue?.members ?? [] {
+            let header: String = "impersonate-extra-" + ObjectClient.escaped(member.name)
+            headers += (member.value.arrayValue ?? []).map { (header, $0.stringValue ?? "") }
+        }
+        return headers
     }
 }

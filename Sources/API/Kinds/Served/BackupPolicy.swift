@@ -33,13 +33,16 @@ extension KindDefinition {
             }))
 }
 
+private let bucketSchemes: [String] = ["s3://", "gs://", "azblob://", "sftp://"]
+
 /// The bucket of a policy that neither names a Secret nor allows plain files.
 private func unkeyedBucket(of object: JSON) -> String? {
     let policy = BackupV1alpha1.BackupPolicy(object)
     let isPlain: Bool =
         policy.spec.secretName.isEmpty
         && policy.annotation("backup.keelson.dev/encryption") != "none"
-    return isPlain && policy.spec.location.utf8.first ?? 0x2F != 0x2F ? policy.spec.location : nil
+    let location: String = policy.spec.location
+    return isPlain && bucketSchemes.contains(where: location.hasPrefix) ? location : nil
 }
 
 /// The durations of a BackupPolicy: whole numbers with units, as in `1h30m` or `30d`.
@@ -112,9 +115,7 @@ extension Findings {
 
     private mutating func backupLocation(_ value: JSON?) {
         guard let text = value.stringValue, !text.isEmpty else { return required("spec.location") }
-        let scheme: String? = ["s3://", "gs://", "azblob://", "sftp://"].first {
-            text.utf8.starts(with: $0.utf8)
-        }
+        let scheme: String? = bucketSchemes.first { text.utf8.starts(with: $0.utf8) }
         let bucket: Substring.UTF8View = text[...].utf8.dropFirst(scheme?.utf8.count ?? 0).prefix {
             $0 != UInt8(ascii: "/")
         }

@@ -49,7 +49,7 @@ package struct ClaimHistory: Sendable {
 
     /// A restore has replaced a claim's data. Its earlier backups have what the user has rejected.
     package struct Branch: Sendable, Equatable {
-        let claim: ClaimIdentity
+        package let claim: ClaimIdentity
         package let milliseconds: Int64
         /// The claim of the same name, and the moment, whose data it has had since. Nil for data from elsewhere.
         package var source: ClaimIdentity?

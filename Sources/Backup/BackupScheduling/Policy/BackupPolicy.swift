@@ -23,12 +23,16 @@ package struct BackupPolicy: Sendable, Equatable {
     package static let savedKeyAnnotation: String = "backup.keelson.dev/encryption-config-saved"
     /// `none` allows a bucket without a key. It is no field, so that it can be set before an upgrade from 0.6.0.
     package static let encryptionAnnotation: String = "backup.keelson.dev/encryption"
+    /// Among several servers, the one whose directory has the volume backups. It is only shown.
+    static let volumeServerAnnotation: String = "backup.keelson.dev/volume-server"
     /// The Secret that flags seed.
     package static let seededSecretName: String = "keelson-backup"
 
     package let object: BackupV1alpha1.BackupPolicy
-    /// Whether the cluster has several servers, which cannot share a directory.
-    package var hasOtherServers: Bool = false
+    /// Whether volumes wait for the end of the upgrade that gives several servers their first volume server.
+    package var awaitsUpgrade: Bool = false
+    /// This server's directory, where that stands for the location.
+    var ownDirectory: String?
 
     package init(_ object: JSON) { self.object = BackupV1alpha1.BackupPolicy(object) }
 
@@ -64,6 +68,8 @@ package struct BackupPolicy: Sendable, Equatable {
 
     private var spec: BackupV1alpha1.BackupPolicySpec { object.spec }
     package var location: String { spec.location }
+    /// Where this process finds the location's files.
+    package var directory: String { ownDirectory ?? location }
     package var isRemote: Bool { isBucketLocation(location) }
     package var secretName: String? { spec.secretName.isEmpty ? nil : spec.secretName }
     package var isRehearsal: Bool {
@@ -72,7 +78,7 @@ package struct BackupPolicy: Sendable, Equatable {
     package var backsUpVolumes: Bool {
         !isRehearsal
             && spec.volumes[optional: \.enabled]
-                ?? (isRemote || (isOnByDefault && !hasOtherServers))
+                ?? (isRemote || (isOnByDefault && !awaitsUpgrade))
     }
 
     /// Whether volumes go to a directory only because that is the default of a new cluster.

@@ -40,6 +40,7 @@ extension PolicySeed {
     package func checkKey(in store: (any KeyValueClient)?, includesPresent: Bool = false)
         async throws
     {
+        guard namesBucket || includesPresent else { return }
         func read(_ key: String) async throws -> JSON? {
             try await store?.document(key, isLocal: true).value
         }
@@ -66,7 +67,7 @@ extension BackupSecret {
     /// The name of a Secret that a policy could take its key from; nil if there is none.
     /// - Parameter store: must decrypt what is encrypted at rest.
     static func nameOfAnyKey(in store: any KeyValueClient) async throws -> String? {
-        let secrets: [KeyValue] = try await store.range(
+        let secrets: KeyValueList = try await store.range(
             RangeRequest(.prefix(key(""))), isSerializable: true
         ).answer.keyValues
         // What is no JSON, or no key, locks nothing.

@@ -69,12 +69,14 @@ package struct PolicySeed: Sendable {
         _ = try refreshCredentials()
     }
 
+    var namesBucket: Bool {
+        isBucketLocation(fields["location"].stringValue ?? defaultLocation ?? "")
+    }
+
     /// Reads the environment's S3 settings again, whose files may have been rotated.
     /// - Returns: whether they have changed.
     package mutating func refreshCredentials() throws -> Bool {
-        guard isBucketLocation(fields["location"].stringValue ?? defaultLocation ?? "") else {
-            return false
-        }
+        guard namesBucket else { return false }
         let before: [String: String] = s3
         s3 = try BackupSecret.values(for: fields["location"].stringValue ?? defaultLocation ?? "")
         return s3 != before
@@ -138,7 +140,9 @@ package struct PolicySeed: Sendable {
         guard policy.settings.isContinuous,
             location(under: policy, record: record) != defaultLocation
         else { return .everyMember }
-        return record["isContinuousByDefault"] == true ? .leaderArchives : .leader
+        // The volume server need not be the leader, and its snapshots are those that have the volumes.
+        return record["isContinuousByDefault"] == true || policy.backsUpVolumes
+            ? .leaderArchives : .leader
     }
 
     package func merge(

@@ -7,7 +7,7 @@ package import StoreModel
 
 /// The policy together with what its Secret holds.
 package struct ResolvedBackupPolicy: Sendable, Equatable {
-    package private(set) var policy: BackupPolicy
+    package internal(set) var policy: BackupPolicy
     package var keys: BackupKeys
     /// The Secret's values by key; empty without one.
     package private(set) var secret: [String: String]
@@ -43,10 +43,9 @@ package struct ResolvedBackupPolicy: Sendable, Equatable {
     /// Nil if the cluster has no policy. Reads what the local member has, which needs no quorum.
     /// - Parameter store: must decrypt what is encrypted at rest.
     package static func read(from store: any KeyValueClient) async throws -> ResolvedBackupPolicy? {
-        guard let object = try await store.document(BackupPolicy.key, isLocal: true).value else {
+        guard let policy = try await BackupPolicy.read(from: store, isLocal: true) else {
             return nil
         }
-        let policy: BackupPolicy = BackupPolicy(object)
         guard let name = policy.secretName else {
             return try ResolvedBackupPolicy(policy, secret: nil)
         }

@@ -152,6 +152,9 @@ package final class ArchivedHistory: HistoryArchive {
                 424, .unknown, "the cluster takes no backups: see keelson backup status")
         }
         do {
+            if let list = try await supervisor?.relay(request.map(KeelsonV1.SnapshotRequest.init)) {
+                return list.json
+            }
             guard request.map(KeelsonV1.SnapshotRequest.init)?.recoveryFile != true else {
                 guard let supervisor else {
                     throw BackupError(
@@ -166,6 +169,7 @@ package final class ArchivedHistory: HistoryArchive {
             var list = KeelsonV1.SnapshotList(
                 try await runBlocking { try service.respond(to: request) })
             if request == nil { list.recoveryNote = try await supervisor?.recoveryNote() }
+            list.server = await supervisor?.nameAmongServers
             return list.json
         } catch {
             throw error as? APIFailure ?? APIFailure(424, .unknown, "\(error)")

@@ -42,6 +42,8 @@ package final class BackupService: Sendable {
         package var contents: Contents?
         /// The IDs of the clusters that it was restored from, the parent first.
         var ancestors: [String] = []
+        /// False if another server's directory has the volume backups.
+        var hasVolumes: Bool = true
         /// The name of a Secret that holds a key for backups; nil if there is none.
         var findKey: (@Sendable () async throws -> String?)?
     }

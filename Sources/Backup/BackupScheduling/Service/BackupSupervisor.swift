@@ -13,7 +13,7 @@ package import StoreModel
 internal import Synchronization
 
 /// Runs a server's `BackupService` as the cluster's policy says, and starts it anew when that
-/// changes. On the store's leader it also runs the drills and writes the policy's status.
+/// changes. The store's leader writes the policy's status. It also runs the drills, unless there is a `VolumeServer`.
 package actor BackupSupervisor {
     /// Restores the newest backup of a cluster; returns a summary.
     package typealias Drill =
@@ -33,6 +33,7 @@ package actor BackupSupervisor {
     private let store: any KeyValueClient
     private let storeID: @Sendable () throws -> String
     private let member: String
+    private let own: OwnServer
     private let formerMember: String?
     private let atRestKey: String?
     private let drill: Drill
@@ -46,6 +47,8 @@ package actor BackupSupervisor {
     private var running: Running?
     /// Why the policy cannot be followed. What ran before goes on meanwhile.
     private var problem: (text: String, logged: ContinuousClock.Instant)?
+    /// Nil for a bucket, for a single server, and without volume backups.
+    private var volumeServer: VolumeServer?
     /// Until it is in the status.
     private var drillResult: BackupV1alpha1.DrillResult?
 
@@ -65,6 +68,7 @@ package actor BackupSupervisor {
         self.storeID = storeID
         self.seed = seed
         self.member = member
+        own = OwnServer(member: member, node: nil, seed: seed)
         self.formerMember = formerMember
         self.atRestKey = atRestKey
         self.flags = flags
@@ -106,6 +110,36 @@ package actor BackupSupervisor {
             mayLackSegments: running.service.writers == .leaderArchives && !state.isLeader,
             ancestors: running.service.cluster.withLock { $0.ancestors })
     }
+
+    private var hasVolumes: Bool { volumeServer.map(own.isSame) ?? true }
+
+    private func findVolumeServer(_ policy: BackupPolicy?) async throws -> VolumeServer? {
+        guard let policy, policy.backsUpVolumes else { return nil }
+        return try await VolumeServer.read(under: policy, from: store)
+    }
+
+    /// Has the volume server answer `keelson backup`, since only its backups are complete.
+    /// - Returns: nil if this server is to answer.
+    func relay(_ request: KeelsonV1.SnapshotRequest?) async throws -> KeelsonV1.SnapshotList? {
+        guard let server = volumeServer, !hasVolumes else { return nil }
+        do {
+            let response: Bytes = try await server.send(
+                request == nil ? "GET" : "POST", "/keelson/v1/history/backups",
+                body: request?.json.encoded ?? [], over: own.connections, in: store)
+            let list = KeelsonV1.SnapshotList(try JSON(parsing: response))
+            // This server may have taken a backup of that name while the other was away.
+            return request?.show != nil && list.items.isEmpty ? nil : list
+        } catch is VolumeServer.Silence {
+            // A run that it has begun waits for it, and a recovery file must lead to the volumes.
+            guard request?.since == nil, request?.recoveryFile != true else {
+                throw APIFailure.serviceUnavailable(server.absence)
+            }
+            return nil
+        }
+    }
+
+    /// Nil unless each of several servers has a directory, and volumes are backed up.
+    var nameAmongServers: String? { volumeServer.map { hasVolumes ? $0.name : member } }
 
     private var recoveryFile: RecoveryFile? {
         running.map { flags.opening($0.service.settings.location, with: $0.resolved) }
@@ -151,7 +185,10 @@ package actor BackupSupervisor {
             if (try? seed.refreshCredentials()) == true { isPlanted = false }
             // A store that takes no writes is still backed up, by the policy that it has.
             if !isPlanted { isPlanted = (try? await plant()) != nil }
-            try await adopt(try await ResolvedBackupPolicy.read(from: store))
+            let resolved: ResolvedBackupPolicy? = try await ResolvedBackupPolicy.read(from: store)
+            volumeServer = try await findVolumeServer(resolved?.policy)
+            try await adopt(resolved)
+            running?.service.cluster.withLock { [hasVolumes] in $0.hasVolumes = hasVolumes }
             problem = nil
         } catch {
             guard !Task.isCancelled, !isStopped else { return }
@@ -182,7 +219,7 @@ package actor BackupSupervisor {
         settings.location = seed.location(under: resolved.policy, record: record)
         let writers: BackupWriters = seed.writers(under: resolved.policy, record: record)
         if let old = running, old.service.settings == settings, old.resolved.keys == resolved.keys,
-            old.resolved.secret == resolved.secret
+            old.resolved.secret == resolved.secret, old.service.writers == writers
         {
             running?.resolved = resolved
             return
@@ -203,7 +240,8 @@ package actor BackupSupervisor {
         }
         let lineage = ClusterLineage(
             try await store.document(ClusterLineage.key, isLocal: true).value)
-        service.cluster.withLock { [contents, store] in
+        service.cluster.withLock { [contents, store, hasVolumes] in
+            $0.hasVolumes = hasVolumes
             $0.contents = contents
             $0.findKey = { try await BackupSecret.nameOfAnyKey(in: store) }
             $0.ancestors = lineage.ancestors.compactMap(\.cluster)
@@ -225,7 +263,8 @@ package actor BackupSupervisor {
     }
 
     private func publish() async throws {
-        guard running != nil || problem != nil, try await state().isLeader else { return }
+        guard running != nil || problem != nil else { return }
+        guard try await state().isLeader else { return try await publishDrill() }
         var policy: StoredDocument = try await store.document(BackupPolicy.key, isLocal: true)
         guard var object = policy.value.map(BackupV1alpha1.BackupPolicy.init) else { return }
         let report: BackupReport? = running?.service.report.withLock { $0 }
@@ -269,8 +308,18 @@ package actor BackupSupervisor {
         }
         status[optional: \.awaitsVolumes] = report?.awaitsVolumes == true ? true : nil
         object.status = status
+        if let volumeServer {
+            object.metadata.annotations[BackupPolicy.volumeServerAnnotation] = volumeServer.name
+        }
         policy.value = object.json
         if try await store.save([policy]), drillResult?.json == result?.json { drillResult = nil }
+    }
+
+    private func publishDrill() async throws {
+        guard let result = drillResult else { return }
+        var policy: StoredDocument = try await store.document(BackupPolicy.key)
+        policy.value?[as: BackupV1alpha1.BackupPolicy.self].status.lastDrill = result
+        if try await store.save([policy]), drillResult?.json == result.json { drillResult = nil }
     }
 
     private func runDrills() async {
@@ -284,7 +333,8 @@ package actor BackupSupervisor {
                 let due = Self.drillDue(running.resolved.policy, began: began, ended: ended),
                 BackupService.now >= due,
                 running.service.report.withLock({ $0.snapshotMilliseconds != nil }),
-                let state = try? await state(), state.isLeader, let cluster = state.identity
+                let state = try? await state(), let cluster = state.identity,
+                volumeServer == nil ? state.isLeader : hasVolumes
             else { continue }
             let location: String = running.service.settings.location
             var result = BackupV1alpha1.DrillResult(.emptyObject)

@@ -92,7 +92,9 @@ final class Snapshotter {
         review(own, cluster, store)
         if try isDue(own, wanted, store) {
             // The archive's base, and the first snapshot under a new key, do not wait for volumes.
-            let isRegular: Bool = wanted == nil && !own.isEmpty && now >= due ?? .min
+            let isRegular: Bool =
+                wanted == nil && !own.isEmpty && now >= due ?? .min
+                && service.cluster.withLock { $0.hasVolumes }
             let wait: Int64 = service.schedule.volumeWait(at: now)
             // A run goes on after a failure, unless its volumes have become too old meanwhile.
             if failures > 0, now - (scheduled?.sinceMilliseconds ?? now) > wait { scheduled = nil }

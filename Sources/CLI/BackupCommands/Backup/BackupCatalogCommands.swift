@@ -65,8 +65,9 @@ struct BackupListCommand: LocationCommand {
                 $0.cluster, $0.state ?? "unknown",
             ].map { PlainText.line($0) }
         }
+        let server: String = list.server.map { " on server " + $0 } ?? ""
         let remarks: [String?] =
-            [list.location.map { "The backups are in \($0)." }, list.retention]
+            [list.location.map { "The backups are in \($0)\(server)." }, list.retention]
             + list.ranges.map {
                 "Every moment from \($0.first) to \($0.last) can be restored (cluster \($0.cluster))."
             }

@@ -27,9 +27,12 @@ final class LocationAccess {
             throw CommandFailure(
                 "only a cluster administrator may see where the backups are: give --from")
         }
-        guard isBucketLocation(place) || HostFiles.status(place) != nil else {
+        // Another server may have a directory of the same name.
+        let file: String = own.server == nil ? "" : own.items.first?.file ?? ""
+        guard isBucketLocation(place) || HostFiles.status(place + "/" + file) != nil else {
+            let server: String = own.server.map { "server " + $0 } ?? "the server"
             throw CommandFailure(
-                "the backups are in \(place) on the server, which this user cannot read here: run the command on the server"
+                "the backups are in \(place) on \(server), which this user cannot read here: run the command on \(server)"
             )
         }
         return place

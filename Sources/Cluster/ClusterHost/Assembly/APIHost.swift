@@ -37,8 +37,8 @@ struct APIHost: Sendable {
     var isAlone: @Sendable () -> Bool = { false }
     var goneMembers: @Sendable () -> [String] = { [] }
 
-    /// Throws if the server's backup flags do not suit what the store has.
-    var checkBackupFlags: @Sendable (any KeyValueClient) async throws -> Void = { _ in }
+    /// Its backup flags; nil with an external store.
+    var seed: PolicySeed?
 
     /// Returns after a signal.
     func run(on raw: any KeyValueClient) async throws {
@@ -62,7 +62,7 @@ struct APIHost: Sendable {
             try await settings.security.agreeOnKeys(store, member: member)
             return settled
         }
-        if !options.machine.isRehearsal { try await checkBackupFlags(store) }
+        if !options.machine.isRehearsal { try await seed?.checkKey(in: store) }
         let machine: MachineSettings = options.machine
         var own: APIServerSettings = options.api
         own.createsKubernetesService = !machine.roles.contains(.controllers)
@@ -106,13 +106,14 @@ struct APIHost: Sendable {
             }
         }
         if api.host == "0.0.0.0" { hooks.outerAddress = { addresses.outerAddress(address) } }
+        let ownServer = OwnServer(member: hooks.memberName, node: api.nodeName, seed: seed)
         hooks.volumes = { call, transport throws(APIFailure) in
-            var service: VolumeService = VolumeService(store: store, transport: transport)
+            var service = VolumeService(store: store, transport: transport, on: ownServer)
             service.obstacle = { NodeFit.obstacle(to: $0, on: $1) }
             return try await service.respond(to: call)
         }
         let uploads: UploadService = .ofServer(
-            dataDirectory: api.dataDirectory, store: store, log: log)
+            dataDirectory: api.dataDirectory, store: store, on: ownServer, log: log)
         hooks.uploads = { call, transport throws(APIFailure) in
             try await uploads.respond(to: call, transport)
         }
@@ -167,9 +168,10 @@ struct APIHost: Sendable {
             settings: api, store: overrides.store, surroundings: surroundings, hooks: hooks,
             added: Self.kindExtension, keelsonVersion: ServerVersion.keelson, log: log)
         let upkeep: @Sendable (LocalTransport) async -> Void = { transport in
-            onReady(options, BackupDescription(store: store, transport: transport))
-            async let sweeping: Void = VolumeService(store: store, transport: transport)
-                .sweepRegularly(log)
+            let volumes = VolumeService(store: store, transport: transport, on: ownServer)
+            onReady(
+                options, BackupDescription(store: store, transport: transport, volumes: volumes))
+            async let sweeping: Void = volumes.sweepRegularly(log)
             async let keepingUploads: Void = uploads.run(transport)
             async let following: Void = shared.run(transport)
             async let upgrading: Void = upgrades.run(transport) {

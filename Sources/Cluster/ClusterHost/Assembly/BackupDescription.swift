@@ -13,11 +13,10 @@ internal import SyncPlanning
 struct BackupDescription: Sendable {
     let store: any KeyValueClient
     let transport: any APITransport
+    let volumes: VolumeService
 
     var contents: BackupService.Contents {
-        BackupService.Contents(describe: record) {
-            try await VolumeService(store: store, transport: transport).askForBackups(of: $0)
-        }
+        BackupService.Contents(describe: record) { try await volumes.askForBackups(of: $0) }
     }
 
     @Sendable private func record(at seconds: Int64, since: Int64?, of claims: Set<String>?)
@@ -42,8 +41,8 @@ struct BackupDescription: Sendable {
                 }
                 return file
             }
-        var record: BackupRecord = try await VolumeService(store: store, transport: transport)
-            .describe(at: seconds, since: since, of: claims, models: models)
+        var record: BackupRecord = try await volumes.describe(
+            at: seconds, since: since, of: claims, models: models)
         record.sets = try await list("keelson.dev/v1alpha1/manifestsets").map {
             KeelsonV1.RecordedSet(name: ManifestSet($0).name, commit: ManifestSet($0).status.commit)
         }

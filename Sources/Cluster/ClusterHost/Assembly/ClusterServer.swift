@@ -64,7 +64,7 @@ package enum ClusterServer {
         var host: APIHost = given
         host.settings = settings
         host.settings.isNewCluster = startup == .found
-        host.checkBackupFlags = { try await seed.checkKey(in: $0) }
+        host.seed = seed
         host.hooks.administration = administration
         host.hooks.storeMetrics = { await node.metricsPage() }
         host.hooks.memberName = settings.store.name
