@@ -19,6 +19,17 @@ package protocol HistoryArchive: Sendable {
         async throws(APIFailure) -> ChangePage
     /// Answers a `KeelsonV1.SnapshotRequest`, or lists the backups without one.
     func backups(_ request: JSON?) async throws(APIFailure) -> JSON
+    /// Has the server whose backups `backups` lists answer a request, with headers that impersonate its user.
+    /// - Returns: nil if that is this server, or does not respond.
+    func relay(
+        _ method: String, _ target: String, headers: [(name: String, value: String)], body: Bytes
+    ) async throws(APIFailure) -> Bytes?
+}
+
+extension HistoryArchive {
+    package func relay(
+        _ method: String, _ target: String, headers: [(name: String, value: String)], body: Bytes
+    ) async throws(APIFailure) -> Bytes? { nil }
 }
 
 /// The keys that a request may read.

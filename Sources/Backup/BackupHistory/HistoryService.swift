@@ -70,6 +70,35 @@ package final class HistoryService: APIRoutes {
 
         if isBackups { return Answer(body: try await backups(request, user).json.encoded) }
         let path: [String] = Array(request.segments.dropFirst(Self.root.count))
+        guard [["moment"], ["objects"], ["restore"]].contains(path) else {
+            return try await answer(at: path, request, user)
+        }
+        // A restore may name a backup that only the volume server's directory has.
+        func relayed() async throws(APIFailure) -> Answer? {
+            try await past.archive?.relay(
+                request.method, request.target, headers: user.impersonationHeaders,
+                body: request.body
+            ).map { Answer(body: $0) }
+        }
+        func isExact(_ answer: Answer) -> Bool {
+            KeelsonV1.HistoryMoment((try? JSON(parsing: answer.body)) ?? .null).isExact
+        }
+        let own: Answer
+        do {
+            own = try await answer(at: path, request, user)
+        } catch {
+            guard error.code == 410, let other = try await relayed() else { throw error }
+            return other
+        }
+        // Where the other fails, this server's answer stands.
+        guard path == ["moment"], !isExact(own), let other = try? await relayed(), isExact(other)
+        else { return own }
+        return other
+    }
+
+    private func answer(at path: [String], _ request: HTTPRequest, _ user: UserInfo)
+        async throws(APIFailure) -> Answer
+    {
         let reach: HistoryReader.Reach = try await past.reach()
         var answer: Answer
         if case .resource(let address) = ResourcePath(path) {
@@ -115,7 +144,7 @@ package final class HistoryService: APIRoutes {
         async throws(APIFailure) -> HistoryScope
     {
         let known: [String] = ["resource", "namespace", "name", "timeout"] + others
-        if let unknown = query.pairs.first(where: { !known.contains($0.name) }) {
+        if let unknown = query.pairs.first(where: { !(known + ["relayed"]).contains($0.name) }) {
             throw .badRequest(
                 "unknown parameter \(GoText.quoted(unknown.name)): expected "
                     + known.joined(separator: ", "))

@@ -44,7 +44,7 @@ struct DumpComparisonTests {
             ),
             (": > d/big; truncate -s 200000 d/big", "volume", false),
             ("echo >> d/none", "volume", false), ("rm d/nnn*", "volume", false),
-            ("rm caf*", "volume", false), ("echo x > ppp*/ppp*/f", "volume", false),
+            ("rm caf*", "volume", false), ("echo x | tee ppp*/ppp*/f > /dev/null", "volume", false),
             ("rmdir d/empty", "volume", false), ("rm link", "volume", false),
             ("mv d/big moved; ln -s ../moved d/big", "volume", false),
             ("rm dd link", "volume/d", true), ("rm d/big", "volume/d/big", false),

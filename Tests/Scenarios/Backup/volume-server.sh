@@ -2,6 +2,9 @@
 . "$(dirname "$0")/../Harness/harness.sh"
 . "$HERE/volume-helpers.sh"
 cluster s1 -- --default-backup-dir "$T/backups-1"
+must k create configmap early
+eventually k backup now alone
+must k delete configmap early
 for n in 2 3; do plug s$n 0 $n; start s$n $(invitation server) --default-backup-dir "$T/backups-$n"; done
 eventually ready_nodes 3
 import_hello
@@ -25,6 +28,9 @@ must k delete namespace shop
 must k restore -n shop --to first --yes
 holds first
 must k backup verify --test-restore
+must etcdctl --endpoints "unix://$T/s1/store.sock" compact "$(newest | tr -d r)"
+must k restore configmap/early --to alone --yes
+must k get configmap early
 
 step "the drill passes, and another server's directory does not claim the volumes"
 must k patch backuppolicy default --type merge -p '{"spec": {"interval": "5s", "drill": {"interval": "2s"}}}'
@@ -36,12 +42,12 @@ eventually has_drilled
 must says '^true$' field backuppolicy/default .status.lastDrill.passed
 must k patch backuppolicy default --type merge -p '{"spec": {"interval": "1h", "drill": {"enabled": false}}}'
 
-step "without the first server a backup fails, and status says why"
+step "without the first server a backup fails, and says why"
 stop s1 -KILL
 rm -rf "$T/backups-1"
 write second
 eventually fails_with 'on server s1, which does not respond' k volume backup data-app-0 -n shop
-must fails_with 'on server s1, which does not respond' k status
+must fails_with 'server s1: unreachable' k status
 must fails_with 'on server s1, which does not respond' k backup now without
 
 step "once it is removed, the next has the backups"

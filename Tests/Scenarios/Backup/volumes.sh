@@ -4,6 +4,12 @@
 . "$HERE/volume-helpers.sh"
 # Without this hierarchy of cgroup v1, pods are frozen as on a machine that has only v2.
 ! mountpoint -q /sys/fs/cgroup/freezer || umount /sys/fs/cgroup/freezer
+# While /run/no-chown exists, the storage seems to refuse owners.
+mkdir /run/bin
+printf '#!/bin/sh\n[ ! -e /run/no-chown ] || exec %s --bounding-set -chown %s "$@"\nexec %s "$@"\n' \
+    "$(command -v setpriv)" "$(command -v restic)" "$(command -v restic)" > /run/bin/restic
+chmod +x /run/bin/restic
+PATH=/run/bin:$PATH
 cluster
 import_hello
 mkdir "$T/backups"
@@ -86,11 +92,21 @@ must k apply -n pair -f - <<'END'
   {metadata: {name: log}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}}
 END
 running pair
+echo mine > "$(directory_of pair)/owned" && chown 70 "$(directory_of pair)/owned"
 must says 'at one instant with data-app-0' k volume backup log-app-0 -n pair
 must says '^1$' k exec -n pair app-0 -- sh -c 'wc -l < /data/hooks'
-must k restore -n pair --to "$(newest)" --overwrite-volumes --yes
+saved=$(newest)
+must k restore -n pair --to "$saved" --overwrite-volumes --yes
 running pair
 eventually says '^0,[01],$' k exec -n pair app-0 -- sh -c 'tr "\n" , < /log/ahead'
+
+step "a restore keeps its data if owners are refused"
+touch /run/no-chown
+must k exec -n pair app-0 -- rm /data/owned
+must says 'storage refused the owner' k restore pvc/data-app-0 -n pair --to "$saved" --path owned --yes
+must says 'storage refused the owner' k restore pvc/data-app-0 -n pair --to "$saved" --overwrite-volumes --yes
+eventually says '^mine$' k exec -n pair app-0 -- cat /data/owned
+rm /run/no-chown
 must k delete namespace pair
 
 step "neither a tenant nor an agent reaches other data"

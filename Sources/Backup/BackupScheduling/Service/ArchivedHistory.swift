@@ -176,6 +176,17 @@ package final class ArchivedHistory: HistoryArchive {
         }
     }
 
+    package func relay(
+        _ method: String, _ target: String, headers: [(name: String, value: String)], body: Bytes
+    ) async throws(APIFailure) -> Bytes? {
+        do {
+            return try await supervisor?.relay(method, target, headers: headers, body: body)
+        } catch {
+            if let failure = error as? APIFailure { throw failure }
+            return nil
+        }
+    }
+
     private func read<Value: Sendable>(_ work: @escaping @Sendable (ArchiveReader) throws -> Value)
         async throws(APIFailure) -> Value
     {

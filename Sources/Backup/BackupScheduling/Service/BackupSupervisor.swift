@@ -118,14 +118,25 @@ package actor BackupSupervisor {
         return try await VolumeServer.read(under: policy, from: store)
     }
 
+    /// Nil if no other server is the volume server.
+    func relay(
+        _ method: String, _ target: String, headers: [(name: String, value: String)], body: Bytes
+    ) async throws -> Bytes? {
+        guard let server = volumeServer, !hasVolumes else { return nil }
+        return try await server.send(
+            method, target, headers: headers, body: body, over: own.connections, in: store)
+    }
+
     /// Has the volume server answer `keelson backup`, since only its backups are complete.
     /// - Returns: nil if this server is to answer.
     func relay(_ request: KeelsonV1.SnapshotRequest?) async throws -> KeelsonV1.SnapshotList? {
-        guard let server = volumeServer, !hasVolumes else { return nil }
+        guard let server = volumeServer else { return nil }
         do {
-            let response: Bytes = try await server.send(
-                request == nil ? "GET" : "POST", "/keelson/v1/history/backups",
-                body: request?.json.encoded ?? [], over: own.connections, in: store)
+            guard
+                let response = try await relay(
+                    request == nil ? "GET" : "POST", "/keelson/v1/history/backups", headers: [],
+                    body: request?.json.encoded ?? [])
+            else { return nil }
             let list = KeelsonV1.SnapshotList(try JSON(parsing: response))
             // This server may have taken a backup of that name while the other was away.
             return request?.show != nil && list.items.isEmpty ? nil : list
