@@ -141,6 +141,28 @@ private struct Model: Equatable {
         }
     }
 
+    @Test func `several servers begin their volume backups only after an upgrade`() async throws {
+        try await BackedUpStore(folder / "data", to: folder / "backups").run { store in
+            func backsUp(during phase: String, annotations: String = "{}") async throws -> Bool? {
+                try await store.put(
+                    BackupPolicy.key,
+                    #"{"metadata": {"annotations": \#(annotations)}, "spec": {"location": "/b", "volumes": {"maxLocalSize": "1Gi"}}}"#
+                )
+                try await store.put(
+                    "/registry/keelson.dev/clusterupgrades/default",
+                    #"{"status": {"phase": "\#(phase)"}}"#)
+                return try await BackupPolicy.read(from: store.node.client)?.backsUpVolumes
+            }
+            try await store.put("/keelson/servers/a", #"{"url": "a"}"#)
+            #expect(try await backsUp(during: "Upgrading") == true)
+            try await store.put("/keelson/servers/b", #"{"url": "b"}"#)
+            #expect(try await backsUp(during: "Upgrading") == false)
+            #expect(try await backsUp(during: "Upgraded") == true)
+            let begun = #"{"backup.keelson.dev/volume-server": "a"}"#
+            #expect(try await backsUp(during: "Upgrading", annotations: begun) == true)
+        }
+    }
+
     @Test func `a hundred random revisions equal the model, through faults and a restart`()
         async throws
     {

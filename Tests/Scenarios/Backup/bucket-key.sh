@@ -38,6 +38,16 @@ must k create configmap plain
 eventually is_plain plain
 eventually fails_with 'are not encrypted' k status
 
+step "a key that is deleted again is never archived"
+must k create secret generic mistake -n kube-system --from-file "encryptionKey=$T/key"
+eventually fails_with 'kube-system/mistake has an encryptionKey' k status
+must k delete secret mistake -n kube-system
+must fails_with 'kube-system/mistake has an encryptionKey' k backup now early
+must etcdctl --endpoints "unix://$T/s1/store.sock" compact "$(k create configmap last -o 'jsonpath={.metadata.resourceVersion}')"
+eventually not says encryptionKey k get backuppolicy default -o 'jsonpath={.status.errors}'
+eventually k get configmap last --from s3://bucket/prod
+must not says mistake k snapshot log s3://bucket/prod --since 10m -n kube-system secrets
+
 step "a key that is added later is archived only under itself"
 must k create secret generic backups -n kube-system --from-file "encryptionKey=$T/key"
 eventually fails_with 'kube-system/backups has an encryptionKey' k status

@@ -102,10 +102,11 @@ eventually says '^0,[01],$' k exec -n pair app-0 -- sh -c 'tr "\n" , < /log/ahea
 
 step "a restore keeps its data if owners are refused"
 touch /run/no-chown
-must k exec -n pair app-0 -- rm /data/owned
+owned=$(directory_of pair)/owned
+must rm "$owned"
 must says 'storage refused the owner' k restore pvc/data-app-0 -n pair --to "$saved" --path owned --yes
 must says 'storage refused the owner' k restore pvc/data-app-0 -n pair --to "$saved" --overwrite-volumes --yes
-eventually says '^mine$' k exec -n pair app-0 -- cat /data/owned
+must says '^mine$' cat "$owned"
 rm /run/no-chown
 must k delete namespace pair
 

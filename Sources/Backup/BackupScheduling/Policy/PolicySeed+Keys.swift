@@ -1,7 +1,5 @@
 package import BackupArchive
 internal import EtcdServer
-internal import Objects
-internal import Primitives
 internal import ResourceModel
 package import StoreModel
 
@@ -60,20 +58,5 @@ extension PolicySeed {
         else { return }
         guard merged.location == present else { throw PlainFiles.refusal(of: merged.location) }
         if includesPresent { throw ArchiveError.failed(resolved.exposure) }
-    }
-}
-
-extension BackupSecret {
-    /// The name of a Secret that a policy could take its key from; nil if there is none.
-    /// - Parameter store: must decrypt what is encrypted at rest.
-    static func nameOfAnyKey(in store: any KeyValueClient) async throws -> String? {
-        let secrets: KeyValueList = try await store.range(
-            RangeRequest(.prefix(key(""))), isSerializable: true
-        ).answer.keyValues
-        // What is no JSON, or no key, locks nothing.
-        return secrets.compactMap { try? CoreV1.Secret(JSON(parsing: $0.value)) }.first { secret in
-            let bytes: Bytes? = secret.data[encryptionKey].flatMap(Base64.decode)
-            return bytes.flatMap { try? BackupKeys(parsing: $0, path: "") } != nil
-        }?.name
     }
 }

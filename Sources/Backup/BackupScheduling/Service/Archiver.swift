@@ -48,6 +48,8 @@ final class Archiver {
     /// Nil unless this member archives and knows where the archive ends.
     private var position: Position?
     private var isFollower: Bool = false
+    /// Whether it has dropped changes that may hold a key.
+    private var isPaused: Bool = false
 
     init(_ service: BackupService, _ source: any ChangeSource) {
         self.service = service
@@ -71,6 +73,12 @@ final class Archiver {
                 pause = .seconds(1)
                 // Opening it again picks up rotated credentials.
                 store = nil
+                if error is KeyInTheClear {
+                    position = nil
+                    isPaused = true
+                    // Fails only if the member has stopped.
+                    try? source.unfollow()
+                }
                 if isActive { service.failed(.segment, error) }
             }
             if isLast { return }
@@ -101,6 +109,10 @@ final class Archiver {
             try self.store
             ?? service.openStore { [unowned self] in service.isStopped || !isActive }
         self.store = store
+        if isPaused {
+            try service.checkEncryption(for: store, cluster: state.identity ?? "")
+            isPaused = false
+        }
         guard var position = try self.position ?? resume(store) else { return false }
         defer { self.position = position }
         let now: Int64 = BackupService.now

@@ -30,9 +30,16 @@ extension BackupService {
         guard let findKey = known.findKey,
             let name = try EventLoops.shared().makeFutureWithTask(findKey).wait()
         else { return }
-        throw ArchiveError.failed(
-            "the Secret kube-system/\(name) has an encryptionKey, which must not reach \(settings.location) in the clear. "
-                + "Backups go on once spec.secretName of backuppolicy/default names it, or it is deleted"
-        )
+        throw KeyInTheClear(secret: name, location: settings.location)
+    }
+}
+
+struct KeyInTheClear: Error, CustomStringConvertible {
+    let secret: String
+    let location: String
+
+    var description: String {
+        "the Secret kube-system/\(secret) has an encryptionKey, which must not reach \(location) in the clear. "
+            + "Backups go on once spec.secretName of backuppolicy/default names it, or about ten minutes after its deletion"
     }
 }

@@ -34,6 +34,7 @@ package actor BackupSupervisor {
     private let storeID: @Sendable () throws -> String
     private let member: String
     private let own: OwnServer
+    private let keyFinder: KeyFinder
     private let formerMember: String?
     private let atRestKey: String?
     private let drill: Drill
@@ -68,6 +69,7 @@ package actor BackupSupervisor {
         self.storeID = storeID
         self.seed = seed
         self.member = member
+        keyFinder = KeyFinder(store)
         own = OwnServer(member: member, node: nil, seed: seed)
         self.formerMember = formerMember
         self.atRestKey = atRestKey
@@ -251,10 +253,10 @@ package actor BackupSupervisor {
         }
         let lineage = ClusterLineage(
             try await store.document(ClusterLineage.key, isLocal: true).value)
-        service.cluster.withLock { [contents, store, hasVolumes] in
+        service.cluster.withLock { [contents, keyFinder, hasVolumes] in
             $0.hasVolumes = hasVolumes
             $0.contents = contents
-            $0.findKey = { try await BackupSecret.nameOfAnyKey(in: store) }
+            $0.findKey = { try await keyFinder.find() }
             $0.ancestors = lineage.ancestors.compactMap(\.cluster)
         }
         await stopService()
