@@ -44,7 +44,7 @@ struct VolumeArchive {
         } onCancel: {
             deadline.withLock { $0 = .now + .seconds(5) }
         }
-        return try result.mapError { VolumeError("\(location.settings.policy.location): \($0)") }
+        return try result.mapError { VolumeError("\(location.settings.policy.directory): \($0)") }
             .get()
     }
 
@@ -99,6 +99,7 @@ struct VolumeArchive {
     func preparedPassword(of claim: ClaimIdentity, cluster: String, namespaceUID: String) throws
         -> String
     {
+        if settings.needsKey { try settings.checkPlainFiles(in: openCatalog()) }
         let found: (json: JSON, isCurrent: Bool)? = try document("claims/" + claim.repository)
         if found == nil, try storage.size(of: claim.repository + "/config") != nil {
             return try access(to: claim).password
@@ -226,7 +227,7 @@ struct VolumeArchive {
     /// The whole location, with its snapshots and records.
     func openCatalog() throws -> any BackupStore {
         try openBackupStore(
-            settings.policy.location, isStopped: isStopped, secret: settings.secret,
+            settings.policy.directory, isStopped: isStopped, secret: settings.secret,
             s3: settings.s3Configuration)
     }
 

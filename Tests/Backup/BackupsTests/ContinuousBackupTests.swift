@@ -107,6 +107,62 @@ private struct Model: Equatable {
         return times
     }
 
+    @Test func `a bucket gets plain files only if they are allowed, or it has some already`()
+        async throws
+    {
+        let server = try MockS3Server()
+        let open: BackupService.StoreOpener = { [configuration = server.configuration] in
+            BucketStore(S3Location(bucket: "bucket", key: "p"), configuration, isStopped: $0)
+        }
+        func run(allows: Bool, _ body: (BackedUpStore) async throws -> Void) async throws {
+            try await BackedUpStore(folder / "data", to: "s3://bucket/p", open: open) {
+                ($0.isContinuous, $0.allowsPlainFiles) = (true, allows)
+            }.run(body)
+        }
+        try await run(allows: false) { store in
+            try await store.put("secret")
+            try await store.wait(for: "a refusal") {
+                $0.problems[.snapshot]?.contains("need an encryption key") == true
+            }
+        }
+        #expect(try Timeline.all(in: open { false }).isEmpty)
+        try await run(allows: true) { store in
+            try await store.wait(for: "a snapshot") { $0.snapshotMilliseconds != nil }
+        }
+        try await run(allows: false) { store in
+            try await store.waitForArchive(through: try await store.put("later"))
+            store.service.cluster.withLock { $0.findKey = { "backups" } }
+            let revision = try await store.put("key")
+            try await store.wait(for: "a pause") {
+                $0.problems[.segment]?.contains("kube-system/backups") == true
+            }
+            #expect(
+                try Timeline.all(in: open { false }).allSatisfy { $0.newestRevision < revision })
+        }
+    }
+
+    @Test func `several servers begin their volume backups only after an upgrade`() async throws {
+        try await BackedUpStore(folder / "data", to: folder / "backups").run { store in
+            func backsUp(during phase: String, annotations: String = "{}") async throws -> Bool? {
+                try await store.put(
+                    BackupPolicy.key,
+                    #"{"metadata": {"annotations": \#(annotations)}, "spec": {"location": "/b", "volumes": {"maxLocalSize": "1Gi"}}}"#
+                )
+                try await store.put(
+                    "/registry/keelson.dev/clusterupgrades/default",
+                    #"{"status": {"phase": "\#(phase)"}}"#)
+                return try await BackupPolicy.read(from: store.node.client)?.backsUpVolumes
+            }
+            try await store.put("/keelson/servers/a", #"{"url": "a"}"#)
+            #expect(try await backsUp(during: "Upgrading") == true)
+            try await store.put("/keelson/servers/b", #"{"url": "b"}"#)
+            #expect(try await backsUp(during: "Upgrading") == false)
+            #expect(try await backsUp(during: "Upgraded") == true)
+            let begun = #"{"backup.keelson.dev/volume-server": "a"}"#
+            #expect(try await backsUp(during: "Upgrading", annotations: begun) == true)
+        }
+    }
+
     @Test func `a hundred random revisions equal the model, through faults and a restart`()
         async throws
     {

@@ -4,6 +4,12 @@
 . "$HERE/volume-helpers.sh"
 # Without this hierarchy of cgroup v1, pods are frozen as on a machine that has only v2.
 ! mountpoint -q /sys/fs/cgroup/freezer || umount /sys/fs/cgroup/freezer
+# While /run/no-chown exists, the storage seems to refuse owners.
+mkdir /run/bin
+printf '#!/bin/sh\n[ ! -e /run/no-chown ] || exec %s --bounding-set -chown %s "$@"\nexec %s "$@"\n' \
+    "$(command -v setpriv)" "$(command -v restic)" "$(command -v restic)" > /run/bin/restic
+chmod +x /run/bin/restic
+PATH=/run/bin:$PATH
 cluster
 import_hello
 mkdir "$T/backups"
@@ -73,6 +79,36 @@ must k delete pod solo -n solo
 must k restore -n solo --to "$good" --overwrite-volumes --yes
 eventually says '^good$' k exec -n solo solo -- cat /data/at-start
 must k delete namespace solo
+
+step "the claims of one pod are saved at one instant, and come back together"
+must k create namespace pair
+must k apply -n pair -f - <<'END'
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: app}, spec: {selector: {matchLabels: {app: app}},
+ template: {metadata: {labels: {app: app}, annotations: {backup.keelson.dev/pre-command: 'echo >> /data/hooks'}}, spec: {terminationGracePeriodSeconds: 0,
+  containers: [{name: c, image: "localhost/hello:1", volumeMounts: [{name: data, mountPath: /data}, {name: log, mountPath: /log}],
+   command: [sh, -c, 'touch /log/a /data/z; echo $(($(wc -c < /log/a) - $(wc -c < /data/z))) >> /log/ahead; : > /log/a; : > /data/z;
+    while :; do echo >> /log/a; echo >> /data/z; usleep 2000; done']}]}},
+ volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}},
+  {metadata: {name: log}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}}
+END
+running pair
+echo mine > "$(directory_of pair)/owned" && chown 70 "$(directory_of pair)/owned"
+must says 'at one instant with data-app-0' k volume backup log-app-0 -n pair
+must says '^1$' k exec -n pair app-0 -- sh -c 'wc -l < /data/hooks'
+saved=$(newest)
+must k restore -n pair --to "$saved" --overwrite-volumes --yes
+running pair
+eventually says '^0,[01],$' k exec -n pair app-0 -- sh -c 'tr "\n" , < /log/ahead'
+
+step "a restore keeps its data if owners are refused"
+touch /run/no-chown
+owned=$(directory_of pair)/owned
+must rm "$owned"
+must says 'storage refused the owner' k restore pvc/data-app-0 -n pair --to "$saved" --path owned --yes
+must says 'storage refused the owner' k restore pvc/data-app-0 -n pair --to "$saved" --overwrite-volumes --yes
+must says '^mine$' cat "$owned"
+rm /run/no-chown
+must k delete namespace pair
 
 step "neither a tenant nor an agent reaches other data"
 as_tenant shop must fails_with Forbidden k volume list -n default

@@ -19,7 +19,30 @@ extension KindDefinition {
         ],
         strategy: Strategy(
             prepareForCreate: { $0[as: BackupV1alpha1.BackupPolicy.self].status = .absent },
-            validate: { object, _ in Findings.collect { $0.backupPolicy(object) } }))
+            validate: { object, old in
+                Findings.collect {
+                    $0.backupPolicy(object)
+                    // A policy that is stored without a key can still be edited.
+                    let location: String? = unkeyedBucket(of: object)
+                    guard location != nil, location != old.flatMap(unkeyedBucket) else { return }
+                    $0.required(
+                        "spec.secretName",
+                        "backups in a bucket need a Secret with an encryptionKey, or the annotation backup.keelson.dev/encryption=none"
+                    )
+                }
+            }))
+}
+
+private let bucketSchemes: [String] = ["s3://", "gs://", "azblob://", "sftp://"]
+
+/// The bucket of a policy that neither names a Secret nor allows plain files.
+private func unkeyedBucket(of object: JSON) -> String? {
+    let policy = BackupV1alpha1.BackupPolicy(object)
+    let isPlain: Bool =
+        policy.spec.secretName.isEmpty
+        && policy.annotation("backup.keelson.dev/encryption") != "none"
+    let location: String = policy.spec.location
+    return isPlain && bucketSchemes.contains(where: location.hasPrefix) ? location : nil
 }
 
 /// The durations of a BackupPolicy: whole numbers with units, as in `1h30m` or `30d`.
@@ -92,9 +115,7 @@ extension Findings {
 
     private mutating func backupLocation(_ value: JSON?) {
         guard let text = value.stringValue, !text.isEmpty else { return required("spec.location") }
-        let scheme: String? = ["s3://", "gs://", "azblob://", "sftp://"].first {
-            text.utf8.starts(with: $0.utf8)
-        }
+        let scheme: String? = bucketSchemes.first { text.utf8.starts(with: $0.utf8) }
         let bucket: Substring.UTF8View = text[...].utf8.dropFirst(scheme?.utf8.count ?? 0).prefix {
             $0 != UInt8(ascii: "/")
         }
@@ -173,7 +194,7 @@ extension ObjectSchema {
         [
             Field(
                 1, "enabled", .boolean,
-                "If unset, true for a bucket, and for the directory of a single server if maxLocalSize is set."
+                "If unset, true for a bucket, and for a directory if maxLocalSize is set."
             ),
             Field(
                 2, "keepDeleted", .text,

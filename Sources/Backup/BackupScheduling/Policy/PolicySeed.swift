@@ -19,6 +19,8 @@ package struct PolicySeed: Sendable {
     package static let defaultVolumeSize: String = "10Gi"
     /// Among the remembered flags, the digests of what goes into the Secret.
     private static let secretFields: [String] = ["key", "s3"]
+    /// The one flag that sets an annotation.
+    private static let encryptionField: String = "encryption"
 
     private let member: String
     /// By path in the policy's spec.
@@ -51,6 +53,7 @@ package struct PolicySeed: Sendable {
             ("continuous", "continuous", .bool(settings.isContinuous)),
             ("segment-interval", "segmentInterval", duration(settings.segmentNanoseconds)),
             ("compression", "compression", settings.compresses ? "zstd" : "none"),
+            ("encryption", Self.encryptionField, settings.allowsPlainFiles ? "none" : "required"),
             ("keep", "retention.count", .integer(Int64(settings.count))),
             ("max-age", "retention.maxAge", duration(settings.ageNanosecondsMax)),
             ("keep-daily", "retention.daily", .integer(Int64(settings.daily))),
@@ -66,12 +69,14 @@ package struct PolicySeed: Sendable {
         _ = try refreshCredentials()
     }
 
+    var namesBucket: Bool {
+        isBucketLocation(fields["location"].stringValue ?? defaultLocation ?? "")
+    }
+
     /// Reads the environment's S3 settings again, whose files may have been rotated.
     /// - Returns: whether they have changed.
     package mutating func refreshCredentials() throws -> Bool {
-        guard isBucketLocation(fields["location"].stringValue ?? defaultLocation ?? "") else {
-            return false
-        }
+        guard namesBucket else { return false }
         let before: [String: String] = s3
         s3 = try BackupSecret.values(for: fields["location"].stringValue ?? defaultLocation ?? "")
         return s3 != before
@@ -135,7 +140,9 @@ package struct PolicySeed: Sendable {
         guard policy.settings.isContinuous,
             location(under: policy, record: record) != defaultLocation
         else { return .everyMember }
-        return record["isContinuousByDefault"] == true ? .leaderArchives : .leader
+        // The volume server need not be the leader, and its snapshots are those that have the volumes.
+        return record["isContinuousByDefault"] == true || policy.backsUpVolumes
+            ? .leaderArchives : .leader
     }
 
     package func merge(
@@ -174,7 +181,11 @@ package struct PolicySeed: Sendable {
         if stored == nil, isNewCluster {
             policy.spec.volumes.maxLocalSize = Self.defaultVolumeSize
         }
-        for path in news where !Self.secretFields.contains(path) {
+        if news.contains(Self.encryptionField) {
+            policy.metadata.annotations[BackupPolicy.encryptionAnnotation] =
+                own[Self.encryptionField].stringValue
+        }
+        for path in news where !Self.secretFields.contains(path) && path != Self.encryptionField {
             policy.json.setValue(own[path], at: "spec." + path)
             if path == "interval" { policy.spec[optional: \.schedule] = nil }
             if path == "schedule" { policy.spec[optional: \.interval] = nil }
@@ -201,6 +212,10 @@ package struct PolicySeed: Sendable {
         return own.keys.sorted().compactMap { path in
             guard !Self.secretFields.contains(path) else {
                 return mayFill || path == "s3" ? nil : "secretName"
+            }
+            guard path != Self.encryptionField else {
+                let value: String? = policy.annotation(BackupPolicy.encryptionAnnotation)
+                return value == own[path].stringValue ? nil : path
             }
             return effective.json.value(at: path) == own[path] ? nil : path
         }

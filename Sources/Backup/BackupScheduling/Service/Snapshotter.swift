@@ -92,7 +92,9 @@ final class Snapshotter {
         review(own, cluster, store)
         if try isDue(own, wanted, store) {
             // The archive's base, and the first snapshot under a new key, do not wait for volumes.
-            let isRegular: Bool = wanted == nil && !own.isEmpty && now >= due ?? .min
+            let isRegular: Bool =
+                wanted == nil && !own.isEmpty && now >= due ?? .min
+                && service.cluster.withLock { $0.hasVolumes }
             let wait: Int64 = service.schedule.volumeWait(at: now)
             // A run goes on after a failure, unless its volumes have become too old meanwhile.
             if failures > 0, now - (scheduled?.sinceMilliseconds ?? now) > wait { scheduled = nil }
@@ -163,9 +165,14 @@ final class Snapshotter {
         let store: any BackupStore = try service.openStore { [service] in service.isStopping }
         let cluster: String = try service.identity(source)
         func open() throws -> Catalog {
-            try Catalog(
+            var catalog = try Catalog(
                 store, cluster: cluster, ancestors: service.cluster.withLock { $0.ancestors },
                 keys: service.keys)
+            // Without it, the catalog warns of all claims of a namespace.
+            catalog.present = { [service] in
+                try? service.describe(at: BackupService.now / 1_000, since: nil, of: nil)
+            }
+            return catalog
         }
         guard let request else { return try open().list() }
         if let name = request.show { return try open().named(name) }
@@ -296,6 +303,7 @@ final class Snapshotter {
             member: member, milliseconds: 0, cluster: cluster, revision: .zero)
         var upload: SnapshotUpload?
         defer { upload?.abort() }
+        try service.checkEncryption(for: store, cluster: cluster)
         try source.snapshot { [service] revision in
             (name.revision, name.milliseconds) = (revision, BackupService.now)
             upload = SnapshotUpload(
@@ -306,6 +314,7 @@ final class Snapshotter {
             try upload?.write(bytes)
         }
         if !source.keepsChanges { awaitArchive(through: name.revision) }
+        try service.checkEncryption(for: store, cluster: cluster)
         try upload?.finish()
         // Only a snapshot that reads back may displace older ones.
         let bytes: Int

@@ -65,8 +65,9 @@ struct BackupListCommand: LocationCommand {
                 $0.cluster, $0.state ?? "unknown",
             ].map { PlainText.line($0) }
         }
+        let server: String = list.server.map { " on server " + $0 } ?? ""
         let remarks: [String?] =
-            [list.location.map { "The backups are in \($0)." }, list.retention]
+            [list.location.map { "The backups are in \($0)\(server)." }, list.retention]
             + list.ranges.map {
                 "Every moment from \($0.first) to \($0.last) can be restored (cluster \($0.cluster))."
             }
@@ -77,7 +78,14 @@ struct BackupListCommand: LocationCommand {
         let gaps: [String] = list.items.prefix(1).flatMap { item in
             item.gaps.map { "The newest backup lacks the \($0)." }
         }
-        if !gaps.isEmpty { Standard.say([""] + gaps.map { PlainText.line($0) }) }
+        let doubtful: [KeelsonV1.Snapshot] = list.items.filter { !$0.warnings.isEmpty }
+        let warnings: [String] = doubtful.prefix(1).flatMap { item in
+            item.warnings.map { "The backup \(item.name ?? "of " + item.time) \($0)." }
+                + (doubtful.count > 1 ? ["So may \(doubtful.count - 1) of the earlier ones."] : [])
+        }
+        if !(gaps + warnings).isEmpty {
+            Standard.say([""] + (gaps + warnings).map { PlainText.line($0) })
+        }
         if !points.isEmpty {
             Standard.say(
                 [""]
@@ -187,6 +195,7 @@ extension KeelsonV1.Snapshot {
         return [head]
             + (rows.isEmpty
                 ? [] : PrintedTable(names: ["WHAT", "THE BACKUP HOLDS"], rows: rows).lines)
+            + record.warnings().map { "The backup \($0)." }
     }
 }
 
