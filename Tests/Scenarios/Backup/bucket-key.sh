@@ -5,7 +5,7 @@ plug s1 0 1
 bucket
 export ${S3?}
 openssl rand -base64 32 > "$T/key"
-server=(server --roles store,api --api-listen 10.9.0.1:6443)
+server=(server --roles 'store,api' --api-listen 10.9.0.1:6443)
 policy() { k patch backuppolicy default --type merge -p "{\"spec\": $1}"; }
 check() { k "${server[@]}" --data-dir "$T/s1" --check "$@"; }
 is_plain() { k snapshot log s3://bucket/prod --since 10m "configmaps/$1" | grep create; }

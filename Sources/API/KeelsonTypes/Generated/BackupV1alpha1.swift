@@ -99,7 +99,7 @@ package enum BackupV1alpha1 {
     package struct Volumes: JSONView {
         package var json: JSON
         package init(_ json: JSON) { self.json = json }
-        /// If unset, true for a bucket, and for the directory of a single server if maxLocalSize is set.
+        /// If unset, true for a bucket, and for a directory if maxLocalSize is set.
         package var enabled: Bool { get { json[bool: "enabled"] } set { json[bool: "enabled"] = newValue } }
         /// How long the directory of a deleted claim is kept; 24h if unset.
         package var keepDeleted: String { get { json[string: "keepDeleted"] } set { json[string: "keepDeleted"] = newValue } }
