@@ -56,10 +56,10 @@ ALERTS() {
 }
 AUTOSCALING() { quickstart; eventually k top nodes; run 'autoscale'; run 'top nodes'; }
 BACKUPS() {
-    run 'keelson up'; run 'backup now'
+    run 'keelson up --[^s]'; run 'backup now'
     must k create namespace shop
     must k create configmap a -n shop
-    omit 'keelson server' 'Backup/recovery.sh starts servers on a bucket'
+    omit 'up --service' 'Backup/recovery.sh starts servers on a bucket'
     run 'kind: BackupPolicy' "s|s3://backups/prod|$T/bucket|"
     sleep 3
     run 'keelson history' "s/10m/1s/; s/r4711/1s/; s/ restore / restore --yes /"

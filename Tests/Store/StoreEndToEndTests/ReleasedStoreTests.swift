@@ -83,7 +83,7 @@ import Testing
             switch release {
             case .first: try compareHistory(with: expected, etcdctl)
             case .second, .third: try compareHistoryAndUsers(etcdctl)
-            case .fourth, .fifth, .sixth, .seventh:
+            case .fourth, .fifth, .sixth, .seventh, .eighth:
                 #expect(
                     try etcdctl("get", "/fixture/1", "--rev=30").lines == ["/fixture/1", "välue 1"])
                 #expect(try etcdctl("get", "a", "--rev=29").errors.contains("compacted"))
