@@ -132,9 +132,9 @@ import Testing
                 #expect(JSON.isValid(changed) == (parsed != nil))
             }
         }
-        for depth in 100...101 {
+        for depth in 200...201 {
             let nested = Bytes(repeating: 0x5B, count: depth) + Bytes(repeating: 0x5D, count: depth)
-            #expect(JSON.isValid(nested) == (depth == 100))
+            #expect(JSON.isValid(nested) == (depth == 200))
         }
     }
 

@@ -34,7 +34,7 @@ TRAINED = TOOLS / "trained" / hashlib.sha256((HERE / "training.py").read_bytes()
 WHEELS = TRAINED / "wheels"
 SERVER = "uv~=0.13.0 grpcio httptools open-inference-grpc orjson pandas pillow pip setuptools wheel prometheus-client protobuf uvicorn uvloop"
 ENVIRONMENTS = {
-    "python-server": "orjson pandas pillow scikit-learn",
+    "python-server": "orjson pandas pillow pip scikit-learn",
     "stock-clients": "hypothesis kserve pyarrow tritonclient[http,grpc]",
     "model-libraries": "catboost lightgbm mlflow orjson pandas pillow polars prophet pyarrow scikit-learn==1.9.1 sentence-transformers statsmodels xgboost-cpu",
 }

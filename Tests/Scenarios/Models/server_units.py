@@ -200,7 +200,7 @@ class Workers(unittest.IsolatedAsyncioTestCase):
 class Indexes(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.enterContext(mock.patch.dict(os.environ, KEELSON_PACKAGES="", PATH=f"{releases.UV.parent}:{os.defpath}"))
+        self.enterContext(mock.patch.dict(os.environ, clear=True, HOME=str(self.root), KEELSON_PACKAGES="", PATH=f"{releases.UV.parent}:{os.defpath}"))
         self.enterContext(mock.patch.object(Installer, "complete"))
         for index, *package in (("main", "torch", "2.0", "nvidia-cudnn-cu12"), ("main", "nvidia_cudnn_cu12", 9), ("main", "fees", 2),
                                 ("own", "torch", "2.0+cpu"), ("own", "fees", 1)):
