@@ -68,7 +68,7 @@ try_process_runtime() {
     local -x KUBECONFIG=$T/p1/kubeconfig
     eventually k label namespace default pod-security.kubernetes.io/enforce=baseline
     eventually k apply -f - <<< "$(pod look p1 '' "command: [cat, $T/www/page]")"
-    eventually says 'enforces PodSecurity' field pod/look '.status.containerStatuses[0].state.waiting.message'
+    eventually says 'cannot run image' field pod/look '.status.containerStatuses[0].state.waiting.message'
     stop p1
 }
 
