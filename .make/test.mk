@@ -16,6 +16,7 @@ EARLIER ?= .build/7364003/.build/release/keelson
 override PREVIOUS := $(abspath $(PREVIOUS))
 override EARLIER := $(abspath $(EARLIER))
 override CORPUS := $(abspath $(CORPUS))
+override SUITE := $(value SUITE)
 export PREVIOUS EARLIER CORPUS SUITE
 
 test-full: ## Everything else, in shards, on the optimised binary; as root (SHARD=number KEELSON_SEED=)

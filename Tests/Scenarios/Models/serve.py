@@ -6,10 +6,12 @@ import hashlib
 import json
 import lzma
 import os
+import pathlib
 import pickle
 import subprocess
 import zlib
 
+from package_index import wheel
 from serving import ROOT, SCRATCH, apply, at, attempt, fails, get, k, patch, run, runtime, same, thing, until, write
 
 UPLOADS = os.environ["DATA"] + "/uploads"
@@ -112,8 +114,14 @@ def files_of_other_library_versions_draw_a_warning_or_are_refused():
     def booster(*version):
         return write("booster.json", json.dumps({"learner": {"gradient_booster": {}}, "version": version}))
 
-    # The process runtime runs the stand-in, whatever the image.
-    apply(runtime("pinned", image="docker.io/seldonio/mlserver:1.7.1-xgboost"))
+    # The stand-in needs neither library, so their wheels are empty.
+    wheels = pathlib.Path(SCRATCH, "pinned-wheels")
+    wheel(wheels, "scikit_learn", "1.5.2")
+    wheel(wheels, "xgboost", "2.1.2")
+    pinned = runtime("pinned")
+    pinned["spec"]["pythonPackages"] = ["scikit-learn==1.5.2", "xgboost==2.1.2"]
+    pinned["spec"]["containers"][0]["env"] += [{"name": "PIP_NO_INDEX", "value": "1"}, {"name": "PIP_FIND_LINKS", "value": str(wheels)}]
+    apply(pinned)
     serve = ["model", "serve", "--name", "prices", "--format", "pinned"]
     forest = ["DecisionTreeClassifier", os.urandom(600_000), {"_sklearn_version": "1.3.2"}]
     for protocol, compress in enumerate([bytes, zlib.compress, gzip.compress, bz2.compress, lzma.compress]):

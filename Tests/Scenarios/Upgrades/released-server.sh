@@ -48,7 +48,7 @@ fi
 
 step "the model keeps its schema and its revision"
 must k scale modeldeployment/m --replicas 2
-eventually says '^2$' field replicasets ..spec.replicas
+eventually says '^2$' k get replicasets -l models.keelson.dev/deployment=m -o 'jsonpath={..spec.replicas}'
 must diff names.txt <(k get controllerrevisions,deployments,replicasets -o name)
 must diff schema.txt <(field model/m-1 ..schema)
 
