@@ -27,7 +27,8 @@ import Testing
                     Int64(answer.status) == step["status"].integerValue, "\(index): \(answer.text)")
                 // The others are about fields that this server stores but does not act on, and its node's runtime.
                 let warnings = answer.headers.filter {
-                    $0.name == "warning" && !$0.value.contains("Keelson") && !$0.value.contains("the process runtime")
+                    $0.name == "warning" && !$0.value.contains("Keelson")
+                        && !$0.value.contains("the process runtime")
                 }
                 #expect(
                     warnings.map(\.value) == step["warnings"].arrayValue?.compactMap(\.stringValue),
